@@ -8,18 +8,25 @@ its own. Its first entry names its origin.
 
 from __future__ import annotations
 
+import asyncio
 import hashlib
+import tempfile
 import uuid
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from pathlib import Path
 
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.errors import StartupError, StorageDamagedError
+from gaia_grpc.config.loading import load_stream_config
+from gaia_grpc.errors import ConfigError, StartupError, StorageDamagedError
+from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.clock import SystemClock
 from gaia_grpc.node.members.membership import encode_configuration
+from gaia_grpc.node.stream.opening import make_stream
+from gaia_grpc.node.stream.patience import insist
+from gaia_grpc.node.stream.replica import TERM
 from gaia_grpc.raft.types import Entry, EntryKind, HardState, Index, NodeId, SnapshotMeta, Term
 from gaia_grpc.state.base.commands import stamp
 from gaia_grpc.state.machine import StateMachine
@@ -139,16 +146,7 @@ def restore_directory(
     meta = SnapshotMeta(
         Index(found.index), Term(found.term), encode_configuration(cluster_id, [member])
     )
-    command = command_pb2.Command(
-        restore_cluster=command_pb2.RestoreCluster(
-            cluster_id=cluster_id,
-            source_cluster_id=found.source_cluster_id,
-            source_index=found.index,
-        )
-    )
-    data = stamp(
-        command.SerializeToString(deterministic=True), machine.elapsed_ms, SystemClock().wall_ms()
-    )
+    data = _first_command(found, machine, cluster_id)
     first = Entry(meta.term, Index(found.index + 1), EntryKind.COMMAND, data)
     DataDirectory.restore(
         data_dir,
@@ -160,18 +158,75 @@ def restore_directory(
         entries=(first,),
         hard_state=HardState(term=meta.term, commit_index=first.index),
     )
-    machine.apply(first.index, int(first.kind), first.data)
     if machine.secure:
         _certify(data_dir, tls)
-    return Recovered(
+    return _describe_restored(found, machine, data)
+
+
+@dataclass(frozen=True, slots=True)
+class CellTarget:
+    """The cell on an external stream that a backup becomes; see the options of `gaia restore`."""
+
+    engine: str
+    cell: str
+    credentials: str = ""
+    force: bool = False
+
+
+async def restore_stream(
+    path: Path,
+    target: CellTarget,
+    data_dir: Path | None = None,
+    tls: Path | None = None,
+    passphrase: bytes = b"",
+) -> Recovered:
+    """Gives a cell a new stream with the state of the backup, and closes its old one.
+
+    The CA of a secure cluster goes to `data_dir`, unless that has one. Raises `ConfigError`,
+    `UnavailableError`, and the errors of `verify_backup`.
+    """
+    config = load_stream_config()
+    stream = make_stream(target.engine, target.cell, target.credentials, config)
+    found, machine = _verify(path, passphrase)
+    if found.secure and data_dir is None:
+        raise ConfigError(f"{path} is of a secure cluster: add --data-dir DIR for its certificates")
+    data = _first_command(found, machine, uuid.uuid4().hex)
+    summary = SnapshotSummary(found.index, TERM, found.size_bytes, found.sha256, found.state_hash)
+    try:
+        if await insist(config, stream.exists) and not target.force:
+            raise ConfigError(f"cell {target.cell} exists; --force replaces all its data")
+        if found.secure and data_dir is not None and not (data_dir / "tls").is_dir():
+            _certify(data_dir, tls)
+        with tempfile.TemporaryDirectory(prefix="gaia-") as folder:
+            file = Path(folder) / "snapshot"
+            meta = SnapshotMeta(Index(found.index), TERM, b"")
+            await asyncio.to_thread(write_backup, file, meta, read_backup(path, passphrase))
+            await stream.replace(summary, file, data)
+    finally:
+        await stream.close()
+    return _describe_restored(found, machine, data)
+
+
+def _first_command(found: Recovered, machine: StateMachine, cluster_id: str) -> bytes:
+    command = command_pb2.Command(
+        restore_cluster=command_pb2.RestoreCluster(
+            cluster_id=cluster_id,
+            source_cluster_id=found.source_cluster_id,
+            source_index=found.index,
+        )
+    )
+    return stamp(
+        command.SerializeToString(deterministic=True), machine.elapsed_ms, SystemClock().wall_ms()
+    )
+
+
+def _describe_restored(found: Recovered, machine: StateMachine, first: bytes) -> Recovered:
+    machine.apply(found.index + 1, int(EntryKind.COMMAND), first)
+    return replace(
+        found,
         cluster_id=machine.cluster_id,
-        source_cluster_id=found.source_cluster_id,
         index=machine.applied_index,
-        term=found.term,
-        size_bytes=found.size_bytes,
-        sha256=found.sha256,
         state_hash=_state_hash(machine),
-        secure=machine.secure,
     )
 
 
@@ -179,6 +234,7 @@ def _certify(data_dir: Path, source: Path | None) -> None:
     from gaia_grpc.tls import folder  # open clusters need no cryptography
 
     try:
+        data_dir.mkdir(mode=0o700, parents=True, exist_ok=True)
         if source is None:
             folder.create(data_dir / folder.NAME, datetime.now(UTC))
         else:

@@ -109,7 +109,8 @@ class LeaderMonitor:
             if answer.role == cluster_pb2.PEER_ROLE_LEADER and answer.writable
         ]
         if not leaders:
-            progress.leader = ""
+            replicas = [each for each in living if each.role == cluster_pb2.PEER_ROLE_REPLICA]
+            progress.leader = next((each.engine for each in replicas if each.writable), "")
             return
         leader = max(leaders, key=lambda answer: answer.term)
         now = (leader.term, leader.node_id)

@@ -157,12 +157,13 @@ def _run_peer(flags: Mapping[str, object], config_file: Path | None) -> int:
     from gaia_grpc.config.loading import given_options
     from gaia_grpc.server.process import run
 
-    if given_options(flags, config_file=config_file).get("join_token"):
+    given = given_options(flags, config_file=config_file)
+    if given.get("join_token") and not given.get("engine"):
         from gaia_grpc.cli.secure.joining import join as join_cluster
 
         return run(run_async(join_cluster(flags, config_file)))
     config = load_peer_config(flags, config_file=config_file)
-    if config.secure and not (Path(config.data_dir) / "tls").exists():
+    if config.secure and not config.engine and not (Path(config.data_dir) / "tls").exists():
         from gaia_grpc.cli.secure.invitation import tell_others
 
         tell_others(config)

@@ -6,7 +6,7 @@ import signal
 import threading
 from pathlib import Path
 from types import FrameType
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
@@ -20,6 +20,11 @@ if TYPE_CHECKING:
 READY_TIMEOUT_S = 30.0
 WATCH_INTERVAL_S = 0.25
 RESTART_DELAY_S = 1.0
+Peers = Annotated[int, typer.Option("--peers", help="How many peers: 1, 3, 5 or any odd number.")]
+Engine = Annotated[
+    Literal["raft", "jetstream"] | None,
+    typer.Option("--engine", help="jetstream also starts three NATS servers, which keep the log."),
+]
 Settings = Annotated[
     list[str] | None,
     typer.Option("--set", metavar="KEY=VALUE", help="Setting of a new cluster; repeatable."),
@@ -35,9 +40,7 @@ RESTART_HINT = "to start it again, stop with Ctrl-C and run `gaia up` (or `gaia 
 
 
 def up(
-    peers: Annotated[
-        int, typer.Option("--peers", help="How many peers: 1, 3, 5 or any odd number.")
-    ] = 3,
+    peers: Peers = 3,
     data_dir: Annotated[
         Path,
         typer.Option(
@@ -55,14 +58,16 @@ def up(
     settings: Settings = None,
     restart: Restart = False,
     secure: Secure = False,
+    engine: Engine = None,
 ) -> int:
     """Run a cluster on this machine until Ctrl-C. Its data stays for the next run."""
     from gaia_grpc.cli.local_cluster import plan_cluster
     from gaia_grpc.cli.local_web import LocalPages
 
-    parse_pairs("--set", settings or ())
+    given = settings or []
+    parse_pairs("--set", given)
     use_none()
-    cluster = plan_cluster(data_dir, peers, base_port, settings or (), secure=secure)
+    cluster = plan_cluster(data_dir, peers, base_port, given, secure=secure, engine=engine or "")
     cluster.metrics_port = metrics_port
     pages = None if no_web else LocalPages(data_dir, cluster.addresses, web_port)
     stopping = threading.Event()
@@ -98,7 +103,11 @@ def up(
 def _print_started(
     cluster: LocalCluster, leader: str, data_dir: Path, pages: LocalPages | None
 ) -> None:
-    for peer in cluster.peers:
+    for peer in cluster.processes:
+        if cluster.nats is not None:
+            role = "replica" if peer in cluster.peers else "nats-server"
+            print(f"{peer.node_id}  clients {peer.address}  pid {peer.pid}  {role}")
+            continue
         role = "leader" if peer.node_id == leader else "follower"
         print(
             f"{peer.node_id}  clients {peer.address}  peers {peer.peer_address}  "

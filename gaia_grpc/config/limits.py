@@ -52,7 +52,7 @@ class ConsensusConfig:
 
 @dataclass(frozen=True, slots=True)
 class StreamConfig:
-    """Timing of a log that comes from an external stream (`--engine`)."""
+    """A log that comes from an external stream (`--engine`)."""
 
     resend_ms: int = 500
     """An entry that did not come back within this time is sent again."""
@@ -62,6 +62,10 @@ class StreamConfig:
     """After so long without an entry, a peer writes one, so that log time goes on."""
     ahead_ms: int = 3_000
     """Log time stands still so long after the last entry."""
+    start_ms: int = 30_000
+    """A peer that starts waits so long for the servers."""
+    copies: int = 3
+    """Servers that hold a new stream."""
 
     def __post_init__(self) -> None:
         for limit in fields(self):

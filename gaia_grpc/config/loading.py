@@ -83,6 +83,13 @@ def load_peer_config(
     return config
 
 
+def load_stream_config() -> StreamConfig:
+    """Returns the table `stream` alone, for a command that runs no peer."""
+    sections: dict[str, dict[str, int]] = {name: {} for name in _SECTIONS}
+    given_options({}, sections=sections)
+    return StreamConfig(**sections["stream"])
+
+
 def given_options(
     flags: Mapping[str, object],
     *,

@@ -114,24 +114,43 @@ def check(config: PeerConfig) -> None:
         raise ConfigError(f"--log-format must be one of {', '.join(LOG_FORMATS)}")
 
 
+def parse_engine(engine: str, cell: str) -> tuple[str, ...]:
+    """Returns a URL for each server of `nats://a:4222,b:4222`; checks the name of the cell too."""
+    if not cell:
+        raise ConfigError("--engine needs --cell: the name of this cluster on those servers")
+    if re.fullmatch(r"[A-Za-z0-9_-]{1,64}", cell) is None:
+        raise ConfigError("--cell must match [A-Za-z0-9_-]{1,64}: it is a part of names in NATS")
+    if "@" in engine:
+        raise ConfigError("--engine shows in logs: put the password into --engine-credentials FILE")
+    scheme = engine.partition("://")[0]
+    places = [each.strip().removeprefix(f"{scheme}://").rstrip("/") for each in engine.split(",")]
+    if scheme not in ("nats", "tls") or not places[0] or "/" in "".join(places):
+        raise ConfigError(
+            f"--engine {engine}: is neither nats://HOST:PORT,... nor tls://HOST:PORT,..."
+        )
+    addresses = [
+        each if ":" in each.rpartition("]")[2] else f"{each}:4222" for each in places if each
+    ]
+    for address in addresses:
+        split_address(address)
+    return tuple(f"{scheme}://{address}" for address in addresses)
+
+
 def _check_stream_options(config: PeerConfig) -> None:
     """Checks a peer whose log comes from an external stream: it knows no other peers."""
-    if not config.cell:
-        raise ConfigError("--engine needs --cell: the name of this cluster on those servers")
+    parse_engine(config.engine, config.cell)
     for flag, is_given in (
         ("--peer", config.peers),
         ("--peer-listen", config.peer_listen),
         ("--join", config.join),
+        ("--join-token", config.join_token),
     ):
         if is_given:
             raise ConfigError(
                 f"--engine and {flag} exclude each other: peers meet on the servers of the engine"
             )
-    if config.secure or config.join_token or config.tls_cert:
-        raise ConfigError(
-            "--engine has no TLS for clients yet: leave out --secure, --join-token and --tls-cert, "
-            "and let only this machine reach --listen"
-        )
+    if config.tls_cert and not config.data_dir:
+        raise ConfigError("--tls-cert needs a secure peer: add --secure")
 
 
 def _check_peers(config: PeerConfig) -> None:

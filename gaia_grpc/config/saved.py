@@ -22,7 +22,8 @@ CLIENT_PORT = 50_051
 PEER_PORT = 50_151
 _KEPT = (
     "secure", "node_id", "host", "listen", "advertise", "peer_listen", "metrics_listen", "traces",
-    "tls_cert", "tls_key", "cell", "cells", "bootstrap", "join", "peers", "settings",
+    "tls_cert", "tls_key", "cell", "cells", "engine", "engine_credentials", "bootstrap", "join",
+    "peers", "settings",
 )  # fmt: skip
 
 
@@ -36,7 +37,8 @@ def find_saved(flags: Mapping[str, object], variables: Mapping[str, str]) -> Pat
 def derive_options(values: Mapping[str, object]) -> dict[str, object]:
     """Returns the options that a secure peer has unless others are given."""
     host = str(values.get("host") or "")
-    if not host and not (values.get("listen") and values.get("peer_listen")):
+    engine = values.get("engine")
+    if not host and not (values.get("listen") and (engine or values.get("peer_listen"))):
         raise ConfigError(
             "--host is missing: the name or address at which other machines reach this one"
         )
@@ -49,10 +51,10 @@ def derive_options(values: Mapping[str, object]) -> dict[str, object]:
         "node_id": FIRST_PEER,
         "listen": listen,
         "advertise": "" if clients == given else clients,
-        "peer_listen": peer_listen,
-        "peers": ((values.get("node_id") or FIRST_PEER, own),),
+        "peer_listen": "" if engine else peer_listen,
+        "peers": () if engine else ((values.get("node_id") or FIRST_PEER, own),),
         "data_dir": DATA_DIR,
-        "bootstrap": not values.get("join"),
+        "bootstrap": not (engine or values.get("join")),
     }
 
 

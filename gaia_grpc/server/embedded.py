@@ -14,14 +14,13 @@ from gaia_grpc.config import PeerConfig
 from gaia_grpc.node.clock import Clock, SystemClock
 from gaia_grpc.node.driver import NodeDriver
 from gaia_grpc.raft.types import NodeId
-from gaia_grpc.server.hosted import Hosted
+from gaia_grpc.server.hosted import Hosted, open_traces
 from gaia_grpc.server.peer_port import PeerPort, make_transport
 from gaia_grpc.services.port.exposure import check_exposure
 from gaia_grpc.services.port.security import open_tls
 from gaia_grpc.storage.directory import DataDirectory
 
 if TYPE_CHECKING:
-    from gaia_grpc.services.monitoring.traces import Traces
     from gaia_grpc.tls.ports import PeerCredentials
 
 
@@ -41,7 +40,9 @@ async def host_embedded(
             directory.close()
 
     stack.callback(close)
-    traces = _open_traces(config, directory, stack) if config.traces else None
+    traces = open_traces(config, stack)
+    if traces is not None:
+        directory.log = traces.around_storage(directory.log)
     tls = await _open_tls(config, clock or SystemClock(), directory)
     transport = make_transport(config, tls)
     if tls is not None:
@@ -54,16 +55,6 @@ async def host_embedded(
     stack.push_async_callback(peer_port.stop)
     stack.push_async_callback(driver.stop)
     return Hosted(driver, driver, peer_port, tls, traces, is_new=directory.is_empty)
-
-
-def _open_traces(config: PeerConfig, directory: DataDirectory, stack: AsyncExitStack) -> Traces:
-    """Lets a peer take part in traces. Only here OpenTelemetry is loaded."""
-    from gaia_grpc.services.monitoring.traces import Traces
-
-    traces = Traces(config.node_id)
-    stack.callback(traces.close)
-    directory.log = traces.around_storage(directory.log)
-    return traces
 
 
 async def _open_tls(

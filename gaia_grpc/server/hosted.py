@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Protocol
 
+from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.node.api import ClusterControl, ReplicatedLog, SnapshotSource
 
@@ -47,3 +49,14 @@ class Hosted:
     traces: Traces | None = None
     is_new: bool = False
     """Whether the peer has belonged to no cluster yet."""
+
+
+def open_traces(config: PeerConfig, stack: AsyncExitStack) -> Traces | None:
+    """Lets a peer take part in traces, if they are on. Only here OpenTelemetry is loaded."""
+    if not config.traces:
+        return None
+    from gaia_grpc.services.monitoring.traces import Traces
+
+    traces = Traces(config.node_id)
+    stack.callback(traces.close)
+    return traces

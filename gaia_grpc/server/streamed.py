@@ -2,17 +2,28 @@
 
 from __future__ import annotations
 
+import uuid
 from collections.abc import Callable
-from contextlib import AsyncExitStack
-from importlib import import_module
+from contextlib import AsyncExitStack, suppress
+from dataclasses import replace
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import TYPE_CHECKING
 
 from gaia_grpc.config import PeerConfig
-from gaia_grpc.errors import StartupError
-from gaia_grpc.node.clock import Clock
+from gaia_grpc.errors import ConfigError
+from gaia_grpc.node.clock import Clock, SystemClock
 from gaia_grpc.node.stream.api import LogStream
 from gaia_grpc.node.stream.log import StreamLog
-from gaia_grpc.server.hosted import Hosted
+from gaia_grpc.node.stream.opening import make_stream
+from gaia_grpc.node.stream.patience import insist
+from gaia_grpc.server.hosted import Hosted, open_traces
+from gaia_grpc.services.access.first_operator import appoint
 from gaia_grpc.services.port.exposure import check_exposure
+from gaia_grpc.services.port.security import open_tls
+
+if TYPE_CHECKING:
+    from gaia_grpc.tls.ports import PeerCredentials
 
 
 async def host_streamed(
@@ -22,21 +33,52 @@ async def host_streamed(
     on_state_loaded: Callable[[], None],
 ) -> Hosted:
     """Creates the log; `stack` stops it."""
-    await check_exposure(config, holds_cluster=False)
-    streamed = StreamLog(config, open_stream(config), clock=clock, on_state_loaded=on_state_loaded)
+    stream = _stream_of(config)
+    streamed = StreamLog(config, stream, clock=clock, on_state_loaded=on_state_loaded)
     stack.push_async_callback(streamed.stop)
-    return Hosted(streamed)
+    folder = Path(config.data_dir) / "tls"
+    is_new = config.secure and not folder.is_dir()
+    if is_new and (not config.bootstrap or await insist(config.stream, stream.exists)):
+        raise ConfigError(
+            f"{folder} is missing: copy it from another peer of cell {config.cell}, without "
+            "peer.key. Only --bootstrap of a new cell makes one"
+        )
+    tls = _open_tls(config, clock or SystemClock()) if config.data_dir else None
+    if tls is None:
+        await check_exposure(config, holds_cluster=False)
+    else:
+        tls.folder.watch(lambda: None)
+        stack.callback(tls.folder.close)
+    return Hosted(streamed, tls=tls, traces=open_traces(config, stack), is_new=is_new)
 
 
-def open_stream(config: PeerConfig) -> LogStream:
-    """Returns the stream of the cell. Only here nats-py is loaded."""
+async def appoint_operator(config: PeerConfig, name: str, token_sha256: bytes) -> None:
+    """Gives a lost operator a new token, as one more replica for a moment.
+
+    The credential for the stream vouches for it: whoever has that may append anything.
+    """
+    visitor = replace(config, node_id="recovery", data_dir="", bootstrap=False)
+    streamed = StreamLog(visitor, _stream_of(config))
     try:
-        module = import_module("gaia_grpc.node.stream.jetstream.log_stream")
-    except ImportError as error:
-        raise StartupError(
-            "--engine needs a package that is missing: pip install 'gaia-grpc[nats]'"
-        ) from error
-    stream: LogStream = module.JetStreamLog(
-        config.engine, config.cell, credentials=config.engine_credentials
+        await streamed.start()
+        await appoint(streamed, name, token_sha256)
+    finally:
+        await streamed.stop()
+
+
+def _stream_of(config: PeerConfig) -> LogStream:
+    return make_stream(config.engine, config.cell, config.engine_credentials, config.stream)
+
+
+def _open_tls(config: PeerConfig, clock: Clock) -> PeerCredentials | None:
+    if config.secure:
+        with suppress(OSError):  # `open_tls` says that it can't write there
+            Path(config.data_dir).mkdir(mode=0o700, parents=True, exist_ok=True)
+    # A certificate names its peer. The same name at each start keeps it valid.
+    name = str(uuid.uuid5(uuid.NAMESPACE_DNS, f"{config.node_id}.{config.cell}"))
+    return open_tls(
+        config,
+        name,
+        lambda: datetime.fromtimestamp(clock.wall_ms() / 1000, UTC),
+        holds_cluster=False,
     )
-    return stream

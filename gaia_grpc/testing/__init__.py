@@ -17,10 +17,14 @@ injured.py      `InjuredCluster`: a cluster with a network and disks that can fa
 network.py      cuts, delays and losses between peers and clients
 proxy.py        one TCP proxy of that network
 disk.py         disks that are slow, full, damaged or return errors
+
+jetstream_cluster.py  `JetStreamCluster`: a cluster whose log is on NATS JetStream
+nats_servers.py       its servers
 """
 
 from gaia_grpc.testing.cluster import Cluster
 from gaia_grpc.testing.injured import InjuredCluster
+from gaia_grpc.testing.jetstream_cluster import JetStreamCluster
 from gaia_grpc.testing.leaks import NoLeaks
 from gaia_grpc.testing.process import PeerProcess, free_ports, peer_environment
 from gaia_grpc.testing.simulator import Simulator
@@ -31,6 +35,7 @@ __all__ = [
     "TROUBLES",
     "Cluster",
     "InjuredCluster",
+    "JetStreamCluster",
     "NoLeaks",
     "PeerProcess",
     "Simulator",

@@ -153,9 +153,7 @@ class Cluster(ObservedCluster):
             raise StartupError(f"gaia restore failed: {done.stderr.strip()}")
 
     def _spawn(self, node_id: str, arguments: Iterable[str] = (), how: str = "--bootstrap") -> None:
-        options = [how]
-        for name, address in self.peer_addresses(node_id).items():
-            options += ["--peer", f"{name}={address}"]
+        options = [how, *self._log_options(node_id)]
         for name, value in self._settings.items():
             options += ["--set", f"{name}={value}"]
         if self._authority is not None:
@@ -166,6 +164,11 @@ class Cluster(ObservedCluster):
             {**self._environment, **self._environment_of.get(node_id, {})},
             self._program,
         )
+
+    def _log_options(self, node_id: str) -> list[str]:
+        """Returns the options that say with whom the peer shares its log."""
+        addresses = self.peer_addresses(node_id).items()
+        return [word for name, address in addresses for word in ("--peer", f"{name}={address}")]
 
     def peer_addresses(self, node_id: str) -> dict[str, str]:
         """Returns the peer addresses that `node_id` gets, by node id.

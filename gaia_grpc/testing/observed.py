@@ -124,8 +124,13 @@ class ObservedCluster:
             ready = len(statuses) == len(expected) and all(
                 status.writable for status in statuses.values()
             )
-            if ready and len(leaders) == 1 and leaders & set(expected):
-                return leaders.pop()
+            # Each replica names itself, and has to hear of the others.
+            agree = len(leaders) == 1 or all(
+                status.role == cluster_pb2.PEER_ROLE_REPLICA and len(status.peers) >= len(expected)
+                for status in statuses.values()
+            )
+            if ready and agree and leaders & set(expected):
+                return max(leaders)
             time.sleep(POLL_S)
         raise StartupError(f"no leader that all peers follow within {timeout:g} s")
 
@@ -136,7 +141,7 @@ class ObservedCluster:
             leading = [
                 (status.term, node_id)
                 for node_id, status in self.statuses().items()
-                if status.role == cluster_pb2.PEER_ROLE_LEADER and status.writable
+                if status.leader_id == node_id and status.writable
             ]
             if leading:
                 return max(leading)[1]

@@ -55,8 +55,8 @@ def peer_environment(extra: Mapping[str, str] | None = None) -> dict[str, str]:
     return environment
 
 
-class PeerProcess:
-    """Addresses and files of one peer, and its process if it runs."""
+class ServerProcess:
+    """The files of one server, and its process if it runs."""
 
     def __init__(self, node_id: str, root: Path, ports: tuple[int, int]) -> None:
         self.node_id = node_id
@@ -67,7 +67,7 @@ class PeerProcess:
         self.log_path = root / f"{node_id}.log"
         self.paused = False
         self.prefix: tuple[str, ...] = ()
-        """Start of the command line, for a peer in a namespace."""
+        """Start of the command line, for a server in a namespace."""
         self._process: subprocess.Popen[bytes] | None = None
         self._guarded = False
 
@@ -104,21 +104,13 @@ class PeerProcess:
             self._guarded = False
             GUARD.forget(self._process.pid)
 
-    def spawn(
-        self,
-        arguments: Sequence[str],
-        environment: Mapping[str, str],
-        program: Sequence[str] = PROGRAM,
-    ) -> None:
+    def run(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
         """Starts the process, which appends its output to the log file."""
         if self.running:
             raise ConfigError(f"{self.node_id} runs already")
-        command = [*self.prefix, sys.executable, *program, "serve", "--node-id", self.node_id]
-        command += ["--listen", self.address, "--peer-listen", self.peer_address]
-        command += ["--data-dir", str(self.data_dir), *arguments]
         with self.log_path.open("ab") as log:
             self._process = subprocess.Popen(
-                command,
+                [*self.prefix, *command],
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=subprocess.STDOUT,
@@ -154,6 +146,16 @@ class PeerProcess:
             self.send(signal.SIGKILL)
             self.wait(PATIENCE_S)
 
+    def stop(self, timeout: float) -> None:
+        """Sends SIGTERM, and SIGKILL if the process has not ended in time."""
+        if self.running:
+            self.send(signal.SIGCONT)
+            self.send(signal.SIGTERM)
+            try:
+                self.wait(timeout)
+            except TimeoutError:
+                self.kill()
+
     def log(self) -> str:
         """Returns the whole log of the peer, over all its processes."""
         try:
@@ -164,3 +166,20 @@ class PeerProcess:
     def log_tail(self) -> str:
         """Returns the end of the log, for the report of a failed test."""
         return self.log()[-LOG_TAIL_BYTES:]
+
+
+class PeerProcess(ServerProcess):
+    """Addresses and files of one peer, and its process if it runs."""
+
+    def spawn(
+        self,
+        arguments: Sequence[str],
+        environment: Mapping[str, str],
+        program: Sequence[str] = PROGRAM,
+    ) -> None:
+        """Starts `gaia serve`, which appends its output to the log file."""
+        command = [sys.executable, *program, "serve", "--node-id", self.node_id]
+        command += ["--listen", self.address, "--data-dir", str(self.data_dir)]
+        if "--engine" not in arguments:
+            command += ["--peer-listen", self.peer_address]
+        self.run([*command, *arguments], environment)

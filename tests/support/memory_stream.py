@@ -86,7 +86,10 @@ class MemoryStream:
     def _delay_s(self) -> float:
         return self.servers.random.uniform(0, self.servers.faults.longest_delay_s)
 
-    async def open(self) -> None:
+    async def exists(self) -> bool:
+        return self.servers.last > 0
+
+    async def open(self, *, create: bool) -> None:
         self._check()
         self.servers.clients.append(self)
 

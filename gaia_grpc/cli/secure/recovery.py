@@ -16,6 +16,8 @@ from gaia_grpc.errors import ConfigError, UnavailableError
 if TYPE_CHECKING:
     from gaia.raft.v1 import raft_pb2
 
+    from gaia_grpc.config import PeerConfig
+
 TIMEOUT_S = 10.0
 
 
@@ -51,18 +53,31 @@ def recover(
     """
     token = make_token()
     digest = hashlib.sha256(token.encode()).digest()
-    answer = run_async(_appoint(data_dir / "tls", peer or _peer_address(data_dir), name, digest))
+    config = None if peer else _saved_config(data_dir)
+    if config is not None and config.engine:
+        from gaia_grpc.logs import configure_logs
+        from gaia_grpc.server.streamed import appoint_operator
+
+        configure_logs("warning", "text")
+        run_async(appoint_operator(config, name, digest))
+        addresses = [config.client_address or config.listen]
+    else:
+        address = peer if config is None else _on_this_machine(config.peer_listen)
+        addresses = [*run_async(_appoint(data_dir / "tls", address, name, digest)).client_addresses]
     ca = (data_dir / "tls" / "ca.pem").read_bytes()
-    print(to_text(Credentials(tuple(answer.client_addresses), ca, token)), end="")
+    print(to_text(Credentials(tuple(addresses), ca, token)), end="")
 
 
-def _peer_address(data_dir: Path) -> str:
-    """Returns the address that the peer was started with."""
+def _saved_config(data_dir: Path) -> PeerConfig:
+    """Returns the options that the peer was started with."""
     from gaia_grpc.config import load_peer_config
 
     if not (data_dir / "serve.toml").exists():
         raise ConfigError(f"--peer is missing: {data_dir} does not say where its peer runs")
-    address = load_peer_config({"data_dir": str(data_dir)}).peer_listen
+    return load_peer_config({"data_dir": str(data_dir)})
+
+
+def _on_this_machine(address: str) -> str:
     return f"127.0.0.1:{address.rpartition(':')[2]}" if is_wildcard(address) else address
 
 

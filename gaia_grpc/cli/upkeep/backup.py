@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import shlex
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
@@ -10,15 +11,24 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, parse_cluster
+from gaia_grpc.cli.options import (
+    DEFAULT_CLUSTER,
+    ClusterOption,
+    JsonOption,
+    parse_cluster,
+    run_async,
+)
 from gaia_grpc.cli.output import print_note, print_plain_json
+from gaia_grpc.cli.serve import Engine, EngineCredentials
 from gaia_grpc.cli.upkeep import backups
 from gaia_grpc.cli.upkeep.drill import run_drill
 from gaia_grpc.common.addresses import split_address
-from gaia_grpc.errors import ConfigError, StorageDamagedError, UnavailableError
+from gaia_grpc.errors import ConfigError, GaiaError, StorageDamagedError, UnavailableError
 
 if TYPE_CHECKING:
-    from gaia_grpc.recovery import Recovered
+    from gaia.cluster.v1 import cluster_pb2
+
+    from gaia_grpc.recovery import CellTarget, Recovered
 
 TIMEOUT_S = 600.0
 
@@ -79,43 +89,54 @@ def backup(
             print_note(f"deleted {old}")
 
 
+BackupFile = Annotated[
+    Path, typer.Argument(metavar="FILE", help="A file of `gaia backup`, or a folder of --keep.")
+]
+NewDirectory = Annotated[
+    Path | None, typer.Option("--data-dir", metavar="DIR", help="Data directory of the new peer.")
+]
+PeerListen = Annotated[
+    str, typer.Option("--peer-listen", metavar="HOST:PORT", help="Its address for peers.")
+]
+Check = Annotated[bool, typer.Option("--check", help="Only check the file; write nothing.")]
+Drill = Annotated[
+    bool, typer.Option("--drill", help="Restore, start the new cluster, then delete it again.")
+]
+OldTls = Annotated[
+    Path | None,
+    typer.Option("--tls", metavar="DIR", help="Keep the CA of a secure cluster: its old tls/."),
+]
+
+
 def restore(
-    file: Annotated[
-        Path,
-        typer.Argument(metavar="FILE", help="A file of `gaia backup`, or a folder of --keep."),
-    ],
-    data_dir: Annotated[
-        Path | None,
-        typer.Option("--data-dir", metavar="DIR", help="Data directory of the new peer."),
-    ] = None,
+    file: BackupFile,
+    data_dir: NewDirectory = None,
     node_id: Annotated[str, typer.Option("--node-id", help="Name of the new peer.")] = "n1",
-    peer_listen: Annotated[
-        str, typer.Option("--peer-listen", metavar="HOST:PORT", help="Its address for peers.")
-    ] = "127.0.0.1:50151",
-    check: Annotated[
-        bool, typer.Option("--check", help="Only check the file; write nothing.")
-    ] = False,
-    drill: Annotated[
-        bool,
-        typer.Option("--drill", help="Restore, start the new cluster, then delete it again."),
-    ] = False,
+    peer_listen: PeerListen = "127.0.0.1:50151",
+    check: Check = False,
+    drill: Drill = False,
     passphrase_file: PassphraseOption = None,
-    tls: Annotated[
-        Path | None,
-        typer.Option("--tls", metavar="DIR", help="Keep the CA of a secure cluster: its old tls/."),
-    ] = None,
+    tls: OldTls = None,
+    engine: Engine = None,
+    engine_credentials: EngineCredentials = None,
+    cell: Annotated[str, typer.Option("--cell", help="Name of the cluster on --engine.")] = "",
+    force: Annotated[bool, typer.Option("--force", help="Replace --cell if it exists.")] = False,
     json_output: JsonOption = False,
 ) -> None:
     """Create a new cluster of one peer with the data of a backup. Other peers can join it."""
-    from gaia_grpc.recovery import restore_directory, verify_backup
+    from gaia_grpc.recovery import CellTarget, restore_directory, verify_backup
 
-    if (data_dir is not None) + check + drill != 1:
-        raise ConfigError("give either --data-dir DIR, --check or --drill")
+    if bool(data_dir or engine) + check + drill != 1:
+        raise ConfigError("give either --data-dir DIR, --engine URL, --check or --drill")
     if file.is_dir():
         file = backups.find_newest(file)
     passphrase = _read_passphrase(passphrase_file)
     if drill:
         _try(file, passphrase, json_output)
+        return
+    if engine:
+        target = CellTarget(engine, cell, engine_credentials or "", force)
+        _restore_cell(file, target, data_dir, tls, passphrase, json_output)
         return
     if data_dir is None:
         with _advise_on_damage():
@@ -137,6 +158,33 @@ def restore(
         "then start the others with --join and an empty --data-dir, and add each with "
         "`gaia peers add ID=HOST:PORT`"
     )
+
+
+def _restore_cell(
+    file: Path,
+    target: CellTarget,
+    data_dir: Path | None,
+    tls: Path | None,
+    passphrase: bytes,
+    json_output: bool,
+) -> None:
+    from gaia_grpc.logs import configure_logs
+    from gaia_grpc.recovery import restore_stream
+
+    configure_logs("warning", "text")
+    with _advise_on_damage():
+        found = run_async(restore_stream(file.absolute(), target, data_dir, tls, passphrase))
+    _print_result("restored", found, file, json_output)
+    if json_output:
+        return
+    words = ["--engine", target.engine, "--cell", target.cell]
+    if target.credentials:
+        words += ["--engine-credentials", target.credentials]
+    if found.secure:
+        words += ["--secure", "--data-dir", str(data_dir)]
+    print(f"start each peer anew:  gaia serve --node-id ID --listen HOST:PORT {shlex.join(words)}")
+    if found.secure:
+        print(f"each credentials file needs the text of {data_dir}/tls/ca.pem as `ca`")
 
 
 def _print_secure_start(data_dir: Path, node_id: str, peer_listen: str, *, new_ca: bool) -> None:
@@ -192,31 +240,50 @@ def _download(addresses: list[str], file: Path, passphrase: bytes) -> Recovered:
 
     require_peer(addresses)
     answers = peer_statuses(addresses, 2.0)
-    leader = next(
-        (
-            address
-            for address, answer in answers.items()
-            if answer and answer.writable and answer.leader_id == answer.node_id
-        ),
-        "",
-    )
-    if not leader:
-        raise UnavailableError(
-            "no leader with a majority of the peers answers here; if there is one, add its client "
-            "address to --cluster; to save the data of one peer, stop it and use --data-dir"
-        )
+    address, status = _choose_source(answers, addresses)
     try:
-        with open_channel(leader) as channel:
+        with open_channel(address) as channel:
             stub = cluster_pb2_grpc.ClusterServiceStub(channel)
-            stub.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=TIMEOUT_S)
+            refusal: GaiaError | None = None
+            try:
+                stub.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=TIMEOUT_S)
+            except grpc.RpcError as error:
+                # A replica keeps a snapshot that its stream does not take.
+                if status.role != cluster_pb2.PEER_ROLE_REPLICA:
+                    raise
+                refusal = to_command_error(error)
             stream: Any = stub.DownloadSnapshot(
                 cluster_pb2.DownloadSnapshotRequest(), timeout=TIMEOUT_S
             )
             head = next(stream).file
+            if refusal is not None and head.index < status.applied_index:
+                raise refusal
             pieces = _pieces(stream)
             return save_backup(file, head.index, head.term, head.sha256, pieces, passphrase)
     except grpc.RpcError as error:
         raise to_command_error(error) from error
+
+
+def _choose_source(
+    answers: Mapping[str, cluster_pb2.GetStatusResponse | None], given: list[str]
+) -> tuple[str, cluster_pb2.GetStatusResponse]:
+    """Returns the leader. If a stream has failed, its replicas hold all that is left: then the
+    furthest of those that were given."""
+    from gaia.cluster.v1 import cluster_pb2
+
+    living = [(address, answer) for address, answer in answers.items() if answer]
+    for address, answer in living:
+        if answer.writable and answer.leader_id == answer.node_id:
+            return address, answer
+    replicas = [each for each in living if each[1].role == cluster_pb2.PEER_ROLE_REPLICA]
+    if not replicas:
+        raise UnavailableError(
+            "no leader with a majority of the peers answers here; if there is one, add its client "
+            "address to --cluster; to save the data of one peer, stop it and use --data-dir"
+        )
+    address, answer = max(replicas, key=lambda each: (each[0] in given, each[1].applied_index))
+    print_note(f"no peer takes writes: the backup holds what {answer.node_id} has applied")
+    return address, answer
 
 
 def _pieces(stream: Any) -> Iterator[bytes]:

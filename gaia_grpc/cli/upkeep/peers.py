@@ -37,6 +37,8 @@ def _check_leader(answers: Answers, living: Living) -> Finding:
     lost = {each.node_id for answer in leaders for each in answer.peers if not each.reachable}
     if not any(answer.writable for answer in living):
         text = f"no leader accepts writes; start the peers at {', '.join(silent) or 'all machines'}"
+        if any(answer.engine == "jetstream" for answer in living):
+            text = "no peer accepts writes; start the NATS servers, or see the peers' logs for why"
         return Finding("peers", False, text)
     if silent:
         text = f"{', '.join(silent)} does not answer: start it, or replace the machine"

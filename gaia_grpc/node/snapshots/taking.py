@@ -82,7 +82,6 @@ class Snapshots:
         config: StorageConfig,
         tick_ms: int,
     ) -> None:
-        """`patience_ticks`: no log is kept for a follower that was silent for longer."""
         self.stats = SnapshotStats()
         self.latest: SnapshotSummary | None = None
         """The newest snapshot that this peer has taken, restored or installed."""
@@ -95,6 +94,7 @@ class Snapshots:
         self._config = config
         self._tick_ms = tick_ms
         self._pause_ticks = 0
+        self._refusal = ""
         self._ticked = asyncio.Event()
         self._counted_bytes = 0
         self._making: asyncio.Task[SnapshotSummary | None] | None = None
@@ -141,7 +141,10 @@ class Snapshots:
                     making = self._making or self._begin()
                     await asyncio.wait((making,))
                     if making.cancelled() or making.result() is None:
-                        raise UnavailableError("the snapshot was given up", retry_after_ms=1_000)
+                        why = "the state was replaced" if making.cancelled() else self._refusal
+                        raise UnavailableError(
+                            f"the snapshot was given up: {why}", retry_after_ms=1_000
+                        )
                 return self.latest
         except TimeoutError:
             raise UnavailableError("the snapshot was not complete in time") from None
@@ -218,6 +221,7 @@ class Snapshots:
             first_index = await self._log_start.shorten(summary, meta, deletion_index)
         except (StorageFullError, UnavailableError) as error:
             log.warning("snapshot_given_up", message=error.message)
+            self._refusal = error.message
             self._pause_ticks = _FULL_PAUSE_MS // self._tick_ms
             return None
         finally:

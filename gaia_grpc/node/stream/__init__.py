@@ -9,4 +9,8 @@ replica_time.py      log time
 upkeep.py            enters the cell, announces this replica, takes snapshots
 presence.py          the other replicas
 stored_snapshots.py  snapshots beside the stream
+damage.py            finds out whether the servers lost entries
+patience.py          waits for servers that start
+opening.py           chooses the stream that --engine names
+jetstream/           the stream on NATS JetStream
 """

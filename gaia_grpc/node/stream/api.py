@@ -14,6 +14,11 @@ from typing import Protocol
 
 from gaia_grpc.node.api import SnapshotSummary
 
+LOST_DATA = (
+    "its servers lost data; keep the peers running, back up from one of them, and restore into a "
+    "new stream (gaia backup, gaia restore --engine)"
+)
+
 
 @dataclass(frozen=True, slots=True)
 class StreamEntry:
@@ -45,11 +50,15 @@ class LogStream(Protocol):
         """The largest entry that the servers take; known after `open`."""
         ...
 
-    async def open(self) -> None:
-        """Connects, and creates the stream if the cell has none.
+    async def exists(self) -> bool:
+        """Returns whether the cell has a stream. Needs no `open` before it, and raises like it."""
+        ...
 
-        Raises `StartupError` with a line that says what to do: no server answers, the credential is
-        refused, or the stream belongs to another cell.
+    async def open(self, *, create: bool) -> None:
+        """Connects; with `create` it makes the stream if the cell has none.
+
+        Raises `StartupError` with a line that says what to do: the credential is refused, or the
+        stream is missing or belongs to something else.
         """
         ...
 
@@ -60,7 +69,8 @@ class LogStream(Protocol):
     async def ends(self) -> StreamEnds:
         """Returns the first and last position.
 
-        Raises `StorageDamagedError` if the stream is gone, or another one has taken its place.
+        Raises `StorageDamagedError` if entries have changed or another stream has taken its place,
+        and `NotFoundError` if it is gone. A server that is cut off may give an outdated answer.
         A replica asks this when its entries do not come back.
         """
         ...

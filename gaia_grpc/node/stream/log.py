@@ -24,6 +24,7 @@ from gaia_grpc.node.clock import Clock, SystemClock
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, outcome_of
 from gaia_grpc.node.snapshots.transfer import read_newest
 from gaia_grpc.node.stream.api import LogStream
+from gaia_grpc.node.stream.patience import insist
 from gaia_grpc.node.stream.replica import TERM
 from gaia_grpc.node.stream.stored_snapshots import SnapshotFolder
 from gaia_grpc.node.stream.upkeep import Upkeep
@@ -67,7 +68,7 @@ class StreamLog:
         Raises `StartupError`, `StorageDamagedError`, `UnavailableError`, or the error of applying
         the log.
         """
-        await self._stream.open()
+        await insist(self._config.stream, lambda: self._stream.open(create=self._config.bootstrap))
         self._folder = SnapshotFolder(self._config)
         self._upkeep = Upkeep(
             self._config,
@@ -191,6 +192,7 @@ class StreamLog:
                 size_bytes=len(entry.data),
             )
             for entry in entries
+            if entry.index <= applied_index
         )
 
     # --- SnapshotSource ---

@@ -38,7 +38,7 @@ class Presence:
     def __init__(self, own: raft_pb2.ReplicaAnnouncement, on_newcomer: Callable[[], None]) -> None:
         """`own` names this replica; the owner keeps its other fields up to date.
 
-        `on_newcomer` is called when a replica is heard for the first time.
+        `on_newcomer` is called when a replica is heard for the first time since its start.
         """
         self.own = own
         self._on_newcomer = on_newcomer
@@ -62,7 +62,8 @@ class Presence:
         elif said.leaving:
             self._heard.pop(said.node_id, None)
         else:
-            if said.node_id not in self._heard:
+            known = self._heard.get(said.node_id)
+            if known is None or known.said.peer_uuid != said.peer_uuid:
                 self._on_newcomer()
             self._heard[said.node_id] = _Heard(said, self._loop.time())
         return said

@@ -30,7 +30,7 @@ from gaia_grpc.node.loop.bundles import pack
 from gaia_grpc.node.loop.gathering import Gathering
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, Proposal
 from gaia_grpc.node.loop.turns import Turns
-from gaia_grpc.node.stream.api import LogStream, StreamEntry
+from gaia_grpc.node.stream.api import LOST_DATA, LogStream, StreamEntry
 from gaia_grpc.node.stream.repetitions import Repetitions
 from gaia_grpc.node.stream.replica_time import ADVANCE_TIME, ReplicaTime
 from gaia_grpc.node.stream.sender import Sender
@@ -53,6 +53,10 @@ class ReplicaEvents(Protocol):
 
     def on_gap(self, index: int) -> None:
         """The entries before `index` are deleted. A newer snapshot has them."""
+        ...
+
+    def on_damage(self) -> None:
+        """The stream can't be trusted; called once."""
         ...
 
     def on_status(self) -> None:
@@ -215,7 +219,7 @@ class Replica(Turns):
 
     def on_entry(self, entry: StreamEntry) -> None:
         """Takes the next entry of the stream."""
-        if not self.stopped:
+        if not (self.stopped or self.damage):
             self._inbox.append(entry)
             self.last_index = entry.index
             self.wake()
@@ -226,7 +230,7 @@ class Replica(Turns):
             log.error("log_damaged", reason=why)
             self.damage = why
             self._inbox.clear()
-            self._events.on_status()
+            self._events.on_damage()
 
     # --- the turn ---
 
@@ -235,7 +239,8 @@ class Replica(Turns):
             self._tick_due = False
             if not (self.applier.restoring or self.damage):
                 self.time.on_tick(is_probe=self.sender.stalled)
-            self.sender.on_tick()
+            if not self.damage:
+                self.sender.on_tick()
             self._events.on_tick()
         if self.writable != self._was_writable:
             self._was_writable = self.writable
@@ -266,8 +271,8 @@ class Replica(Turns):
                 self._events.on_gap(entry.index)
             elif entry.index < expected:
                 self.report_damage(
-                    f"the stream has gone back from entry {expected - 1} to {entry.index}: its "
-                    "servers lost data; back up from this peer, and restore into a new stream"
+                    f"the stream has gone back from entry {expected - 1} to {entry.index}: "
+                    f"{LOST_DATA}"
                 )
             else:
                 self._apply(entry)

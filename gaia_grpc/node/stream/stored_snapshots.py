@@ -4,15 +4,23 @@ from __future__ import annotations
 
 import shutil
 import tempfile
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
 from gaia_grpc.common.disk_thread import DiskThread
 from gaia_grpc.config import PeerConfig, StorageConfig
-from gaia_grpc.errors import NotFoundError, StartupError, StorageDamagedError
+from gaia_grpc.errors import (
+    NotFoundError,
+    StartupError,
+    StorageDamagedError,
+    StorageError,
+    UnavailableError,
+)
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.stream.api import LogStream
 from gaia_grpc.raft.types import SnapshotMeta
+from gaia_grpc.storage.backup_file import read_backup, write_backup
 from gaia_grpc.storage.snapshots import FileSnapshotStore, complete_name
 from gaia_grpc.storage.spare_files import SpareFiles
 
@@ -36,6 +44,17 @@ class SnapshotFolder:
             place = config.data_dir or tempfile.gettempdir()
             raise StartupError(f"{place}: can't be written: {error.strerror}") from error
 
+    def keep(self, index: int, path: Path) -> bool:
+        """Makes the snapshot at `index` a backup outside the folder; returns whether it could."""
+        newest = self.store.latest()
+        if newest is None or newest.meta.index != index:
+            return False
+        try:
+            write_backup(path, newest.meta, read_backup(self.path / complete_name(newest.meta)))
+        except StorageError:
+            return False
+        return True
+
     def remove(self) -> None:
         """Deletes the folder."""
         shutil.rmtree(self.path, ignore_errors=True)
@@ -44,7 +63,17 @@ class SnapshotFolder:
 class StreamStart:
     """The `LogStart` of a stream: it keeps each snapshot, then deletes the entries before it."""
 
-    def __init__(self, stream: LogStream, folder: SnapshotFolder, config: StorageConfig) -> None:
+    def __init__(
+        self,
+        stream: LogStream,
+        folder: SnapshotFolder,
+        disk: DiskThread,
+        config: StorageConfig,
+        damage: Callable[[], str],
+    ) -> None:
+        """`damage` returns why the stream can't be trusted. It gets no snapshot then."""
+        self._disk = disk
+        self._damage = damage
         self._stream = stream
         self._folder = folder
         self._config = config
@@ -53,6 +82,9 @@ class StreamStart:
         self, snapshot: SnapshotSummary, meta: SnapshotMeta, deletion_index: int
     ) -> int:
         """See `LogStart.shorten`. Some entries stay for replicas that lag."""
+        await self._disk.run(partial(self._folder.store.drop_older, meta))
+        if damage := self._damage():
+            raise UnavailableError(damage)
         await self._stream.store_snapshot(snapshot, self._folder.path / complete_name(meta))
         kept = meta.index - self._config.snapshot_keep_entries
         first_index = max(1, kept + 1, deletion_index + 1)

@@ -9,6 +9,8 @@ import asyncio
 import uuid
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
+from functools import partial
+from pathlib import Path
 
 import structlog
 from gaia.raft.v1 import raft_pb2
@@ -32,7 +34,9 @@ from gaia_grpc.node.members.lost_peers import LostPeers
 from gaia_grpc.node.resources import ResourceMeter
 from gaia_grpc.node.snapshots.restoring import Restorer
 from gaia_grpc.node.snapshots.taking import Snapshots
-from gaia_grpc.node.stream.api import LogStream, StreamEntry
+from gaia_grpc.node.stream.api import LOST_DATA, LogStream, StreamEntry
+from gaia_grpc.node.stream.damage import watch_for_damage
+from gaia_grpc.node.stream.patience import end_task, insist
 from gaia_grpc.node.stream.presence import EVERY_S, Presence
 from gaia_grpc.node.stream.replica import Replica, begins_cell
 from gaia_grpc.node.stream.stored_snapshots import SnapshotFolder, StreamStart, load_newest
@@ -41,6 +45,8 @@ from gaia_grpc.raft.types import SnapshotMeta
 from gaia_grpc.state.machine import StateMachine
 
 _AGAIN_S = 0.5
+_GREETING_S = 0.3
+_RESCUE_S = 600.0
 
 log = structlog.get_logger("gaia.node")
 
@@ -80,7 +86,7 @@ class Upkeep:
         )
         tick_ms = config.consensus.tick_ms
         self.replica = Replica(stream, Applier(StateMachine(), topics), clock, config, self)
-        start = StreamStart(stream, folder, config.storage)
+        start = StreamStart(stream, folder, disk, config.storage, lambda: self.replica.damage)
         self.snapshots = Snapshots(self.replica, start, folder.store, disk, config.storage, tick_ms)
         self._restorer = Restorer(self.replica, folder.store, disk, self._on_restored)
         self._restoring: SnapshotMeta | None = None
@@ -89,7 +95,7 @@ class Upkeep:
         self.resources = ResourceMeter(folder.path, disk, tick_ms)
         self._announce_now = asyncio.Event()
         self._tasks: set[asyncio.Task[None]] = set()
-        self._looking = False
+        self._has_entered = False
         self._followed = 0
         """Number of the latest call of `follow`."""
 
@@ -100,9 +106,25 @@ class Upkeep:
 
         Raises `StartupError`, `StorageDamagedError`, `UnavailableError`.
         """
+        last = await insist(self._config.stream, self._find_start)
+        self.replica.start()
+        self._start_task(watch_for_damage(self._stream, self.replica), "watch-for-damage")
+        await self._stream.listen(self._on_announced)
+        await self._follow()
+        await self.replica.applier.wait_applied(last)
+        self._levels.check(self.replica.applier.machine.feature_level)
+        self._start_task(self._announce_always(), "announce")
+        if last > 1:
+            # Only the others can know that the stream has lost its end. They answer at once.
+            await asyncio.sleep(_GREETING_S)
+        self._has_entered = True
+
+    async def _find_start(self) -> int:
+        """Makes the state that the stream goes on from; returns the index of its last entry."""
         ends, newest = await self._stream.ends(), await self._stream.newest_snapshot()
         if newest is not None or ends.first > 1:
             await self._restore(ends.first - 1)
+            ends = await self._stream.ends()  # the snapshot may be newer than the first answer
             if self.replica.last_index > ends.last:
                 raise StorageDamagedError(
                     f"the stream ends at entry {ends.last}, but its snapshot holds "
@@ -114,12 +136,7 @@ class Upkeep:
             ends = await self._stream.ends()
         else:
             await self._check_first_entry()
-        self.replica.start()
-        await self._stream.listen(self._on_announced)
-        await self._follow()
-        await self.replica.applier.wait_applied(ends.last)
-        self._levels.check(self.replica.applier.machine.feature_level)
-        self._start_task(self._announce_always(), "announce")
+        return ends.last
 
     async def _found(self) -> None:
         if not self._config.bootstrap:
@@ -168,10 +185,7 @@ class Upkeep:
 
     async def stop(self) -> None:
         """Stops all parts."""
-        for task in self._tasks:
-            task.cancel()
-        if self._tasks:
-            await asyncio.wait(self._tasks)
+        await asyncio.gather(*map(end_task, self._tasks))
         await self.replica.stop()
         await self.snapshots.stop()
         await self._restorer.stop()
@@ -239,7 +253,6 @@ class Upkeep:
     def on_gap(self, index: int) -> None:
         log.info("snapshot_needed", first_index=index)
         self._followed += 1
-        self.replica.applier.pause()
         self._start_task(self._catch_up(index - 1), "catch-up")
 
     async def _catch_up(self, at_least: int) -> None:
@@ -251,6 +264,28 @@ class Upkeep:
                 return
             except UnavailableError:
                 await asyncio.sleep(_AGAIN_S)
+            except StorageDamagedError:
+                # The process must go on: its state may be the last copy.
+                self.replica.report_damage(f"the stream lacks entry {at_least}: {LOST_DATA}")
+                return
+
+    def on_damage(self) -> None:
+        self.on_status()
+        if not self._has_entered:
+            self.replica.fail(StorageDamagedError(self.replica.damage))
+        elif self._config.data_dir:
+            self._start_task(self._rescue(), "rescue")
+
+    async def _rescue(self) -> None:
+        """Writes the state to the data directory, where it outlives the process."""
+        index = self.replica.applier.machine.applied_index
+        path = Path(self._config.data_dir) / f"rescued-{index}.backup"
+        for _ in range(2):  # the first wait may be for an older snapshot
+            with suppress(UnavailableError):  # the stream does not take it, the folder has it
+                await self.snapshots.take(_RESCUE_S)
+            if await self._disk.run(partial(self.folder.keep, index, path)):
+                log.warning("state_rescued", backup=str(path))
+                return
 
     def on_status(self) -> None:
         self._topics.touch((STATUS_TOPIC,))
@@ -261,29 +296,9 @@ class Upkeep:
         self._levels.on_tick()
         self._lost_peers.on_tick()
         self.resources.on_tick()
-        if self.replica.sender.stalled and not self._looking and not self.replica.damage:
-            self._looking = True
-            self._start_task(self._look_at_stream(), "look-at-stream")
 
     def rank(self) -> int:
         return self.presence.rank()
 
     def speaks_for_all(self) -> bool:
         return self.presence.is_settled and self.presence.rank() == 0
-
-    async def _look_at_stream(self) -> None:
-        """Finds out why nothing comes back: no server, or a stream that lost entries."""
-        try:
-            ends = await self._stream.ends()
-            applied_index = self.replica.applier.machine.applied_index
-            if ends.last < applied_index:
-                self.replica.report_damage(
-                    f"the stream ends at entry {ends.last}, but {applied_index} were acknowledged: "
-                    "its servers lost data; back up from this peer, and restore into a new stream"
-                )
-        except StorageDamagedError as error:
-            self.replica.report_damage(error.message)
-        except UnavailableError:
-            pass
-        await asyncio.sleep(_AGAIN_S)
-        self._looking = False

@@ -63,7 +63,7 @@ def open_tls(
     from gaia_grpc.tls.folder import TlsFolder  # an open peer needs no cryptography
     from gaia_grpc.tls.ports import PeerCredentials
 
-    own = dict(config.peers)[config.node_id]
+    own = dict(config.peers).get(config.node_id, "")
     addresses = (config.listen, config.advertise, config.peer_listen, own)
     hosts = [split_address(each)[0] for each in addresses if each and not is_wildcard(each)]
     school = (Path(config.tls_cert), Path(config.tls_key)) if config.tls_cert else None

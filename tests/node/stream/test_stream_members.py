@@ -7,7 +7,7 @@ import asyncio
 import pytest
 
 from gaia_grpc.config import ConsensusConfig
-from gaia_grpc.errors import InvariantError, StartupError, UnavailableError
+from gaia_grpc.errors import InvariantError, StartupError, StorageDamagedError, UnavailableError
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.node.stream import presence
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
@@ -122,6 +122,11 @@ async def test_a_stream_that_lost_its_end_accepts_no_writes() -> None:
         await cell.agree()
         cell.servers.lose_last(10)
         await until(lambda: not any(log.status().writable for log in cell.logs.values()))
+        with pytest.raises(UnavailableError, match="do not answer"):  # it may be an old leader
+            await cell.logs["n1"].propose(enqueue(0), timeout_s=PATIENCE_S)
+        await until(lambda: bool(cell.logs["n1"]._running().replica.damage))
+        with pytest.raises(StorageDamagedError, match="lost data"):
+            await cell.start("n3")  # its own state would fit the shorter stream
         with pytest.raises(UnavailableError, match="lost data"):
             await cell.logs["n1"].propose(enqueue(0), timeout_s=PATIENCE_S)
         local = ReadConsistency.LOCAL

@@ -1,0 +1,104 @@
+"""The snapshots of a cell, in a stream of their own.
+
+A snapshot is the messages of the subject `INDEX.UPLOAD.data`, and then one of `INDEX.UPLOAD.done`
+that describes it. The object store of NATS is not used: it keeps the pieces of an interrupted
+upload for good, and they would hold the data of deleted students.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import uuid
+from contextlib import suppress
+from pathlib import Path
+
+from gaia.cluster.v1 import cluster_pb2
+
+from gaia_grpc.errors import GaiaError, NotFoundError
+from gaia_grpc.node.api import SnapshotSummary
+from gaia_grpc.node.stream.jetstream.connection import Connection
+from gaia_grpc.node.stream.jetstream.entries import read_next
+from gaia_grpc.node.stream.jetstream.streams import Names
+from gaia_grpc.storage.files import translate_os_error
+
+_PIECE_BYTES = 512 << 10
+
+
+class Bucket:
+    """Each call raises `UnavailableError` if the servers don't answer."""
+
+    def __init__(self, connection: Connection, names: Names) -> None:
+        self._connection = connection
+        self._name = names.bucket
+        self._prefix = names.subject("snapshots")
+
+    async def newest(self) -> SnapshotSummary | None:
+        """See `LogStream.newest_snapshot`."""
+        complete = await self._subjects("*.*.done")
+        if not complete:
+            return None
+        with self._connection.jetstream() as jetstream:
+            message = await jetstream.get_last_msg(self._name, max(complete, key=_index_of))
+        file = cluster_pb2.SnapshotFile.FromString(message.data or b"")
+        return SnapshotSummary(file.index, file.term, file.size_bytes, file.sha256, file.state_hash)
+
+    async def store(self, summary: SnapshotSummary, path: Path) -> None:
+        """See `LogStream.store_snapshot`."""
+        upload = f"{self._prefix}.{summary.index}.{uuid.uuid4().hex}"
+        description = cluster_pb2.SnapshotFile(
+            index=summary.index,
+            term=summary.term,
+            size_bytes=summary.size_bytes,
+            sha256=summary.sha256,
+            state_hash=summary.state_hash,
+        )
+        try:
+            with path.open("rb") as file:
+                while piece := await asyncio.to_thread(file.read, _PIECE_BYTES):
+                    await self._publish(f"{upload}.data", piece)
+        except OSError as error:
+            raise translate_os_error(error, str(path), "reading the snapshot") from error
+        except GaiaError:
+            with suppress(GaiaError):  # otherwise the next snapshot deletes the pieces
+                await self.delete(f"{upload}.data")
+            raise
+        await self._publish(f"{upload}.done", description.SerializeToString())
+        for subject in await self._subjects("*.*.*"):
+            if _index_of(subject) < summary.index:
+                await self.delete(subject)
+
+    async def load(self, summary: SnapshotSummary, path: Path) -> None:
+        """See `LogStream.load_snapshot`."""
+        for done in (await self._subjects(f"{summary.index}.*.done"))[:1]:
+            try:
+                await self._download(done.removesuffix("done") + "data", path)
+            except OSError as error:
+                raise translate_os_error(error, str(path), "writing the snapshot") from error
+        if await self.newest() != summary:  # some of its pieces may have been deleted
+            raise NotFoundError(f"the snapshot at {summary.index} is replaced")
+
+    async def delete(self, subject: str | None = None) -> None:
+        """Deletes the messages of one subject, or all."""
+        with self._connection.jetstream() as jetstream:
+            await jetstream.purge_stream(self._name, subject=subject)
+
+    async def _download(self, subject: str, path: Path) -> None:
+        position = 0
+        with path.open("wb") as file:
+            while piece := await read_next(self._connection, self._name, position + 1, subject):
+                position = piece.index
+                await asyncio.to_thread(file.write, piece.data)
+
+    async def _publish(self, subject: str, data: bytes) -> None:
+        with self._connection.jetstream() as jetstream:
+            await jetstream.publish(subject, data)
+
+    async def _subjects(self, pattern: str) -> list[str]:
+        with self._connection.jetstream() as jetstream:
+            info = await jetstream.stream_info(self._name, f"{self._prefix}.{pattern}")
+        return sorted(info.state.subjects or ())
+
+
+def _index_of(subject: str) -> int:
+    index = subject.split(".")[-3]
+    return int(index) if index.isdecimal() else 0

@@ -1,0 +1,112 @@
+"""The two streams of a cell: its log, and the bucket of its snapshots.
+
+Each restore makes a new generation of both. The newest log is in force.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import dataclass
+from typing import Any
+
+from nats.js import api
+from nats.js.errors import APIError
+
+from gaia_grpc.errors import StartupError
+from gaia_grpc.node.stream.jetstream.connection import Connection
+
+LOOK_TIMEOUT_S = 1.0
+"""For small questions. Servers without a leader never answer them, so they are asked again soon."""
+_NOT_CLUSTERED = 10074
+_TAKEN = (10058, 10065)
+"""JetStream's error codes for a name and for subjects that another stream has."""
+
+
+@dataclass(frozen=True, slots=True)
+class Names:
+    """Names of one generation. All subjects of a cell begin with `gaia.CELL.`."""
+
+    cell: str
+    generation: int
+
+    @property
+    def log(self) -> str:
+        return f"gaia-log-{self.cell}-{self.generation}"
+
+    @property
+    def bucket(self) -> str:
+        return f"gaia-snapshots-{self.cell}-{self.generation}"
+
+    def subject(self, purpose: str) -> str:
+        return f"gaia.{self.cell}.{self.generation}.{purpose}"
+
+
+async def find_streams(connection: Connection, cell: str) -> Names | None:
+    """Returns the generation in force; None if the cell has no log. Raises `StartupError`."""
+    question = json.dumps({"subject": f"gaia.{cell}.*.log"}).encode()
+    with connection.use() as client:
+        reply = await client.request("$JS.API.STREAM.NAMES", question, timeout=LOOK_TIMEOUT_S)
+        answer = json.loads(reply.data)
+        if "error" in answer:
+            APIError.from_error(answer["error"])
+    newest = 0
+    for name in answer["streams"] or ():
+        own = re.fullmatch(rf"gaia-log-{cell}-(\d+)", name)
+        if own is None:
+            raise _taken(cell, f"the stream {name} has its subjects")
+        newest = max(newest, int(own[1]))
+    return Names(cell, newest) if newest else None
+
+
+async def create_bucket(connection: Connection, names: Names, copies: int) -> None:
+    """Creates the stream for snapshots, unless it exists."""
+    await _create(connection, names, copies, names.bucket, names.subject("snapshots.>"))
+
+
+async def create_log(connection: Connection, names: Names, copies: int, first: int = 1) -> None:
+    """Creates the log, unless it exists. Its leader sends each stored entry to all replicas."""
+    subject = names.subject("log")
+    republish = api.RePublish(src=subject, dest=names.subject("stored"))
+    await _create(
+        connection, names, copies, names.log, subject, republish=republish, first_seq=first
+    )
+
+
+async def seal_log(connection: Connection, names: Names) -> None:
+    """Makes a log refuse entries for good."""
+    with connection.jetstream() as jetstream:
+        config = (await jetstream.stream_info(names.log)).config
+        await jetstream.update_stream(config, sealed=True)
+
+
+async def _create(
+    connection: Connection, names: Names, copies: int, name: str, subject: str, **more: Any
+) -> None:
+    with connection.jetstream() as jetstream:
+        try:
+            await jetstream.add_stream(
+                name=name,
+                subjects=[subject],
+                storage=api.StorageType.FILE,
+                num_replicas=copies,
+                discard=api.DiscardPolicy.NEW,  # a limit must never delete old entries
+                deny_delete=True,
+                **more,
+            )
+        except APIError as error:
+            if error.err_code in _TAKEN:
+                raise _taken(names.cell, f"{name}: {error.description}") from error
+            if error.err_code == _NOT_CLUSTERED:
+                raise StartupError(
+                    f"the log needs a cluster of {copies} NATS servers, and this one is alone; "
+                    "GAIA_STREAM_COPIES=1 allows that for a trial"
+                ) from error
+            raise
+
+
+def _taken(cell: str, why: str) -> StartupError:
+    return StartupError(
+        f"something else uses the name of cell {cell} ({why}): choose another --cell, or delete "
+        "that stream"
+    )

@@ -1,0 +1,43 @@
+"""Repeats what may not work the first time: calls of servers that start, and cancellations."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from typing import TypeVar
+
+import structlog
+
+from gaia_grpc.config import StreamConfig
+from gaia_grpc.errors import NotFoundError, UnavailableError
+
+_AGAIN_S = 0.2
+Result = TypeVar("Result")
+
+log = structlog.get_logger("gaia.node")
+
+
+async def insist(config: StreamConfig, call: Callable[[], Awaitable[Result]]) -> Result:
+    """Repeats a call that raises `UnavailableError` or `NotFoundError`, for `stream.start_ms`.
+
+    Servers list a new stream before they can find it.
+    """
+    loop = asyncio.get_running_loop()
+    until_s = loop.time() + config.start_ms / 1000
+    told = False
+    while True:
+        try:
+            return await call()
+        except (UnavailableError, NotFoundError) as error:
+            if loop.time() >= until_s:
+                raise
+            if not told:
+                log.warning("waiting_for_engine", reason=error.message)
+            told = True
+        await asyncio.sleep(_AGAIN_S)
+
+
+async def end_task(task: asyncio.Task[None] | None) -> None:
+    """Cancels a task until it has ended: nats-py swallows some cancellations."""
+    while task is not None and task.cancel():
+        await asyncio.wait((task,), timeout=_AGAIN_S)

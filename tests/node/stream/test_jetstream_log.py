@@ -1,0 +1,212 @@
+"""`JetStreamLog` on a real NATS server: what it refuses, and what it notices."""
+
+from __future__ import annotations
+
+import asyncio
+import shutil
+from dataclasses import replace
+
+import pytest
+
+from gaia_grpc.config import StreamConfig
+from gaia_grpc.config.peer import parse_engine
+from gaia_grpc.errors import (
+    ConfigError,
+    NotFoundError,
+    StartupError,
+    StorageDamagedError,
+    UnavailableError,
+)
+from gaia_grpc.node.api import SnapshotSummary
+from gaia_grpc.node.stream.jetstream.credentials import read_login
+from gaia_grpc.node.stream.opening import make_stream
+from gaia_grpc.node.stream.patience import insist
+from gaia_grpc.testing import free_ports
+from gaia_grpc.testing.nats_servers import NatsServers
+from gaia_grpc.testing.network import Network
+from tests.support.local_cluster import until
+from tests.support.nats_cell import ask_nats
+from tests.support.patience import PATIENCE_S
+
+ALONE = StreamConfig(copies=1, start_ms=int(1000 * PATIENCE_S))
+
+
+@pytest.fixture
+def nats(tmp_path):
+    servers = NatsServers(tmp_path, free_ports(2))
+    servers.start()
+    yield servers
+    servers.stop()
+
+
+@pytest.fixture
+async def connect():
+    streams = []
+
+    async def open_stream(url, credentials="", *, create=True, **changes):
+        config = replace(ALONE, **changes)
+        streams.append(stream := make_stream(url, "north", str(credentials), config))
+        await insist(config, lambda: stream.open(create=create))
+        return stream
+
+    yield open_stream
+    for stream in streams:
+        await stream.close()
+
+
+async def append(stream, origin, count):
+    """Appends entries and waits until they are stored."""
+    last = (await insist(ALONE, stream.ends)).last + count
+    for number in range(count):
+        await stream.append(b"data", f"{origin}.{number}")
+    while (await insist(ALONE, stream.ends)).last < last:  # noqa: ASYNC110
+        await asyncio.sleep(0.01)
+
+
+def summary(index):
+    return SnapshotSummary(index, 1, 4, b"digest", b"hash")
+
+
+async def test_entries_come_once_and_in_order_whenever_they_were_appended(nats, connect):
+    writer, seen = await connect(nats.url), []
+    assert [await writer.found(b"first"), await writer.found(b"second")] == [True, False]
+    await append(writer, "before", 50)
+    with Network() as network:
+        reader = await connect("nats://" + network.link("n1", "s1", nats.servers["s1"].address))
+        await reader.follow(2, seen.append)
+        await append(writer, "during", 50)
+        await until(lambda: len(seen) == 100)
+        network.lose("s1", "n1")
+        await append(writer, "unheard", 5)
+        network.reset("n1", "s1")
+        network.heal()
+        await until(lambda: len(seen) == 105)
+    assert [entry.index for entry in seen] == list(range(2, 107))
+    assert tuple(seen) == await writer.read(2, 1_000)
+
+
+async def test_a_lost_end_is_noticed_although_others_have_filled_it(nats, connect, tmp_path):
+    server, writer, seen = nats.servers["s1"], await connect(nats.url), []
+    shutil.copytree(server.data_dir, tmp_path / "before")
+    with Network() as network:
+        reader = await connect("nats://" + network.link("n1", "s1", server.address))
+        await reader.follow(1, seen.append)
+        await append(writer, "lost", 3)
+        await until(lambda: len(seen) == 3)
+        network.refuse("s1")
+        server.kill()
+        shutil.rmtree(server.data_dir)
+        (tmp_path / "before").rename(server.data_dir)
+        nats.start()
+        await append(await connect(nats.url), "other", 5)
+        network.accept("s1")
+        await until(lambda: len(seen) > 3 or bool(reader._follower.damage))
+        with pytest.raises(StorageDamagedError, match="entry 3 of the stream changed"):
+            await reader.ends()
+    assert len(seen) == 3
+
+
+async def test_a_snapshot_replaces_older_ones_and_interrupted_uploads(nats, connect, tmp_path):
+    stream, file = await connect(nats.url), tmp_path / "file"
+    left = "gaia.north.1.snapshots.7.interrupted.data"
+    await asyncio.to_thread(ask_nats, nats, lambda jetstream: jetstream.publish(left, b"student"))
+    assert await stream.newest_snapshot() is None
+    for index in (9, 10):
+        file.write_bytes(b"%d" % index)
+        await stream.store_snapshot(summary(index), file)
+    assert len(await stream._bucket._subjects(">")) == 2
+    file.write_bytes(b"of a slow replica")
+    await stream.store_snapshot(summary(8), file)
+    assert await stream.newest_snapshot() == summary(10)
+    with pytest.raises(NotFoundError):
+        await stream.load_snapshot(summary(9), file)
+    await stream.load_snapshot(summary(10), file)
+    assert file.read_bytes() == b"10"
+
+
+async def test_a_restore_closes_the_old_stream_which_can_be_deleted(nats, connect, tmp_path):
+    old, file = await connect(nats.url), tmp_path / "file"
+    file.write_bytes(b"state")
+    await (await connect(nats.url)).replace(summary(40), file, b"restored")
+    with pytest.raises(StorageDamagedError, match="start this peer again"):
+        await old.ends()
+    await asyncio.to_thread(ask_nats, nats, lambda js: js.delete_stream("gaia-log-north-1"))
+    new = await connect(nats.url)
+    assert [(each.index, each.data) for each in await new.read(1, 9)] == [(41, b"restored")]
+
+
+async def test_missing_servers_are_named(connect, tmp_path):
+    servers = NatsServers(tmp_path, free_ports(6))
+    servers.start()
+    try:
+        for name in ("s2", "s3"):
+            servers.servers[name].kill()
+        await until(lambda: "Server is ready" in servers.servers["s1"].log())
+        with pytest.raises(UnavailableError, match="most of its servers must run"):
+            await connect(servers.url, start_ms=1)
+    finally:
+        servers.stop()
+    with pytest.raises(UnavailableError, match="start them, or correct --engine"):
+        await connect(servers.url, start_ms=1)
+
+
+async def test_a_cell_is_not_made_by_accident_or_on_one_server(nats, connect):
+    with pytest.raises(StartupError, match="no cell north: correct --cell"):
+        await connect(nats.url, create=False)
+    with pytest.raises(StartupError, match="needs a cluster of 3 NATS servers"):
+        await connect(nats.url, copies=3)
+
+
+@pytest.mark.parametrize(
+    ("name", "subject"), [("gaia-log-north-1", "gaia.south.1.log"), ("archive", "gaia.>")]
+)
+async def test_a_stream_of_something_else_is_refused(nats, connect, name, subject):
+    await asyncio.to_thread(ask_nats, nats, lambda js: js.add_stream(name=name, subjects=[subject]))
+    with pytest.raises(StartupError, match=f"{name}.*choose another --cell"):
+        await connect(nats.url)
+
+
+@pytest.mark.parametrize(
+    ("login", "text"), [('user: kim, password: "a:b"', "kim:a:b"), ("token: s3cret", "s3cret")]
+)
+async def test_only_the_right_credential_opens_the_stream(nats, connect, tmp_path, login, text):
+    nats.stop()
+    nats.settings = f"authorization {{ {login} }}"
+    nats.start()
+    file = tmp_path / "login"
+    file.write_text(f"{text}x")
+    for wrong in ("", file):
+        with pytest.raises(StartupError, match="refuses the credential"):
+            await connect(nats.url, wrong)
+    file.write_text(f"{text}\r\n", encoding="utf-16")  # as PowerShell saves it
+    assert await (await connect(nats.url, file)).exists()
+
+
+def test_a_file_that_is_no_credential_is_named(tmp_path):
+    file = tmp_path / "login"
+    with pytest.raises(ConfigError, match="login: No such file"):
+        read_login(str(file))
+    file.write_text("user kim\npassword secret\n")
+    with pytest.raises(ConfigError, match="USER:PASSWORD"):
+        read_login(str(file))
+
+
+def test_servers_are_read_as_people_write_them():
+    found = parse_engine("nats://a:1, b,nats://[::1]/,", "north")
+    assert found == ("nats://a:1", "nats://b:4222", "nats://[::1]:4222")
+
+
+@pytest.mark.parametrize(
+    ("engine", "cell", "cause"),
+    [
+        ("jetstream", "north", "neither nats://"),
+        ("tls://a,nats://b", "north", "neither nats://"),
+        ("nats://kim:secret@a", "north", "--engine-credentials"),
+        ("nats://a:port", "north", "a:port"),
+        ("nats://a", "north.high", "--cell must match"),
+        ("nats://a", "", "needs --cell"),
+    ],
+)
+def test_wrong_options_name_their_cause(engine, cell, cause):
+    with pytest.raises(ConfigError, match=cause):
+        parse_engine(engine, cell)
