@@ -213,8 +213,9 @@ async def test_both_ports_have_health_and_reflection(tmp_path: Path) -> None:
             assert name.encode() in listed
 
 
+@pytest.mark.parametrize("flags", ["01", "03"])  # newer SDKs also say that the id is random
 async def test_a_trace_leads_from_the_app_to_the_disk_of_each_peer(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    flags: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     traces = pytest.importorskip("gaia_grpc.services.monitoring.traces")
     from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
@@ -229,7 +230,7 @@ async def test_a_trace_leads_from_the_app_to_the_disk_of_each_peer(
         leader_id = (await peers[0].status()).leader_id
         follower = next(each for each in peers if each.server.config.node_id != leader_id)
         request = task_pb2.EnqueueTaskRequest(task_type="t")
-        metadata = (("traceparent", f"00-{trace_id}-b7ad6b7169203331-01"),)
+        metadata = (("traceparent", f"00-{trace_id}-b7ad6b7169203331-{flags}"),)
         await follower.tasks.EnqueueTask(request, metadata=metadata, timeout=TIMEOUT_S)
         await follower.enqueue("of another trace")
     spans = [

@@ -75,13 +75,15 @@ _UNARY = frozenset(
     for method in service.methods
     if not (method.client_streaming or method.server_streaming)
 )
+_SAMPLED = tuple("13579bdf")
+"""Last digits of a `traceparent` whose lowest flag is set. Apps set other flags too."""
 
 
 def _is_traced(details: grpc.HandlerCallDetails) -> bool:
     """Returns whether the app traces this call. Spans of all calls would cost too much CPU."""
     metadata: Any = details.invocation_metadata
     return details.method in _UNARY and any(
-        key == "traceparent" and value.endswith("-01") for key, value in metadata or ()
+        key == "traceparent" and value.endswith(_SAMPLED) for key, value in metadata or ()
     )
 
 
