@@ -15,7 +15,9 @@ windows.py          metrics of up to 100,000 students; memory of a full school
 alerts.py           alerts: delay, deliveries, slow subscribers, detection
 mixed.py            tasks, metrics and alerts at the same time
 scenarios.py        five classes that send at a fixed rate
-cells.py            several clusters at the same time
+cells.py            several clusters at the same time, on both engines
+steady.py           memory at 2,000 requests a second
+monitoring.py       the price of /metrics and traces
 pages.py            alerts on 100 open web pages
 snapshots.py        writes during a snapshot, and a start from it
 failover.py         the pause in writes after the leader is killed, stopped or paused

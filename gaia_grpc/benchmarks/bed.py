@@ -103,10 +103,10 @@ class Bed:
 
 
 @asynccontextmanager
-async def make_bed(*, quick: bool) -> AsyncIterator[Bed]:
-    """Starts a cluster and a client, and removes both at the end."""
+async def make_bed(cluster: Cluster | None = None, *, quick: bool) -> AsyncIterator[Bed]:
+    """Starts a cluster, by default of three peers, and a client, and removes both at the end."""
     async with (
-        Cluster(3) as cluster,
+        cluster or Cluster(3) as cluster,
         Client.connect(cluster.addresses, timeout=30.0) as client,
     ):
         yield Bed(cluster, client, quick)

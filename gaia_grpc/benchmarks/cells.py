@@ -11,10 +11,12 @@ import statistics
 import time
 from collections.abc import Sequence
 from contextlib import AsyncExitStack
+from dataclasses import dataclass, field
 
 from gaia_grpc.benchmarks.bed import Bed, make_bed
 from gaia_grpc.benchmarks.figures import Figure, cpu_seconds
 from gaia_grpc.benchmarks.ingest import Feed
+from gaia_grpc.testing import Cluster, JetStreamCluster
 
 COUNTS = (1, 2, 4)
 ROUNDS = 3
@@ -23,48 +25,85 @@ CALLS = 4
 """Calls in flight in each cell."""
 BATCHES = 20
 METRICS = 100
+SHAPES = (
+    ("each device calls by itself", 64, 1, 2),
+    ("a gateway sends 30 batches a call", 4, 30, 2),
+    ("the same, every 10 s", 4, 30, 7),
+)
+"""How a school may send: calls in flight, batches in a call, metrics in a batch."""
+
+
+@dataclass(slots=True)
+class _Trial:
+    """One load on some cells, and what each round measured."""
+
+    name: str
+    beds: Sequence[Bed]
+    servers: Sequence[int]
+    """Process ids of the NATS servers."""
+    calls: int = CALLS
+    batches: int = BATCHES
+    metrics: int = METRICS
+    rounds: list[tuple[float, float, float]] = field(default_factory=list)
+    """Metrics a second; CPU time of a metric in all processes, and in the busiest peer."""
+    total: int = 0
+
+    async def run(self) -> None:
+        feeds = [Feed(bed.name("cell"), 1_000, self.metrics) for bed in self.beds]
+        peers = [pid for bed in self.beds for pid in bed.pids]
+        before_s = {pid: cpu_seconds(pid) for pid in (*peers, *self.servers)}
+        begin_s = time.perf_counter()
+        until_s = begin_s + self.beds[0].seconds(SECONDS)
+        async with asyncio.TaskGroup() as group:
+            for bed, feed in zip(self.beds, feeds, strict=True):
+                group.create_task(feed.call_all(bed, self.calls, self.batches, until_s))
+        took_s = time.perf_counter() - begin_s
+        count = sum(feed.acknowledged for feed in feeds)
+        cost = {pid: (cpu_seconds(pid) - was) / count * 1e6 for pid, was in before_s.items()}
+        self.rounds.append((count / took_s, sum(cost.values()), max(cost[pid] for pid in peers)))
+        self.total += count
+
+    def figure(self) -> Figure:
+        rate, cost_us, busiest_us = map(statistics.median, zip(*self.rounds, strict=True))
+        processes = "2 peers a cell, 3 NATS servers" if self.servers else "3 peers a cell"
+        return Figure(
+            f"metrics acknowledged a second, {self.name}",
+            rate,
+            "/s",
+            f"{processes}, fsync, {self.calls} calls in flight a cell, {self.batches} batches of "
+            f"{self.metrics} a call; the busiest peer takes {busiest_us:.1f} µs a metric",
+            higher_is_better=True,
+            samples=self.total,
+            operations=self.total,
+            peer_cpu_us=cost_us,
+        )
 
 
 async def cells(bed: Bed) -> list[Figure]:
-    """Measures each number of cells in turn, three times over, and returns the medians."""
-    rates: dict[int, list[float]] = {count: [] for count in COUNTS}
-    costs_us: dict[int, list[float]] = {count: [] for count in COUNTS}
-    total = 0
+    """Measures both engines and each load in turn, three times over, and returns the medians."""
+    counts = COUNTS[:1] if bed.quick else COUNTS
     async with AsyncExitStack() as stack:
-        beds = [bed]
-        while len(beds) < max(COUNTS):
-            beds.append(await stack.enter_async_context(make_bed(quick=bed.quick)))
+
+        async def start(cluster: Cluster) -> Bed:
+            return await stack.enter_async_context(make_bed(cluster, quick=bed.quick))
+
+        first = JetStreamCluster(cell="cell0")
+        embedded, streamed = [bed], [await start(first)]
+        for number in range(1, max(counts)):
+            embedded.append(await start(Cluster(3)))
+            streamed.append(await start(JetStreamCluster(cell=f"cell{number}", nats=first.nats)))
+        nats = [server.pid for server in first.nats.servers.values()]
+        engines = (("raft", embedded, ()), ("jetstream", streamed, nats))
+        trials = [
+            _Trial(f"{engine}, cells at work: {count}", beds[:count], servers)
+            for count in counts
+            for engine, beds, servers in engines
+        ] + [
+            _Trial(f"{engine}, {name}", beds[-1:], servers, calls, batches, metrics)
+            for name, calls, batches, metrics in SHAPES
+            for engine, beds, servers in engines
+        ]
         for _ in range(1 if bed.quick else ROUNDS):
-            for count in COUNTS:
-                metrics, seconds, cpu_s = await _work(beds[:count])
-                rates[count].append(metrics / seconds)
-                costs_us[count].append(cpu_s / metrics * 1e6)
-                total += metrics
-    return [
-        Figure(
-            f"metrics acknowledged a second, cells at work: {count}",
-            statistics.median(rates[count]),
-            "/s",
-            f"3 peers a cell, fsync, {CALLS} calls in flight a cell, {BATCHES} batches of "
-            f"{METRICS} a call",
-            higher_is_better=True,
-            samples=total,
-            operations=total,
-            peer_cpu_us=statistics.median(costs_us[count]),
-        )
-        for count in COUNTS
-    ]
-
-
-async def _work(beds: Sequence[Bed]) -> tuple[int, float, float]:
-    """Sends metrics to all cells; returns how many were stored, the seconds, and the CPU time."""
-    feeds = [Feed(bed.name("cell"), 1_000, METRICS) for bed in beds]
-    pids = [pid for bed in beds for pid in bed.pids]
-    before_s = sum(map(cpu_seconds, pids))
-    begin_s = time.perf_counter()
-    until_s = begin_s + beds[0].seconds(SECONDS)
-    async with asyncio.TaskGroup() as group:
-        for bed, feed in zip(beds, feeds, strict=True):
-            group.create_task(feed.call_all(bed, CALLS, BATCHES, until_s))
-    took_s = time.perf_counter() - begin_s
-    return sum(feed.acknowledged for feed in feeds), took_s, sum(map(cpu_seconds, pids)) - before_s
+            for trial in trials:
+                await trial.run()
+    return [trial.figure() for trial in trials]

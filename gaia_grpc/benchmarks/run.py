@@ -22,10 +22,12 @@ from gaia_grpc.benchmarks import (
     failover,
     ingest,
     mixed,
+    monitoring,
     pages,
     queue,
     scenarios,
     snapshots,
+    steady,
     stream,
     windows,
     workers,
@@ -73,11 +75,13 @@ FRESH_CASES: Mapping[str, Case] = {
     "school": windows.school,
     "load": scenarios.load,
     "cells": cells.cells,
+    "monitoring": monitoring.monitoring,
+    "steady": steady.steady,
 }
 """Cases that get a new cluster each, because they stop peers or fill them with data."""
 ECHO = "echo"
 OTHERS = "peers"
-ONLY_WHEN_NAMED = ("million", "load", "cells", OTHERS)
+ONLY_WHEN_NAMED = ("million", "load", "cells", "monitoring", "steady", OTHERS)
 """Cases that take minutes and run only if `--only` names them."""
 PROFILE = "profile"
 
