@@ -125,14 +125,15 @@ def read_answers(window: StudentWindow, end_ms: int) -> Answers:
             times += (series.times[first], series.times[last - 1])
             hints += sum([value for value in series.values[first:last] if value > 0])
     share, streak, right_ms = _read_newest(newest)
+    times.sort()
     return Answers(
         wrong / MICRO,
         (answers - wrong) / MICRO,
         hints / MICRO,
         share,
         streak,
-        min(times, default=NEVER),
-        max(times, default=NEVER),
+        times[0] if times else NEVER,
+        times[-1] if times else NEVER,
         right_ms,
     )
 
@@ -168,8 +169,8 @@ def _read_newest(newest: list[Answer]) -> tuple[float, float, int]:
     wrong = streak = 0.0
     right_ms = NEVER
     for time_ms, micro_wrong, micro_answers in newest:
-        taken = min(micro_answers, left)
-        failed = micro_wrong * taken / micro_answers
+        taken = micro_answers if micro_answers < left else left
+        failed = micro_wrong * taken / micro_answers if micro_wrong else 0.0
         wrong += failed
         left -= taken
         if right_ms == NEVER:

@@ -134,7 +134,8 @@ def error_rate(answers: Answers) -> float:
 
 
 def _z(weight: Weight, value: float) -> float:
-    return min(max((value - weight.mean) / weight.deviation, Z_LOW), Z_HIGH)
+    z = (value - weight.mean) / weight.deviation
+    return Z_LOW if z < Z_LOW else Z_HIGH if z > Z_HIGH else z
 
 
 def _with_own_weights(settings: Settings) -> Model:

@@ -116,8 +116,11 @@ def find_patterns(window: StudentWindow, touched: Touched, limits: PatternLimits
     order of `GROUPS`."""
     errors = span_of(touched, ERROR_TYPES)
     # An error makes other patterns more severe, so they are checked again.
-    corrections = span_of(touched, (*CORRECTION_TYPES, *ERROR_TYPES))
-    pauses = span_of(touched, (*IDLE_TYPES, *ERROR_TYPES))
+    corrections = pauses = None
+    if window.series_of(CORRECTION_TYPES):
+        corrections = span_of(touched, (*CORRECTION_TYPES, *ERROR_TYPES))
+    if window.series_of(IDLE_TYPES):
+        pauses = span_of(touched, (*IDLE_TYPES, *ERROR_TYPES))
     accuracies = span_of(touched, (ACCURACY_TYPE,))
     found = (
         find_errors(window, *errors, limits.errors) if errors else None,

@@ -95,9 +95,10 @@ class EpochRecord:
 
     def record(self, sequence: int, digest: bytes, accepted_count: int, late_count: int) -> None:
         """Keeps a batch that `find` called NEW."""
-        if sequence > self.high_water:
+        if sequence > self.high_water + 1:
             # The slots of skipped sequences still hold those of `kept` earlier.
             self._clear(max(self.high_water + 1, sequence - self.kept + 1), sequence)
+        if sequence > self.high_water:
             self.high_water = sequence
         slot = (
             digest[:_DIGEST_BYTES].ljust(_DIGEST_BYTES, b"\0")

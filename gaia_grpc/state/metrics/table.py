@@ -177,6 +177,8 @@ class MetricsTable:
         if window is None:
             return len(types) <= MAX_WINDOW_TYPES
         series, gaps = window.series, window.omissions.by_type
+        if len(series) + len(gaps) + len(types) <= MAX_WINDOW_TYPES:
+            return True
         new = sum([name not in series and name not in gaps for name in types])
         return not new or len({*series, *gaps}) + new <= MAX_WINDOW_TYPES
 
