@@ -20,6 +20,7 @@ from gaia_grpc.testing.process import PROGRAM
 from tests.chaos.nemesis import possible_faults
 from tests.chaos.report import Total, describe
 from tests.chaos.run import BUGS, Run, broken_program
+from tests.chaos.stream_faults import STREAM_FAULTS
 
 RUN_SECONDS = 60.0
 OVERHEAD_SECONDS = 25.0
@@ -40,8 +41,9 @@ def main(arguments: list[str] | None = None) -> int:
     )
     parser.add_argument("--results", type=Path, default=RESULTS, help="what failed runs leave")
     parser.add_argument("--bug", choices=sorted(BUGS), help="peers with a bug: runs must fail")
+    parser.add_argument("--engine", choices=("raft", "jetstream"), default="raft", help="the log")
     chosen = parser.parse_args(arguments)
-    possible, skipped = possible_faults()
+    possible, skipped = possible_faults() if chosen.engine == "raft" else (STREAM_FAULTS, [])
     for line in skipped:
         sys.stdout.write(f"{line}\n")
     names = [fault.kind for fault in possible]
@@ -67,7 +69,12 @@ def _one(seed: int, chosen: argparse.Namespace, total: Total) -> None:
         directory.mkdir(parents=True)
         program = PROGRAM if chosen.bug is None else broken_program(chosen.bug)
         run = Run(
-            seed, chosen.run_seconds, kinds=chosen.kind, program=program, snapshots=chosen.snapshots
+            seed,
+            chosen.run_seconds,
+            kinds=chosen.kind,
+            program=program,
+            snapshots=chosen.snapshots,
+            engine=chosen.engine,
         )
         outcome = asyncio.run(run.execute(directory))
     except Exception as error:

@@ -37,6 +37,7 @@ from tests.chaos.history import History
 from tests.chaos.log_record import LogRecord
 from tests.chaos.nemesis import Injected, Nemesis, Plan, draw_plan, possible_faults
 from tests.chaos.queue_checks import check_durable, check_intervals, check_once, check_tokens
+from tests.chaos.stream_faults import STREAM_FAULTS
 from tests.chaos.streams import Listener, Source
 from tests.chaos.witness import (
     Check,
@@ -48,6 +49,7 @@ from tests.chaos.witness import (
     replay,
 )
 from tests.chaos.workload import Consumer, Producer, SettingClients, TaskRegisters, Worker
+from tests.support.nats_cell import InjuredCell
 from tests.support.patience import PATIENCE_S
 
 SETTINGS = {
@@ -67,6 +69,8 @@ SLOW_ELECTIONS = {
     "GAIA_CONSENSUS_ELECTION_TIMEOUT_MIN_MS": "1500",
     "GAIA_CONSENSUS_ELECTION_TIMEOUT_MAX_MS": "2500",
 }
+MAX_STREAM_GAP_S = 30.0
+"""JetStream waits 4 to 9 s before each round of an election."""
 SMALL_DISK_BYTES = 48 << 20
 WARM_UP_S = 1.5
 COOL_DOWN_S = 2.0
@@ -128,6 +132,7 @@ class Run:
         program: Sequence[str] = PROGRAM,
         snapshots: bool | None = None,
         judges_time: bool = True,
+        engine: str = "raft",
     ) -> None:
         """Starts nothing.
 
@@ -142,8 +147,12 @@ class Run:
                 whole log is known in the end.
             judges_time: whether a long outage is a violation, or makes the run void. If not,
                 elections time out later too, so that a busy machine is no fault of its own.
+            engine: with `jetstream`, the log is on three NATS servers, and most faults hit these.
         """
-        possible, _ = possible_faults()
+        streamed = engine == "jetstream"
+        possible = STREAM_FAULTS if streamed else possible_faults()[0]
+        self._max_gap_s = MAX_STREAM_GAP_S if streamed else MAX_GAP_S
+        self._judges_share = judges_time and not streamed  # an outage there refuses many calls
         names = [fault.kind for fault in possible]
         self.seconds = seconds
         self.plan = draw_plan(seed, seconds, kinds or names, swarm=kinds is None)
@@ -154,8 +163,9 @@ class Run:
         self._judges_time = judges_time
         self.snapshots = self._draw.random() < SNAPSHOT_SHARE if snapshots is None else snapshots
         small = "full disk" in self.plan.kinds
-        nodes = ("n1", "n2", "n3")
-        self.cluster = InjuredCluster(
+        nodes = ("n1", "n2") if streamed else ("n1", "n2", "n3")
+        disks = {"small_disks": {self._draw.choice(nodes): SMALL_DISK_BYTES}} if small else {}
+        self.cluster = (InjuredCell if streamed else InjuredCluster)(
             len(nodes),
             settings=SETTINGS,
             environment_of={
@@ -163,7 +173,7 @@ class Run:
                 for number, node_id in enumerate(nodes)
             },
             program=program,
-            small_disks={self._draw.choice(nodes): SMALL_DISK_BYTES} if small else None,
+            **disks,
         )
         self._open_files: Counter[str] = Counter()
         self._memory: Counter[str] = Counter()
@@ -180,7 +190,9 @@ class Run:
                 for node_id, text in self._logs().items():
                     (directory / f"{node_id}.log").write_text(text, encoding="utf-8")
                     outcome.snapshots_made += text.count(" snapshot index=")
-                    outcome.installs += text.count("snapshot_received")
+                    outcome.installs += text.count("snapshot_received") + text.count(
+                        "snapshot_needed"
+                    )
         outcome.calls = self.history.counts()
         outcome.seconds = time.monotonic() - began_at
         return outcome
@@ -294,7 +306,7 @@ class Run:
             elif not fault.evidence:
                 outcome.errors.append(f"void: {fault.kind} of {fault.target} left no trace")
         ok = sum(call.is_ok for call in self.history)
-        least = LEAST_OK_SHARE * len(self.history) if self._judges_time else LEAST_OK_CALLS
+        least = LEAST_OK_SHARE * len(self.history) if self._judges_share else LEAST_OK_CALLS
         if ok < least:
             outcome.errors.append(f"void: only {ok} of {len(self.history)} calls succeeded")
         if not nemesis.injected:
@@ -346,7 +358,9 @@ class Run:
             check_tokens(history),
             check_streams([one.received for one in listeners], final.events, final.operational),
             check_metrics(history.of("publish_metrics"), final.students),
-            check_availability(history, nemesis.health, MAX_GAP_S if self._judges_time else inf),
+            check_availability(
+                history, nemesis.health, self._max_gap_s if self._judges_time else inf
+            ),
             check_hygiene(logs, self._open_files, self._memory),
         ]
         if replayed is not None:

@@ -7,15 +7,17 @@ long nobody can write.
 from __future__ import annotations
 
 import asyncio
+import os
 from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
 
 from gaia_grpc.testing.process import PROGRAM
-from tests.chaos.nemesis import possible_faults
+from tests.chaos.nemesis import BY_KIND, possible_faults
 from tests.chaos.report import describe
 from tests.chaos.run import Outcome, Run, broken_program
+from tests.chaos.stream_faults import STREAM_FAULTS
 
 pytestmark = pytest.mark.chaos
 
@@ -65,6 +67,18 @@ async def test_histories_under_faults_are_what_was_promised(
     text = describe(outcome)
     await asyncio.to_thread((directory / "report.txt").write_text, text, encoding="utf-8")
     assert outcome.passed, f"history, logs and report are in {directory}\n{text}"
+
+
+@pytest.mark.parametrize(
+    "kind",
+    [each.kind for each in STREAM_FAULTS] if os.environ.get("GAIA_LONG") else ["kill server"],
+)
+async def test_histories_over_jetstream_are_what_was_promised(kind: str, tmp_path: Path) -> None:
+    seconds = BY_KIND[kind].hold_s[1] + 2.6  # the longest wait and hold of one fault
+    run = Run(1, seconds, kinds=[kind], snapshots=True, judges_time=False, engine="jetstream")
+    outcome = await run.execute(tmp_path)
+    print(describe(outcome))
+    assert outcome.passed
 
 
 @pytest.mark.parametrize(
