@@ -16,9 +16,10 @@
     backup.py                `gaia backup` and `gaia restore`
     demo.py, replay.py       a simulated class, and recorded students; live.py shows the class
     tasks.py                 with task_view, task_policies and dead_letters
-    alerts.py                with alert_replay; classrooms.py with roster_import
+    alerts.py                with alert_replay
+    schools/                 schools and their classrooms
     call.py, bench.py        `gaia call`, with call_request, and `gaia bench`
 
-`sessions.py`, `locks.py`, `classrooms.py`, `metrics.py` and `settings.py` have the command of
+`sessions.py`, `locks.py`, `metrics.py` and `settings.py` have the command of
 their name.
 """

@@ -22,7 +22,7 @@ COMMANDS = {
     "settings": ("settings", "Settings of the cluster."),
     "peers": ("peers", "Members of the cluster."),
     "locks": ("locks", "Locks and their holders."),
-    "classrooms": ("classrooms", "Teachers and students of a classroom."),
+    "classrooms": ("schools.classrooms", "Teachers and students of a classroom."),
     "access": ("access", "People and programs that may use a secure cluster."),
     "audit": ("audit", "Show who read or changed what, oldest first."),
     "web": ("web", "Serve web pages for teachers and operators until Ctrl-C."),

@@ -14,7 +14,7 @@ It uses only the public contracts, so a client in another language can do all of
     retry.py             rules for retries
     rpc_errors.py        gRPC errors as exceptions
     silence.py           finds peers that do not answer any more
-    pages.py             all items of a list call
+    calls/               small calls that travel together, and all pages of a list
     streams.py           streams that continue at another peer
     watches.py           watches of tasks and sessions
 

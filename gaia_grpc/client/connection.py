@@ -19,8 +19,8 @@ import grpc
 from gaia.cluster.v1 import cluster_pb2
 from google.protobuf.message import Message
 
+from gaia_grpc.client.calls.groups import METHODS
 from gaia_grpc.client.channels import PeerSet
-from gaia_grpc.client.groups import METHODS
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.process.home import Loop, require_loop
 from gaia_grpc.client.retry import (

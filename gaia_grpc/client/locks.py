@@ -13,8 +13,8 @@ from typing import Self
 
 from gaia.lock.v1 import lock_pb2
 
+from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
-from gaia_grpc.client.pages import pages
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency, duration
 from gaia_grpc.errors import (
     FailedPreconditionError,

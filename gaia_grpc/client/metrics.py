@@ -16,10 +16,10 @@ from gaia_grpc.client.buffer import (
     URGENT_TYPES,
     MetricsBuffer,
 )
+from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.clock import Clock, SteadyClock
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.counters import MetricsCounters
-from gaia_grpc.client.pages import pages
 from gaia_grpc.client.presets import (
     ComprehensionApp,
     MathApp,

@@ -15,7 +15,7 @@ from gaia.metrics.v1.metrics_pb2_grpc import MetricsServiceStub
 from gaia.session.v1.session_pb2_grpc import SessionServiceStub
 from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
-from gaia_grpc.client.groups import CallGroups
+from gaia_grpc.client.calls.groups import CallGroups
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.common.credentials import Credentials
 

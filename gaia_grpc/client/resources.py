@@ -16,8 +16,8 @@ from gaia.common.v1 import common_pb2
 from gaia.session.v1 import session_pb2
 from google.protobuf.duration_pb2 import Duration
 
+from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
-from gaia_grpc.client.pages import pages
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.rpc_errors import to_gaia_error
 from gaia_grpc.client.streams import watch

@@ -6,8 +6,8 @@ from collections.abc import AsyncIterator, Sequence
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
-from gaia_grpc.client.pages import pages
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 from gaia_grpc.client.task_specs import optional_duration
 

@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator
 
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client.pages import pages
+from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 from gaia_grpc.client.task_policies import TaskPolicies
 from gaia_grpc.client.task_specs import TaskRef, task_id_of

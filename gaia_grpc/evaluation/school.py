@@ -15,7 +15,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.classroom.recordings import RecordedMetric
 from gaia_grpc.client import Client
-from gaia_grpc.client.pages import pages
+from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.evaluation.fitting import RELEASED, Part, fit_weights, inputs_of
 from gaia_grpc.evaluation.logs import App, Log

@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import LOCAL, Client
-from gaia_grpc.client.pages import pages
+from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.errors import FailedPreconditionError, NotFoundError
 from gaia_grpc.web.feeds import Feed, Shape, poll, repeat
 from gaia_grpc.web.messages import plain

@@ -17,7 +17,7 @@ from gaia_grpc.cli.output import (
     print_table,
     time_text,
 )
-from gaia_grpc.cli.roster_import import import_rosters
+from gaia_grpc.cli.schools.roster_import import import_rosters
 from gaia_grpc.errors import ConfigError, UnavailableError
 
 if TYPE_CHECKING:
