@@ -15,9 +15,10 @@ from gaia.school.v1 import school_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.errors import ConfigError
+from gaia_grpc.files.cells import MAX_CELLS, CellEntry, read_cells
 from gaia_grpc.services.schools import directory
 from gaia_grpc.services.schools.cell import Cell, Page
-from gaia_grpc.services.schools.cells_file import MAX_CELLS, CellEntry, read_cells
+from tests.e2e.support import eventually
 from tests.support.served_peer import TIMEOUT_S, ServedPeer, failure_of, serve_peer
 
 SILENT = "127.0.0.1:1"
@@ -132,6 +133,24 @@ async def test_a_school_can_not_be_put_into_two_cells(
         await put(north, "b")
 
 
+@pytest.mark.parametrize("asked", ["put", "find"])
+async def test_a_school_is_known_before_the_next_round_of_questions(
+    asked: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(directory, "ASK_EVERY_S", 3_600.0)
+    monkeypatch.setattr(directory, "NEWS_TIMEOUT_S", TIMEOUT_S)
+    async with platform(tmp_path) as (north, south):
+
+        async def has_asked() -> bool:
+            return (await listed(north))[1].reachable
+
+        await eventually(has_asked, "the first round is over")
+        await put(south, "b")
+        if asked == "put":
+            assert (await failure_of(put(north, "b"))).code is grpc.StatusCode.ALREADY_EXISTS
+        assert await find(north, "b") == "south"
+
+
 async def test_a_school_may_leave_a_cell_that_is_lost(tmp_path: Path) -> None:
     async with platform(tmp_path) as (north, south):
         await put(south, "b")
@@ -205,8 +224,23 @@ async def test_a_cell_takes_changes_by_their_log_index() -> None:
         await cell.refresh()
         known.append("".join(cell.schools))
     assert asked == [(0, ""), (0, "next"), (7, ""), (7, ""), (8, ""), (0, "")]
-    assert known == ["ab", "ab", "abc", "", "d"]
+    assert known == ["ab", "ab", "abc", "d"]
     assert cell.message().school_count == 1
+
+
+async def test_a_late_answer_hides_no_newer_one() -> None:
+    answers = [page("a", index=7), page("a", index=8)]
+    answers[1].schools[0].open = False
+
+    async def ask(request: school_pb2.ListSchoolsRequest) -> Page:
+        answer = answers.pop(0)
+        if answers:
+            await asyncio.sleep(0)
+        return answer
+
+    cell = Cell(CellEntry("north", ()), ask)
+    await asyncio.gather(cell.refresh(), cell.refresh())
+    assert not cell.serves("a")
 
 
 @pytest.mark.parametrize(

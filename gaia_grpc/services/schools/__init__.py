@@ -4,5 +4,4 @@ service.py      SchoolService
 classrooms.py   ClassroomService
 directory.py    finds the cell of a school
 cell.py         one cell: its schools, and whether it answers
-cells_file.py   the file with the addresses of all cells
 """

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable
 from typing import Any, Final
 
@@ -12,7 +13,7 @@ from gaia.school.v1 import school_pb2, school_pb2_grpc
 
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.errors import GaiaError, IdentityRefusedError
-from gaia_grpc.services.schools.cells_file import CellEntry
+from gaia_grpc.files.cells import CellEntry
 
 PAGE: Final = 1_000
 ANSWER_TIMEOUT_S: Final = 5.0
@@ -34,6 +35,11 @@ class Cell:
         """None before the first answer or failure."""
         self._cluster_id = ""
         self._through_index = 0
+        self._refreshing = asyncio.Lock()
+        """Of two at once, the older answer might come last, and hide a change for ever."""
+
+    def serves(self, school_id: str) -> bool:
+        return school_id in self.schools and self.schools[school_id].open
 
     def message(self) -> school_pb2.Cell:
         return school_pb2.Cell(
@@ -53,7 +59,8 @@ class Cell:
         """
         problem = ""
         try:
-            await self._take_changes(consistency)
+            async with self._refreshing:
+                await self._take_changes(consistency)
         except GaiaError as error:
             problem = error.message
         except grpc.aio.AioRpcError as error:
@@ -73,8 +80,9 @@ class Cell:
         if page.cluster_id != self._cluster_id:
             self._cluster_id, self._through_index = page.cluster_id, 0
             self.schools.clear()
-            if request.after_index:
-                return  # The cell was restored. The next refresh takes all of its schools.
+            if request.after_index:  # the cell was restored
+                request.after_index = 0
+                page = await self._ask(request)
         # Another peer may have answered before, and this one may lag behind it.
         through_index = max(self._through_index, page.through_index)
         self._take(page)

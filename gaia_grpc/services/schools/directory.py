@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
@@ -18,17 +19,21 @@ from gaia.school.v1 import school_pb2
 from gaia_grpc.common.file_state import signature
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import AlreadyExistsError, ConfigError, GaiaError
+from gaia_grpc.files.cells import CellEntry, read_cells
 from gaia_grpc.node.api import ReadConsistency, ReplicatedLog
 from gaia_grpc.services.access.caller import SCHOOL
 from gaia_grpc.services.ingress import WRONG_CELL, read
 from gaia_grpc.services.port.error_table import MAX_TEXT_SIZE_BYTES
 from gaia_grpc.services.schools.cell import Cell, Page, RemotePeers
-from gaia_grpc.services.schools.cells_file import CellEntry, read_cells
 
 ASK_EVERY_S = 10.0
 LOOK_EVERY_S = 2.0
 """Time between two looks at the file."""
 READ_TIMEOUT_S: Final = 1.0
+NEWS_TIMEOUT_S: Final = 1.0
+"""So long a call waits for the other cells."""
+SEARCH_EVERY_S = 2.0
+"""Callers with an unknown school make this peer ask all cells at most so often."""
 
 log: structlog.typing.FilteringBoundLogger = structlog.get_logger("services")
 
@@ -44,6 +49,7 @@ class Directory:
         self._cells: dict[str, Cell] = {}
         self._tasks: dict[str, asyncio.Task[None]] = {}
         """One for each other cell, and one for the file."""
+        self._searched_s = float("-inf")
         self._seen: tuple[int, ...] = ()
         self._entries: Mapping[str, CellEntry] = {config.cell: CellEntry(config.cell, ())}
         if self._path is not None:
@@ -96,17 +102,27 @@ class Directory:
             )
         return message
 
+    async def search(self, school_id: str) -> school_pb2.Cell | None:
+        """Like `find`, but asks all cells for an unknown school: it may be a moment old."""
+        found = await self.find(school_id)
+        now_s = asyncio.get_running_loop().time()
+        if found is not None or now_s - self._searched_s < SEARCH_EVERY_S:
+            return found
+        self._searched_s = now_s
+        await self._ask_others()
+        return await self.find(school_id)
+
     async def check_free(self, school_id: str) -> None:
         """Raises `AlreadyExistsError` if another cell serves the school and says so now.
 
         A cell that does not answer may be lost for ever, so its schools may go elsewhere.
         """
-        for cell in list(self._cells.values()):
-            known = cell.schools.get(school_id)
-            if cell.entry.cell_id == self.own_id or known is None or not known.open:
-                continue
-            if await cell.refresh(common_pb2.CONSISTENCY_LINEARIZABLE) and (
-                cell.schools[school_id].open
+        await self._ask_others()
+        for cell in self._others():
+            if (
+                cell.serves(school_id)
+                and await cell.refresh(common_pb2.CONSISTENCY_LINEARIZABLE)
+                and cell.serves(school_id)
             ):
                 raise AlreadyExistsError(
                     f"the cell {cell.entry.cell_id} serves the school {school_id}: close it there "
@@ -124,6 +140,8 @@ class Directory:
         if cell is None:
             return
         error.metadata["cell_id"] = cell.cell_id
+        if cell.cell_id != self.own_id:
+            error.message += f"; its cell is {cell.cell_id}"
         addresses = ""
         for address in cell.client_addresses:
             longer = f"{addresses},{address}" if addresses else address
@@ -134,6 +152,15 @@ class Directory:
             error.metadata["addresses"] = addresses
 
     # --- the other cells
+
+    def _others(self) -> list[Cell]:
+        return [cell for cell_id, cell in self._cells.items() if cell_id != self.own_id]
+
+    async def _ask_others(self) -> None:
+        with suppress(TimeoutError):
+            async with asyncio.timeout(NEWS_TIMEOUT_S), asyncio.TaskGroup() as group:
+                for cell in self._others():
+                    group.create_task(cell.refresh(common_pb2.CONSISTENCY_LINEARIZABLE))
 
     async def _ask_own(self, request: school_pb2.ListSchoolsRequest) -> Page:
         query = query_pb2.Query(list_schools=request)

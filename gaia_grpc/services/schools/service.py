@@ -23,7 +23,7 @@ class SchoolService(school_pb2_grpc.SchoolServiceServicer):
         self, request: school_pb2.FindSchoolRequest, context: Context
     ) -> school_pb2.FindSchoolResponse:
         self._ingress.check(request)
-        cell = await self._directory.find(request.school_id)
+        cell = await self._directory.search(request.school_id)
         if cell is None:
             raise NotFoundError(f"no cell is known to serve the school {request.school_id}")
         return school_pb2.FindSchoolResponse(cell=cell)

@@ -23,11 +23,12 @@ from gaia_grpc.state.base.timestamps import timestamp
 ENDING: Final = frozenset(
     {
         "record_heartbeats", "deregister_session", "extend_claim", "complete_tasks", "fail_task",
-        "release_task", "renew_lock", "release_lock",
+        "release_task", "release_lock",
     }
 )  # fmt: skip
 """Commands that end what a school began here. They are served after it has moved, because no other
-cell knows its tasks, sessions and locks."""
+cell knows its tasks, sessions and locks. No lock is renewed, since the new cell gives out the same
+names."""
 
 
 @dataclass(frozen=True, slots=True)

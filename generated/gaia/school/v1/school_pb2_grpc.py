@@ -41,7 +41,7 @@ class SchoolServiceStub(object):
     To move a school:
     1. Copy its classrooms into the new cell by PutClassroom without `gaia-school`. So the rosters are
     there when the first metrics come.
-    2. CloseSchool in the old cell, then PutSchool in the new one.
+    2. CloseSchool in the old cell. Once the school's locks there have ended, PutSchool in the new one.
     3. Copy the classrooms again, now with `gaia-school`. This brings the last changes, and gives the
     classrooms to the school.
 
@@ -99,7 +99,7 @@ class SchoolServiceServicer(object):
     To move a school:
     1. Copy its classrooms into the new cell by PutClassroom without `gaia-school`. So the rosters are
     there when the first metrics come.
-    2. CloseSchool in the old cell, then PutSchool in the new one.
+    2. CloseSchool in the old cell. Once the school's locks there have ended, PutSchool in the new one.
     3. Copy the classrooms again, now with `gaia-school`. This brings the last changes, and gives the
     classrooms to the school.
 
@@ -135,9 +135,9 @@ class SchoolServiceServicer(object):
     def CloseSchool(self, request, context):
         """CloseSchool ends the service for a school, and says to which cell it moves. From then on calls
         that name the school are refused, and its watches and subscriptions end within their interval.
-        Only what the school began here may end here: heartbeats, and calls with a claim or fencing
-        token, are still served. So is a repeated call that was applied before. Without `gaia-school`
-        the school's history and alerts stay readable.
+        Only what the school began here may end here: heartbeats, calls with a claim token, and
+        ReleaseLock are still served, but not RenewLock. So is a repeated call that was applied before.
+        Without `gaia-school` the school's history and alerts stay readable.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -202,7 +202,7 @@ class SchoolService(object):
     To move a school:
     1. Copy its classrooms into the new cell by PutClassroom without `gaia-school`. So the rosters are
     there when the first metrics come.
-    2. CloseSchool in the old cell, then PutSchool in the new one.
+    2. CloseSchool in the old cell. Once the school's locks there have ended, PutSchool in the new one.
     3. Copy the classrooms again, now with `gaia-school`. This brings the last changes, and gives the
     classrooms to the school.
 

@@ -42,7 +42,7 @@ class SchoolServiceStub:
     To move a school:
     1. Copy its classrooms into the new cell by PutClassroom without `gaia-school`. So the rosters are
        there when the first metrics come.
-    2. CloseSchool in the old cell, then PutSchool in the new one.
+    2. CloseSchool in the old cell. Once the school's locks there have ended, PutSchool in the new one.
     3. Copy the classrooms again, now with `gaia-school`. This brings the last changes, and gives the
        classrooms to the school.
 
@@ -69,9 +69,9 @@ class SchoolServiceStub:
     CloseSchool: _grpc.UnaryUnaryMultiCallable[_school_pb2.CloseSchoolRequest, _school_pb2.CloseSchoolResponse]
     """CloseSchool ends the service for a school, and says to which cell it moves. From then on calls
     that name the school are refused, and its watches and subscriptions end within their interval.
-    Only what the school began here may end here: heartbeats, and calls with a claim or fencing
-    token, are still served. So is a repeated call that was applied before. Without `gaia-school`
-    the school's history and alerts stay readable.
+    Only what the school began here may end here: heartbeats, calls with a claim token, and
+    ReleaseLock are still served, but not RenewLock. So is a repeated call that was applied before.
+    Without `gaia-school` the school's history and alerts stay readable.
     """
     ListCells: _grpc.UnaryUnaryMultiCallable[_school_pb2.ListCellsRequest, _school_pb2.ListCellsResponse]
     """ListCells returns all cells that the answering peer was told, with what it last heard of them."""
@@ -93,7 +93,7 @@ class SchoolServiceAsyncStub(SchoolServiceStub):
     To move a school:
     1. Copy its classrooms into the new cell by PutClassroom without `gaia-school`. So the rosters are
        there when the first metrics come.
-    2. CloseSchool in the old cell, then PutSchool in the new one.
+    2. CloseSchool in the old cell. Once the school's locks there have ended, PutSchool in the new one.
     3. Copy the classrooms again, now with `gaia-school`. This brings the last changes, and gives the
        classrooms to the school.
 
@@ -117,9 +117,9 @@ class SchoolServiceAsyncStub(SchoolServiceStub):
     CloseSchool: _aio.UnaryUnaryMultiCallable[_school_pb2.CloseSchoolRequest, _school_pb2.CloseSchoolResponse]  # type: ignore[assignment]
     """CloseSchool ends the service for a school, and says to which cell it moves. From then on calls
     that name the school are refused, and its watches and subscriptions end within their interval.
-    Only what the school began here may end here: heartbeats, and calls with a claim or fencing
-    token, are still served. So is a repeated call that was applied before. Without `gaia-school`
-    the school's history and alerts stay readable.
+    Only what the school began here may end here: heartbeats, calls with a claim token, and
+    ReleaseLock are still served, but not RenewLock. So is a repeated call that was applied before.
+    Without `gaia-school` the school's history and alerts stay readable.
     """
     ListCells: _aio.UnaryUnaryMultiCallable[_school_pb2.ListCellsRequest, _school_pb2.ListCellsResponse]  # type: ignore[assignment]
     """ListCells returns all cells that the answering peer was told, with what it last heard of them."""
@@ -140,7 +140,7 @@ class SchoolServiceServicer:
     To move a school:
     1. Copy its classrooms into the new cell by PutClassroom without `gaia-school`. So the rosters are
        there when the first metrics come.
-    2. CloseSchool in the old cell, then PutSchool in the new one.
+    2. CloseSchool in the old cell. Once the school's locks there have ended, PutSchool in the new one.
     3. Copy the classrooms again, now with `gaia-school`. This brings the last changes, and gives the
        classrooms to the school.
 
@@ -182,9 +182,9 @@ class SchoolServiceServicer:
     ) -> _typing.Union[_school_pb2.CloseSchoolResponse, _abc.Awaitable[_school_pb2.CloseSchoolResponse]]:
         """CloseSchool ends the service for a school, and says to which cell it moves. From then on calls
         that name the school are refused, and its watches and subscriptions end within their interval.
-        Only what the school began here may end here: heartbeats, and calls with a claim or fencing
-        token, are still served. So is a repeated call that was applied before. Without `gaia-school`
-        the school's history and alerts stay readable.
+        Only what the school began here may end here: heartbeats, calls with a claim token, and
+        ReleaseLock are still served, but not RenewLock. So is a repeated call that was applied before.
+        Without `gaia-school` the school's history and alerts stay readable.
         """
 
     def ListCells(

@@ -34,7 +34,7 @@ class CellEntry:
     """Only of a secure cell."""
 
 
-def read_cells(path: Path, own_cell: str) -> Mapping[str, CellEntry]:
+def read_cells(path: Path, own_cell: str | None = None) -> Mapping[str, CellEntry]:
     """Returns the cells by name, sorted. Raises `ConfigError` that names the line or key."""
     from gaia_grpc.files.text import read_text  # few peers have such a file
 
@@ -54,7 +54,7 @@ def read_cells(path: Path, own_cell: str) -> Mapping[str, CellEntry]:
         raise ConfigError(f'{path}: needs a table [cells] with lines like north = ["HOST:PORT"]')
     if len(cells) > MAX_CELLS:
         raise ConfigError(f"{path}: has {len(cells)} cells, at most {MAX_CELLS} are allowed")
-    if own_cell not in cells:
+    if own_cell is not None and own_cell not in cells:
         raise ConfigError(f"{path}: has no cell {own_cell!r}, which --cell names")
     return {name: _entry(path, name, cells[name]) for name in sorted(cells)}
 
