@@ -194,6 +194,12 @@ class FailedPreconditionError(DomainError):
     reason = "FAILED_PRECONDITION"
 
 
+class WrongCellError(FailedPreconditionError):
+    """The cell does not serve the school. If another one does, metadata has its `cell_id`."""
+
+    reason = "WRONG_CELL"
+
+
 class StaleClaimError(FailedPreconditionError):
     """The claim token is not the current one; metadata names the owner of the task."""
 

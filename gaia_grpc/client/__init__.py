@@ -6,6 +6,7 @@ It uses only the public contracts, so a client in another language can do all of
     tasks.py             TaskService, with task_reads, task_policies, task_results and task_specs
     resources.py         SessionService and ClusterService
     locks.py, alerts.py, classrooms.py, metrics.py    the other services
+    cells/               SchoolService, and a client that follows its school from cell to cell
     codecs.py            payloads and results as bytes or JSON
 
     connection.py        every call: deadlines, redirects, retries
@@ -41,6 +42,7 @@ from gaia_grpc.client.alerts import AlertListener, AlertsApi
 from gaia_grpc.client.attempts import WorkerCounters
 from gaia_grpc.client.blocking import BlockingClient, connect_blocking
 from gaia_grpc.client.buffer import MetricsBuffer
+from gaia_grpc.client.cells.api import SchoolsApi
 from gaia_grpc.client.classrooms import ClassroomsApi
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import BYTES, JSON, Codec
@@ -106,6 +108,7 @@ __all__ = [
     "ReadingApp",
     "Release",
     "Retry",
+    "SchoolsApi",
     "SessionsApi",
     "Spool",
     "StateWatch",

@@ -27,6 +27,7 @@ from gaia_grpc.client.blocking_handles import (
     BlockingLock,
     watching,
 )
+from gaia_grpc.client.cells.api import SchoolsApi
 from gaia_grpc.client.classrooms import ClassroomsApi
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import BYTES, Codec
@@ -174,6 +175,16 @@ class BlockingClassrooms(Facade[ClassroomsApi]):
     delete_student_data = blocking(ClassroomsApi.delete_student_data)
 
 
+class BlockingSchools(Facade[SchoolsApi]):
+    """See `SchoolsApi`."""
+
+    put = blocking(SchoolsApi.put)
+    close = blocking(SchoolsApi.close)
+    find = blocking(SchoolsApi.find)
+    cells = blocking(SchoolsApi.cells)
+    list = listing(SchoolsApi.list)
+
+
 class BlockingCluster(Facade[ClusterApi]):
     """See `ClusterApi`."""
 
@@ -239,6 +250,7 @@ class BlockingClient(Closing[Client]):
         self.alerts = BlockingAlerts(portal, inner.alerts)
         self.locks = BlockingLocks(portal, inner.locks)
         self.classrooms = BlockingClassrooms(portal, inner.classrooms)
+        self.schools = BlockingSchools(portal, inner.schools)
         self.cluster = BlockingCluster(portal, inner.cluster)
 
     worker = wrapped(Worker, BlockingWorker)

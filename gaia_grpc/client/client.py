@@ -8,6 +8,7 @@ from types import TracebackType
 from typing import Any, Self
 
 from gaia_grpc.client.alerts import AlertsApi
+from gaia_grpc.client.cells.api import SchoolsApi
 from gaia_grpc.client.classrooms import ClassroomsApi
 from gaia_grpc.client.clock import Clock
 from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
@@ -38,6 +39,7 @@ class Client:
         self.metrics = MetricsApi(connection, clock)
         self.alerts = AlertsApi(connection)
         self.classrooms = ClassroomsApi(connection)
+        self.schools = SchoolsApi(connection)
         self.cluster = ClusterApi(connection)
 
     @classmethod
@@ -46,6 +48,7 @@ class Client:
         targets: str | Iterable[str] | None = None,
         *,
         credentials: str | os.PathLike[str] | None = None,
+        school: str | None = None,
         client_id: str | None = None,
         timeout: float = DEFAULT_TIMEOUT_S,
         attempt_timeout: float = DEFAULT_ATTEMPT_TIMEOUT_S,
@@ -62,6 +65,8 @@ class Client:
                 others. By default those in GAIA_CLUSTER, then those in the credentials file.
             credentials: file with the CA and token of a secure cluster, by default the one that
                 GAIA_CREDENTIALS names. With an empty name the client connects without TLS.
+            school: on a platform of many cells, the school that all calls are for. The client finds
+                its cell and follows it when it moves; with credentials it stays in their cell.
             client_id: scope of the request ids; by default a new one.
             timeout: default time for a call in seconds, over all its attempts.
             attempt_timeout: default time for one attempt in seconds.
@@ -73,6 +78,7 @@ class Client:
         Raises:
             ConfigError: an address or the credentials file is malformed, or no address is known.
             UnavailableError: no peer answers; raised by `async with` and `await`.
+            WrongCellError: no cell serves the school; raised by them too.
         """
         found = find_credentials(credentials)
         if targets is None:
@@ -84,6 +90,10 @@ class Client:
             attempt_timeout=attempt_timeout,
             credentials=found,
         )
+        if school is not None:
+            from gaia_grpc.client.cells.connection import SchoolConnection
+
+            connection = SchoolConnection(connection, school, secure=found is not None)
         return cls(connection, connect_timeout=connect_timeout, clock=clock)
 
     async def open(self) -> Self:

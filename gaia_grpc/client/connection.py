@@ -13,7 +13,7 @@ import copy
 import random
 import uuid
 from collections.abc import Callable, Iterable
-from typing import Any, TypeVar
+from typing import Any, Generic, TypeVar
 
 import grpc
 from gaia.cluster.v1 import cluster_pb2
@@ -41,6 +41,7 @@ Response = TypeVar("Response", bound=Message)
 UnaryMethod = Callable[[Peer], grpc.aio.UnaryUnaryMultiCallable[Request, Response]]
 
 CLIENT_KEY = "gaia-client"
+SCHOOL_KEY = "gaia-school"
 REQUEST_ID = "request_id"
 MIN_ATTEMPT_S = 0.005
 MIN_RETRY_S = 0.25
@@ -48,7 +49,22 @@ MIN_RETRY_S = 0.25
 the attempt would only turn "definitely not applied" into an unknown outcome."""
 LEADER_WAIT_S = 0.3
 """A new client waits so long for the leader; meanwhile and after that, other peers forward."""
-READ_PREFIXES = ("Get", "List", "Score", "Explain")
+READ_PREFIXES = ("Get", "List", "Score", "Explain", "Find", "Watch")
+
+
+class Way(Generic[Request]):
+    """Where a request goes, and in which form. Without a school there is only one cluster."""
+
+    def __init__(self, connection: Connection, request: Request) -> None:
+        self.connection = connection
+        self.request = request
+
+    def arrived(self, answer: Message) -> None:
+        """Makes an answer ready for the caller."""
+
+    def leads_on(self, failure: GaiaError) -> bool:
+        """Notes a failure; returns whether it is a refusal after which another way may work."""
+        return False
 
 
 class Connection:
@@ -75,6 +91,8 @@ class Connection:
         self._peers: PeerSet | None = None
         self._loop: Loop | None = None
         self._closed = False
+        self._owner: Connection | None = None
+        """The connection whose channels this one uses."""
 
     @property
     def peers(self) -> PeerSet:
@@ -90,11 +108,23 @@ class Connection:
         A program that serves several people calls for each with the own token. Close only the first
         connection.
         """
+        others = [each for each in self.metadata if each[0] != HEADER]
+        return self.with_metadata((*others, (HEADER, f"Bearer {token}")))
+
+    def with_metadata(self, metadata: tuple[tuple[str, str], ...]) -> Connection:
+        """Returns a connection over the same channels whose calls have other headers."""
         self._peers = self.peers
         twin = copy.copy(self)
-        others = [each for each in self.metadata if each[0] != HEADER]
-        twin.metadata = (*others, (HEADER, f"Bearer {token}"))
+        twin.metadata, twin._owner = metadata, self._owner or self
         return twin
+
+    def staying(self) -> Connection:
+        """Returns a connection that stays in the present cell, also if its school moves."""
+        return self
+
+    async def way(self, request: Request) -> Way[Request]:
+        """Returns where to open a stream."""
+        return Way(self, request)
 
     @property
     def addresses(self) -> tuple[str, ...]:
@@ -103,7 +133,7 @@ class Connection:
 
     def require_open(self) -> None:
         """Raises an error if the client is closed, or is used in another process or loop."""
-        if self._closed:
+        if (self._owner or self)._closed:
             raise UnavailableError("the client is closed")
         self._loop = require_loop(self._loop)
 

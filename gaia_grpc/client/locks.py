@@ -22,6 +22,7 @@ from gaia_grpc.errors import (
     LockHeldError,
     LockLostError,
     StaleLockError,
+    WrongCellError,
 )
 
 MAX_WAIT_S = 60.0
@@ -168,7 +169,7 @@ class HeldLock:
         """Set as soon as the lock is lost, or may be."""
         self.last_error: GaiaError | None = None
         """The latest error of a renewal or of the release."""
-        self._connection = connection
+        self._connection = self._granting = connection
         self._api = api
         self._lease = lease
         self._wait = wait
@@ -242,6 +243,8 @@ class HeldLock:
                 self.name, owner=self.owner, lease=self._lease, wait=wait_s
             )
             if answer.acquired:
+                # In another cell the same token may be somebody else's.
+                self._granting = self._connection.staying()
                 self._hold(answer.lock, sent_s)
                 # After a wait, the start of the lease is unknown. A renewal starts a new one.
                 late = loop.time() - sent_s > self._lease_s / RENEWALS_PER_LEASE
@@ -290,13 +293,13 @@ class HeldLock:
             )
             try:
                 async with asyncio.timeout(left_s):
-                    answer = await self._connection.call(
+                    answer = await self._granting.call(
                         lambda peer: peer.locks.RenewLock,
                         request,
                         timeout=left_s,
                         before_attempt=note,
                     )
-            except StaleLockError as stale:
+            except (StaleLockError, WrongCellError) as stale:
                 self.last_error = stale
                 return False
             except TimeoutError:
@@ -313,7 +316,7 @@ class HeldLock:
         """Releases even a lock that seems lost: others should not wait until its lease expires."""
         timeout_s = max(self.lease_left, MIN_RELEASE_S)
         try:
-            await self._api.release(self.lock, timeout=timeout_s)
+            await LocksApi(self._granting).release(self.lock, timeout=timeout_s)
         except StaleLockError as stale:
             self.last_error = stale
             self.lost.set()

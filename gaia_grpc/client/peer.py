@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 import grpc
@@ -26,6 +27,7 @@ if TYPE_CHECKING:  # the asyncio views of the stubs exist only as types
     from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceAsyncStub
     from gaia.lock.v1.lock_pb2_grpc import LockServiceAsyncStub
     from gaia.metrics.v1.metrics_pb2_grpc import MetricsServiceAsyncStub
+    from gaia.school.v1.school_pb2_grpc import SchoolServiceAsyncStub
     from gaia.session.v1.session_pb2_grpc import SessionServiceAsyncStub
     from gaia.task.v1.task_pb2_grpc import TaskServiceAsyncStub
 
@@ -64,3 +66,11 @@ class Peer:
         self.sessions: SessionServiceAsyncStub = SessionServiceStub(calls)
         self.tasks: TaskServiceAsyncStub = TaskServiceStub(calls)
         self.groups = CallGroups(BatchServiceStub(calls))
+        self._calls = calls
+
+    @cached_property
+    def schools(self) -> SchoolServiceAsyncStub:
+        """Made on first use, since most programs need not load its contract."""
+        from gaia.school.v1.school_pb2_grpc import SchoolServiceStub
+
+        return SchoolServiceStub(self._calls)

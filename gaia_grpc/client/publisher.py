@@ -25,6 +25,7 @@ from gaia_grpc.errors import (
     PermissionDeniedError,
     ResourceExhaustedError,
     UnauthenticatedError,
+    WrongCellError,
 )
 
 MAX_CALL_BATCHES = 500
@@ -221,7 +222,8 @@ class MetricsPublisher:
             batch.owner.settled(batch.message, result)
 
     def _call_failed(self, taken: Taken, batches: list[SealedBatch], error: GaiaError) -> None:
-        refused = isinstance(error, DomainError) and not isinstance(error, ResourceExhaustedError)
+        passing = isinstance(error, ResourceExhaustedError | WrongCellError)
+        refused = isinstance(error, DomainError) and not passing
         denied = isinstance(error, PermissionDeniedError)
         if denied and error.instance_reason in NO_RIGHT and len(batches) == 1:
             self._hold(taken[0][0], error)

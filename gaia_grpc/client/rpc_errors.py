@@ -32,6 +32,7 @@ from gaia_grpc.errors import (
     UnauthenticatedError,
     UnavailableError,
     UnimplementedError,
+    WrongCellError,
 )
 
 DETAILS_KEY = "grpc-status-details-bin"
@@ -52,6 +53,7 @@ _BY_REASON: dict[str, type[GaiaError]] = {
         StaleClaimError,
         StaleLockError,
         UnavailableError,
+        WrongCellError,
     )
 }
 

@@ -148,11 +148,16 @@ class SessionKeeper:
         """Returns whether `session` is the latest and, as far as the worker knows, alive."""
         return self.session is session and not self._registering.locked()
 
-    async def register_again(self, lost: session_pb2.Session) -> None:
-        """Registers again after the cluster has rejected `lost`; retries until it succeeds."""
+    async def register_again(self, lost: session_pb2.Session, *, moved: bool = False) -> None:
+        """Registers again after the cluster has rejected `lost`; retries until it succeeds.
+
+        If the school has `moved`, the session still lives in the old cell, and is ended there.
+        """
         async with self._registering:
-            if self.session is not None and self.session.incarnation != lost.incarnation:
+            if self.session is not None and self.session is not lost:
                 return
+            if moved:
+                await self.deregister()
             for attempt in self._attempts():
                 attempt.claim.lose("the session failed, its claims went back")
             tries = 0
@@ -168,9 +173,8 @@ class SessionKeeper:
                     self._counters.note(error)
                     await asyncio.sleep(backoff_s(tries, self._draw))
                 else:
-                    LOG.warning(
-                        "worker %s lost its session and registered again", self._registration.name
-                    )
+                    cause = "followed its school" if moved else "lost its session"
+                    LOG.warning("worker %s %s and registered again", self._registration.name, cause)
                     return
 
 

@@ -17,7 +17,7 @@ from typing import Any, Generic, Self, TypeVar, cast
 import grpc
 from google.protobuf.message import Message
 
-from gaia_grpc.client.connection import Connection
+from gaia_grpc.client.connection import Connection, Way
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.retry import Attempts, Next
 from gaia_grpc.client.rpc_errors import to_gaia_error
@@ -55,6 +55,8 @@ class ResumableStream(Generic[Request, Response]):
             address: the peer to ask first; by default the one that calls go to.
         """
         self._connection = connection
+        self._way: Way[Request] | None = None
+        """That of the last connect."""
         self._method = method
         self._make_request = make_request
         self._silence = silence
@@ -121,16 +123,20 @@ class ResumableStream(Generic[Request, Response]):
                 return None
 
     def _open(self) -> None:
-        peers = self._connection.peers
-        peer = peers.preferred if self._address is None else peers.get(self._address)
-        self._address = peer.address
-        self._begin_read(self._connect(peer), max(FIRST_MESSAGE_S, self._silence))
+        self._connection.require_open()
+        self._begin_read(self._connect(), max(FIRST_MESSAGE_S, self._silence))
 
-    async def _connect(self, peer: Peer) -> Response | None:
+    async def _connect(self) -> Response | None:
         """Opens the stream and returns its first message."""
-        await self._connection.peers.require(peer)
+        way = await self._connection.way(self._make_request())
+        peers = way.connection.peers
+        if self._way is not None and self._way.connection.peers is not peers:
+            self._address = None  # it belongs to the cell that the school has left
+        peer = peers.preferred if self._address is None else peers.get(self._address)
+        self._way, self._address = way, peer.address
+        await peers.require(peer)
         # The RPC has no deadline, since a watch may last for days. `silence` is its limit instead.
-        rpc = self._method(peer)(self._make_request(), metadata=self._connection.metadata)
+        rpc = self._method(peer)(way.request, metadata=way.connection.metadata)
         self._rpc = rpc
         return await _read_one(rpc)
 
@@ -151,15 +157,16 @@ class ResumableStream(Generic[Request, Response]):
         except grpc.aio.AioRpcError as error:
             await self._fail(to_gaia_error(error), error)
             return None
-        except UnavailableError as error:
+        except GaiaError as error:
             await self._fail(error, None)
             return None
-        if message is None or self._rpc is None:
+        if message is None or self._rpc is None or self._way is None:
             await self._fail(OutcomeUnknownError("the peer ended the stream"), None)
             return None
         self._attempts = Attempts(self._connection.draw)
         self._failing_since = None
         self._begin_read(_read_one(self._rpc), self._silence)
+        self._way.arrived(message)
         return message
 
     async def _fail(self, failure: GaiaError, cause: grpc.aio.AioRpcError | None) -> None:
@@ -173,6 +180,8 @@ class ResumableStream(Generic[Request, Response]):
             # A call gives up after several internal errors of a peer. A stream can continue from
             # its cursor at another one.
             step = Next.OTHER_PEER
+        if self._way is not None and self._way.leads_on(failure):
+            step = Next.SAME_PEER
         if step is Next.RAISE:
             raise failure from cause
         if self._timeout is not None and now - self._failing_since >= self._timeout:
@@ -181,8 +190,8 @@ class ResumableStream(Generic[Request, Response]):
             ) from cause
         self.reconnects += 1
         fresh = False
-        if step is not Next.SAME_PEER and self._address is not None:
-            peers = self._connection.peers
+        if step is not Next.SAME_PEER and self._way is not None and self._address is not None:
+            peers = self._way.connection.peers
             if step is Next.SILENT_PEER:
                 peers.get(self._address).failed_at = now
             others = peers.after(self._address)

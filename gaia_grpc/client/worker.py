@@ -35,6 +35,7 @@ from gaia_grpc.errors import (
     FailedPreconditionError,
     GaiaError,
     OutcomeUnknownError,
+    WrongCellError,
 )
 
 Result: TypeAlias = bytes | None
@@ -351,6 +352,11 @@ class Worker:
             self.counters.note(error)
             if error.instance_reason in SESSION_LOST:
                 await self._keeper.register_again(call.session)
+            elif isinstance(error, WrongCellError):
+                # Claims are valid in the old cell only, and need their session until they end.
+                if self._running:
+                    await asyncio.wait(set(self._running))
+                await self._keeper.register_again(call.session, moved=True)
             elif error.instance_reason == "SESSION_DEGRADED":
                 self._keeper.beat_now.set()
             elif isinstance(error, DomainError):

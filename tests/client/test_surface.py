@@ -9,6 +9,7 @@ from gaia.classroom.v1 import classroom_pb2
 from gaia.cluster.v1 import cluster_pb2
 from gaia.lock.v1 import lock_pb2
 from gaia.metrics.v1 import metrics_pb2
+from gaia.school.v1 import school_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 from google.protobuf.descriptor import FileDescriptor
@@ -47,6 +48,7 @@ def test_the_public_names_are_pinned() -> None:
         "ReadingApp",
         "Release",
         "Retry",
+        "SchoolsApi",
         "SessionsApi",
         "Spool",
         "StateWatch",
@@ -71,6 +73,7 @@ def test_the_public_names_are_pinned() -> None:
         ("cluster", cluster_pb2.DESCRIPTOR),
         ("locks", lock_pb2.DESCRIPTOR),
         ("metrics", metrics_pb2.DESCRIPTOR),
+        ("schools", school_pb2.DESCRIPTOR),
         ("sessions", session_pb2.DESCRIPTOR),
         ("tasks", task_pb2.DESCRIPTOR),
     ],

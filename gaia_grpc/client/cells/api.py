@@ -1,0 +1,76 @@
+"""SchoolService: typed calls. Each loads the contract itself, since most programs make none."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Sequence
+from typing import TYPE_CHECKING
+
+from gaia_grpc.client.calls.pages import pages
+from gaia_grpc.client.connection import Connection
+from gaia_grpc.client.resources import LINEARIZABLE, Consistency
+
+if TYPE_CHECKING:
+    from gaia.school.v1 import school_pb2
+
+
+class SchoolsApi:
+    """Calls of SchoolService. "This cell" is the one that the client's calls go to."""
+
+    def __init__(self, connection: Connection) -> None:
+        self._connection = connection
+
+    async def put(
+        self, school_id: str, *, request_id: str = "", timeout: float | None = None
+    ) -> school_pb2.PutSchoolResponse:
+        """Makes this cell serve a school; raises `AlreadyExistsError` if another one does."""
+        from gaia.school.v1.school_pb2 import PutSchoolRequest
+
+        return await self._connection.call(
+            lambda peer: peer.schools.PutSchool,
+            PutSchoolRequest(school_id=school_id, request_id=request_id),
+            timeout=timeout,
+        )
+
+    async def close(
+        self, school_id: str, *, to: str = "", request_id: str = "", timeout: float | None = None
+    ) -> school_pb2.CloseSchoolResponse:
+        """Ends this cell's service for a school. Its clients go on in the cell `to`."""
+        from gaia.school.v1.school_pb2 import CloseSchoolRequest
+
+        return await self._connection.call(
+            lambda peer: peer.schools.CloseSchool,
+            CloseSchoolRequest(school_id=school_id, to_cell_id=to, request_id=request_id),
+            timeout=timeout,
+        )
+
+    async def find(self, school_id: str, *, timeout: float | None = None) -> school_pb2.Cell:
+        """Returns the cell in which a school lives, or to which it moves.
+
+        Raises `NotFoundError` if there is none.
+        """
+        from gaia.school.v1.school_pb2 import FindSchoolRequest
+
+        answer = await self._connection.call(
+            lambda peer: peer.schools.FindSchool,
+            FindSchoolRequest(school_id=school_id),
+            timeout=timeout,
+        )
+        return answer.cell
+
+    async def cells(self, *, timeout: float | None = None) -> Sequence[school_pb2.Cell]:
+        """Returns all cells by name; none if the peers have no file of cells."""
+        from gaia.school.v1.school_pb2 import ListCellsRequest
+
+        answer = await self._connection.call(
+            lambda peer: peer.schools.ListCells, ListCellsRequest(), timeout=timeout
+        )
+        return answer.cells
+
+    def list(
+        self, *, page_size: int = 1_000, consistency: Consistency = LINEARIZABLE
+    ) -> AsyncIterator[school_pb2.School]:
+        """Yields the schools of this cell by id, also those that it has closed."""
+        from gaia.school.v1.school_pb2 import ListSchoolsRequest
+
+        request = ListSchoolsRequest(page_size=page_size, consistency=consistency)
+        return pages(self._connection, lambda peer: peer.schools.ListSchools, request, "schools")
