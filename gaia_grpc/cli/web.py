@@ -19,6 +19,15 @@ Also = Annotated[
         "--also", metavar="URL,...", help="Other web processes, where pages go on if this ends."
     ),
 ]
+WithCells = Annotated[
+    str,
+    typer.Option(
+        "--with-cells",
+        envvar="GAIA_WEB_CELLS",
+        metavar="CELL,...",
+        help="Other cells in which the same teachers have classes.",
+    ),
+]
 TlsCert = Annotated[
     Path | None,
     typer.Option("--tls-cert", metavar="FILE", help="Certificate of the pages, for https."),
@@ -44,6 +53,7 @@ def web(
     tls_cert: TlsCert = None,
     tls_key: TlsKey = None,
     insecure: Insecure = False,
+    with_cells: WithCells = "",
 ) -> None:
     """Serve web pages for teachers and operators until Ctrl-C."""
     from gaia_grpc.cli.connect import tls_mismatch
@@ -55,6 +65,7 @@ def web(
         WebConfig,
         check_listen,
         link_lines,
+        parse_cells,
         parse_origins,
     )
 
@@ -66,6 +77,7 @@ def web(
         parse_origins("--also", also),
         (tls_cert, tls_key) if tls_cert and tls_key else None,
         insecure,
+        parse_cells(with_cells, secure=find_credentials(None) is not None),
     )
     if not has_extra():
         raise StartupError(MISSING_EXTRA)

@@ -5,6 +5,7 @@
     certificate.py   TLS, where it has files for it
     app.py           addresses, files and security headers
     site.py          what all sockets share
+    cells.py         client, pulse and feeds of each cell
     access.py        tokens: who may see what
     pulse.py         whether the cluster answers, and its time
 
@@ -18,6 +19,7 @@
         main.js      chooses the page by the address
         socket.js    the socket's client: reconnects, goes on at its cursor, keeps actions
         access.js    the token of a link
+        cell.js      the cell that a page shows
         class.js     /class/ID and /class/ID/STUDENT
         vendor/      Preact, htm and signals, unchanged
 

@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 import structlog
 
 from gaia_grpc.common.addresses import is_loopback, is_wildcard, split_address
+from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.web.access import OPERATOR, TEACHER, Tokens
 
@@ -35,6 +36,8 @@ class WebConfig:
     """Files with the certificate and its key; without them the pages speak no TLS."""
     insecure: bool = False
     """Whether a proxy in front of the pages adds TLS."""
+    cells: Sequence[str] = ()
+    """Names of other cells that the pages show too."""
 
 
 def check_listen(text: str) -> str:
@@ -44,6 +47,19 @@ def check_listen(text: str) -> str:
     except ConfigError as error:
         raise ConfigError(f"--listen: {error}") from error
     return text
+
+
+def parse_cells(text: str, *, secure: bool) -> tuple[str, ...]:
+    """Returns the names in "CELL,CELL". Raises `ConfigError`."""
+    names = tuple(sorted({each.strip() for each in text.split(",")} - {""}))
+    for name in names:
+        if not is_plain_id(name):
+            raise ConfigError(f"--with-cells: the name {name!r} {PLAIN_RULE}")
+    if names and secure:
+        raise ConfigError(
+            "--with-cells: a token is valid in one secure cell only; start `gaia web` for each"
+        )
+    return names
 
 
 def parse_origins(option: str, text: str) -> tuple[str, ...]:

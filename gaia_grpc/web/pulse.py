@@ -53,6 +53,7 @@ class Pulse:
         self._known = asyncio.Event()
         self.clock = LogClock()
         self.cluster_id = ""
+        self.cell_id = ""
 
     async def run(self) -> None:
         """Follows the status until it is cancelled."""
@@ -68,7 +69,7 @@ class Pulse:
             status = update.status
             self._heard_at = time.monotonic()
             self._writable = status.writable
-            self.cluster_id = status.cluster_id
+            self.cluster_id, self.cell_id = status.cluster_id, status.cell_id
             self.clock.observe(status.elapsed_ms)
             self._known.set()
 

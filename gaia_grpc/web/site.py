@@ -1,17 +1,14 @@
-"""What all sockets of one web process share: the client, the feeds, the tokens."""
+"""What all sockets of one web process share: the cells and the tokens."""
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Sequence
-from contextlib import asynccontextmanager, suppress
+from contextlib import AsyncExitStack, asynccontextmanager, suppress
 
-from gaia_grpc.client import Client
 from gaia_grpc.web.access import Tokens, Visitor, ask_who
-from gaia_grpc.web.actions import CLIENT_ID
+from gaia_grpc.web.cells import Cells, open_cell
 from gaia_grpc.web.config import WebConfig, netloc
-from gaia_grpc.web.feeds import Feeds
-from gaia_grpc.web.pulse import Pulse
 from gaia_grpc.web.topics.cluster import ClusterFeed
 
 LEAVE_TIMEOUT_S = 2.0
@@ -22,14 +19,12 @@ CLUSTER_FEED = ("", "cluster")
 class Site:
     """One web process, while it runs."""
 
-    def __init__(self, client: Client, tokens: Tokens | None, also: Sequence[str]) -> None:
+    def __init__(self, cells: Cells, tokens: Tokens | None, also: Sequence[str]) -> None:
         """Without `tokens` the cluster is secure and says whose token it is."""
-        self.client = client
+        self.cells = cells
         self._tokens = tokens
         self.also = also
         """Origins of other web processes, where a page can go on."""
-        self.pulse = Pulse(client)
-        self.feeds = Feeds()
         self.closing = asyncio.Event()
         """Set when all sockets must end."""
         self.sockets = 0
@@ -50,7 +45,7 @@ class Site:
         """Returns whose token it is; None if it is nobody's. Raises `UnavailableError`."""
         if self._tokens is not None:
             return self._tokens.identify(token)
-        return await ask_who(self.client, token)
+        return await ask_who(self.cells.own.client, token)
 
     def enter(self) -> None:
         """Counts a new socket."""
@@ -78,14 +73,10 @@ async def open_site(config: WebConfig, tokens: Tokens | None) -> AsyncIterator[S
 
     In a secure cluster there are no `tokens`, and the process has a credential of its own.
     """
-    async with Client.connect(config.cluster, client_id=CLIENT_ID, connect_timeout=0) as client:
-        site = Site(client, tokens, config.also)
-        pulse = asyncio.create_task(site.pulse.run())
-        try:
-            # Operators want to look back on what happened before they came.
-            async with site.feeds.read(CLUSTER_FEED, lambda: ClusterFeed(client)):
-                yield site
-        finally:
-            pulse.cancel()
-            await asyncio.gather(pulse, return_exceptions=True)
-            await site.feeds.close()
+    async with (
+        open_cell(config.cluster) as own,
+        # Operators want to look back on what happened before they came.
+        own.feeds.read(CLUSTER_FEED, lambda: ClusterFeed(own.client)),
+        AsyncExitStack() as others,
+    ):
+        yield Site(Cells(own, config.cells, others), tokens, config.also)

@@ -18,6 +18,7 @@ from starlette.websockets import WebSocket, WebSocketDisconnect, WebSocketState
 from gaia_grpc.errors import (
     GaiaError,
     InvalidArgumentError,
+    NotFoundError,
     PermissionDeniedError,
     ResourceExhaustedError,
     UnauthenticatedError,
@@ -53,6 +54,7 @@ GOING_AWAY = 1001
 TRY_LATER = 1013
 NO_SECRET = 4401
 FOREIGN_ORIGIN = 4403
+NO_CELL = 4404
 TOO_MANY = 4429
 
 CLOSE_TIMEOUT_S = 1.0
@@ -137,7 +139,8 @@ class _Conversation:
         self._sending = asyncio.Lock()
         self._subscriptions: dict[str, asyncio.Task[None]] = {}
         self._actions: set[asyncio.Task[None]] = set()
-        self._client = site.client
+        self._cell = site.cells.own
+        self._client = self._cell.client
         """Calls with the visitor's own token."""
         self._token_ended = asyncio.Event()
 
@@ -169,26 +172,34 @@ class _Conversation:
             async with asyncio.timeout(HELLO_TIMEOUT_S):
                 hello = await self._receive()
             token = hello.text("token") if hello.text("type") == "hello" else ""
+            cell_id = hello.text("cell")
         except (TimeoutError, InvalidArgumentError):
-            token = ""
+            token = cell_id = ""
         try:
             visitor = await self._site.identify(token)
         except GaiaError as error:
             raise CloseError(TRY_LATER, "no peer says whose token it is") from error
         if visitor is None:
             raise CloseError(NO_SECRET, "the first message must be a hello with a valid token")
-        self._client = client_of(self._site.client, visitor.credential)
-        await self._site.pulse.wait_known(FIRST_PEER_TIMEOUT_S)
+        try:
+            self._cell = await self._site.cells.get(cell_id)
+        except NotFoundError as error:
+            raise CloseError(NO_CELL, error.message) from error
+        except GaiaError as error:
+            raise CloseError(TRY_LATER, "no peer says where the cell is") from error
+        self._client = client_of(self._cell.client, visitor.credential)
+        await self._cell.pulse.wait_known(FIRST_PEER_TIMEOUT_S)
         await self._send(
             {
                 "type": "welcome",
                 "protocol": PROTOCOL,
-                "cluster_id": self._site.pulse.cluster_id,
+                "cluster_id": self._cell.pulse.cluster_id,
                 "heartbeat_ms": round(HEARTBEAT_S * 1000),
                 "role": visitor.role,
                 "teacher_id": visitor.teacher_id,
+                "cells": self._site.cells.others,
                 "also": list(self._site.also),
-                **self._site.pulse.state(),
+                **self._cell.pulse.state(),
             }
         )
         return visitor
@@ -209,7 +220,7 @@ class _Conversation:
         """Tells regularly that the connection lives, and whether the cluster answers."""
         while True:
             await asyncio.sleep(HEARTBEAT_S)
-            await self._send({"type": "progress", **self._site.pulse.state()})
+            await self._send({"type": "progress", **self._cell.pulse.state()})
 
     async def _deny(self) -> None:
         """Ends the conversation once the cluster refuses the visitor's token."""
@@ -265,10 +276,10 @@ class _Conversation:
 
     def _prepare(self, visitor: Visitor, request: Request, send: Send) -> Work:
         """Returns the work of a subscription. Raises if the request is wrong or not allowed."""
-        site = self._site
+        cell = self._cell
         topic = request.text("topic", required=True)
         if topic == "alerts":
-            return AlertSubscription(self._client, site.pulse, request, send, HEARTBEAT_S).run
+            return AlertSubscription(self._client, cell.pulse, request, send, HEARTBEAT_S).run
         found = TEACHER_FEEDS.get(topic) or OPERATOR_FEEDS.get(topic)
         if found is None:
             known = ", ".join(["alerts", *TEACHER_FEEDS, *OPERATOR_FEEDS])
@@ -278,16 +289,16 @@ class _Conversation:
         fields, make = found
         subject = [request.text(field, required=field in REQUIRED) for field in fields]
         if topic in OPERATOR_FEEDS:
-            client, credential = site.client, ""
+            client, credential = cell.client, ""
         else:
             client, credential = self._client, visitor.credential
         key = (credential, topic, *subject)
-        return partial(self._follow, key, lambda: make(client, site.pulse, *subject), send)
+        return partial(self._follow, key, lambda: make(client, cell.pulse, *subject), send)
 
     async def _follow(self, key: tuple[str, ...], make: Callable[[], Feed], send: Send) -> None:
         """Sends what is new in a feed, at most once a second."""
         version = 0
-        async with self._site.feeds.read(key, make) as feed:
+        async with self._cell.feeds.read(key, make) as feed:
             while True:
                 await feed.wait_newer(version)
                 message, version = feed.read(version)

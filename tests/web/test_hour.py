@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import pytest
 from gaia.cluster.v1 import cluster_pb2
 
+from gaia_grpc.web.topics.cluster import same_data
 from gaia_grpc.web.topics.hour import LOST_AFTER, STEP_MS, Hour
 
 BEGIN_MS = 1_800_000_000_000
@@ -80,3 +82,12 @@ def test_a_leader_that_was_cut_off_does_not_count() -> None:
     for _ in range(3):
         watch.look(peer("n1", "n1"), peer("n2", "n2", term=2))
     assert [each["node_id"] for each in watch.events] == ["n2"]
+
+
+@pytest.mark.parametrize(
+    ("hashes", "same"), [("aa", [True, True]), ("ab", [False, False]), ("abb", [False, True, True])]
+)
+def test_no_replica_is_right_because_it_comes_first(hashes: str, same: list[bool]) -> None:
+    told = {str(place): each.encode() for place, each in enumerate(hashes)}
+    status = cluster_pb2.GetStatusResponse(role=cluster_pb2.PEER_ROLE_REPLICA)
+    assert list(same_data(dict.fromkeys(told, status), told).values()) == same

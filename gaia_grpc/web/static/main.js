@@ -4,6 +4,7 @@ import { render } from "preact";
 import { signal } from "@preact/signals";
 import { takeToken } from "./access.js";
 import { me } from "./board/data.js";
+import { cell, cellIn } from "./cell.js";
 import { html } from "./html.js";
 import { GaiaSocket } from "./socket.js";
 import { common as words } from "./words.js";
@@ -26,8 +27,8 @@ async function show() {
 }
 
 // Opens an address of the same people without a reload, so that the socket stays.
-function go(pathname) {
-  history.pushState(null, "", pathname);
+function go(address) {
+  history.pushState(null, "", address);
   show();
 }
 
@@ -38,14 +39,15 @@ addEventListener("click", (event) => {
   if (!link || !isPlain || link.origin !== location.origin) return;
   if (link.hash && link.pathname === location.pathname) return; // a place on this page
   if (find(link.pathname)?.people !== find(location.pathname).people) return;
+  if (cellIn(link.search) !== cell) return; // a new page keeps no id of this cell
   event.preventDefault();
-  go(link.pathname);
+  go(link.pathname + link.search);
 });
 
 const needsLink = find(location.pathname).people !== "all";
 const token = needsLink ? takeToken(find(location.pathname).people) : "";
 const state = signal({ live: false, denied: needsLink && !token, liveAt: Date.now(), writableAt: Date.now() });
-const socket = token ? new GaiaSocket(token, follow) : null;
+const socket = token ? new GaiaSocket(token, follow, cell) : null;
 
 function follow(next) {
   if (next.teacherId) me.value = next.teacherId; // in a secure cluster each teacher has the own link

@@ -10,7 +10,7 @@ const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 5000;
 const CONNECT_TIMEOUT_MS = 10000;
 const GOING_AWAY = [1001, 1012];
-const NO_SECRET = 4401;
+const DENIED = [4401, 4404]; // no valid token, no such cell
 // Codes after which the same action may succeed later.
 const TEMPORARY = ["UNAVAILABLE", "UNKNOWN", "RESOURCE_EXHAUSTED"];
 // The cluster keeps the outcome of a request_id for 15 minutes.
@@ -19,7 +19,9 @@ const REPEAT_MS = 10 * 60 * 1000;
 export class GaiaSocket {
   // `onState` gets the state after each change: { connected, live, writable, denied, teacherId, liveAt,
   // writableAt }. The last two are when it was last so, in milliseconds by this browser's clock.
-  constructor(token, onState = () => {}) {
+  // `cell` is one of the state's `cells`; without it the socket shows the web process's own cluster.
+  constructor(token, onState = () => {}, cell = "") {
+    this.cell = cell;
     this.token = token;
     this.onState = onState;
     this.state = { connected: false, live: false, writable: false, denied: false };
@@ -68,8 +70,7 @@ export class GaiaSocket {
   close() {
     removeEventListener("online", this.retry);
     this.closed = true;
-    clearTimeout(this.timer);
-    this.socket?.close();
+    this.#lose(0);
   }
 
   #connect() {
@@ -78,7 +79,7 @@ export class GaiaSocket {
     const origin = this.origins[this.place % this.origins.length];
     const socket = new WebSocket(`${origin.replace(/^http/, "ws")}/ws`, [PROTOCOL]);
     this.socket = socket;
-    socket.onopen = () => this.#send({ type: "hello", token: this.token });
+    socket.onopen = () => this.#send({ type: "hello", token: this.token, cell: this.cell });
     socket.onmessage = (event) => this.#receive(JSON.parse(event.data));
     socket.onclose = (event) => this.#lose(event.code);
     this.#expectMessage(CONNECT_TIMEOUT_MS);
@@ -100,7 +101,7 @@ export class GaiaSocket {
 
   #lose(code) {
     this.#drop();
-    this.#setState({ connected: false, live: false, writable: false, denied: code === NO_SECRET });
+    this.#setState({ connected: false, live: false, writable: false, denied: DENIED.includes(code) });
     if (this.closed || this.state.denied) return;
     this.place += 1;
     const longest = Math.min(FIRST_PAUSE_MS * 2 ** this.failures, LONGEST_PAUSE_MS);
@@ -131,6 +132,7 @@ export class GaiaSocket {
     this.origins = [...new Set([current, location.origin, ...welcome.also])];
     this.place = 0;
     this.state.connected = true;
+    this.state.cells = welcome.cells;
     this.state.teacherId = welcome.teacher_id; // empty if the link is the same for all teachers
     for (const id of this.subscriptions.keys()) this.#sendSubscription(id);
     for (const id of this.actions.keys()) this.#sendAction(id);

@@ -15,6 +15,7 @@ from gaia_grpc.errors import FailedPreconditionError, NotFoundError
 from gaia_grpc.web.feeds import Feed, Shape, poll, repeat
 from gaia_grpc.web.messages import plain
 from gaia_grpc.web.pulse import LogClock
+from gaia_grpc.web.topics.classrooms import closed_schools
 
 WATCH_INTERVAL_S = 2.0
 POLL_INTERVAL_S = 5.0
@@ -91,7 +92,10 @@ class ClassroomFeed(Feed):
         except NotFoundError:
             self.replace("classroom", {})  # metrics may name a class that nobody has made
             return
-        self.replace("classroom", {self._classroom_id: plain(answer.classroom)})
+        record, school_id = plain(answer.classroom), answer.classroom.school_id
+        if school_id and school_id in await closed_schools(self._client):
+            record["school_left"] = True
+        self.replace("classroom", {self._classroom_id: record})
 
     async def _read_lessons(self) -> None:
         now_ms = self._clock.now_ms()

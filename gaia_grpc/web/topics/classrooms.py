@@ -15,6 +15,13 @@ POLL_INTERVAL_S = 5.0
 MOST_CLASSROOMS = 1_000
 
 
+async def closed_schools(client: Client) -> set[str]:
+    """Returns the schools that have left the cell. Their classes stay, and get no more metrics."""
+    return {
+        each.school_id async for each in client.schools.list(consistency=LOCAL) if not each.open
+    }
+
+
 class ClassroomsFeed(Feed):
     """Classes in the order of their ids. `active` names those of one teacher that have measurements
     in the window."""
@@ -31,9 +38,14 @@ class ClassroomsFeed(Feed):
 
     async def _read(self) -> None:
         found = {}
+        closed: set[str] | None = None
         async for each in self._client.classrooms.list(
             teacher_id=self._teacher_id, consistency=LOCAL
         ):
+            if each.school_id:
+                closed = await closed_schools(self._client) if closed is None else closed
+                if each.school_id in closed:
+                    continue
             found[each.classroom_id] = plain(each)
             if len(found) == MOST_CLASSROOMS:
                 break

@@ -15,7 +15,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.web.feeds import Feed, Shape, repeat
 from gaia_grpc.web.messages import plain
-from gaia_grpc.web.topics.hour import HOUR_MS, Hour
+from gaia_grpc.web.topics.hour import HOUR_MS, Hour, leads
 
 LOOK_INTERVAL_S = 1.0
 READ_INTERVAL_S = 0.25
@@ -103,8 +103,15 @@ class ClusterFeed(Feed):
                 except GaiaError:
                     continue  # it has no hash of that entry any more
             hashes[address] = status.state_hash
-        leaders = [
-            address for address, status in living.items() if status.leader_id == status.node_id
-        ]
-        right = next((hashes[address] for address in leaders if address in hashes), None)
-        return {} if right is None else {address: each == right for address, each in hashes.items()}
+        return same_data(living, hashes)
+
+
+def same_data(
+    living: Mapping[str, cluster_pb2.GetStatusResponse], hashes: Mapping[str, bytes]
+) -> dict[str, bool]:
+    """Returns whether each hash is that of the leader; among replicas, that of more than half."""
+    if any(status.role == cluster_pb2.PEER_ROLE_REPLICA for status in living.values()):
+        told = list(hashes.values())
+        return {address: 2 * told.count(each) > len(told) for address, each in hashes.items()}
+    right = next((each for address, each in hashes.items() if leads(living[address])), None)
+    return {} if right is None else {address: each == right for address, each in hashes.items()}

@@ -111,7 +111,7 @@ class Hour:
         return found
 
     def _note_leader(self, statuses: Statuses, at_ms: int) -> None:
-        leaders = [each for each in statuses.values() if each and each.leader_id == each.node_id]
+        leaders = [each for each in statuses.values() if each and leads(each)]
         if not leaders:
             return
         # A leader that was cut off may not know of its successor yet.
@@ -120,6 +120,11 @@ class Hour:
         if former not in ("", leader_id):
             change = {"kind": "leader", "at_ms": at_ms, "node_id": leader_id, "former": former}
             self._change = change
+
+
+def leads(status: cluster_pb2.GetStatusResponse) -> bool:
+    """Returns whether a peer is the leader. A replica names itself, although nobody leads."""
+    return status.leader_id == status.node_id and status.role != cluster_pb2.PEER_ROLE_REPLICA
 
 
 def _record(step: _Step, at_ms: int) -> dict[str, Any]:

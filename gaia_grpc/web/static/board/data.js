@@ -1,13 +1,14 @@
 // What the board knows: the socket's records, and what this browser keeps.
 import { signal } from "@preact/signals";
+import { inCell } from "../cell.js";
 import { merge } from "../socket.js";
 import { stored } from "../stored.js";
 
-// Kept in this browser.
+// Kept in this browser. The same id in another cell is another student or class.
 export const me = stored("gaia.me", ""); // the teacher's id
-export const names = stored("gaia.names", {}); // id -> name, of students and teachers
-export const rooms = stored("gaia.rooms", {}); // class -> { seats: [id or null], turned }
-export const away = stored("gaia.away", {}); // student -> the day on which a teacher said so
+export const names = stored(inCell("gaia.names"), {}); // id -> name, of students and teachers
+export const rooms = stored(inCell("gaia.rooms"), {}); // class -> { seats: [id or null], turned }
+export const away = stored(inCell("gaia.away"), {}); // student -> the day on which a teacher said so
 export const options = stored("gaia.options", { keys: true, namesOnly: false });
 
 // From the socket. `time` is the cluster's, in milliseconds, and moves each second.
@@ -37,13 +38,16 @@ export function followClasses(socket) {
 // Follows the alerts of all classes of this teacher, or of one class that is not theirs.
 export function followAlerts(socket, filter) {
   alerts.value = new Map();
-  return socket.subscribe({ topic: "alerts", ...filter }, (message) => {
-    const next = merge(alerts.value, message, message.alerts, (each) => each.alertId);
-    const alert = message.event?.alert;
-    if (alert?.state === "ALERT_STATE_RESOLVED") next.delete(alert.alertId);
-    else if (alert) next.set(alert.alertId, alert);
-    alerts.value = next;
-  });
+  return socket.subscribe({ topic: "alerts", ...filter }, (message) => (alerts.value = withAlerts(alerts.value, message)));
+}
+
+// Returns the alerts that are not resolved after a message.
+export function withAlerts(known, message) {
+  const next = merge(known, message, message.alerts, (each) => each.alertId);
+  const alert = message.event?.alert;
+  if (alert?.state === "ALERT_STATE_RESOLVED") next.delete(alert.alertId);
+  else if (alert) next.set(alert.alertId, alert);
+  return next;
 }
 
 // Follows the students of one class.

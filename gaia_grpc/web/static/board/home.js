@@ -1,18 +1,19 @@
 // / goes to the class that has a lesson now; if there are none or several, it lists them.
 import { signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
+import { classAddress } from "../cell.js";
 import { html } from "../html.js";
 import { merge } from "../socket.js";
 import { common, home as words } from "../words.js";
 import { me } from "./data.js";
+import { useElsewhere, withElsewhere } from "./elsewhere.js";
 import { WhoAreYou } from "./who.js";
 
 const classes = signal(null); // id -> class, once they are known
 const unlisted = signal(new Set()); // classes that have alerts, but no list of teachers and students
 
-const addressOf = (classroomId) => `/class/${encodeURIComponent(classroomId)}`;
-
-export function Page({ socket, go }) {
+export function Page({ socket, state, go }) {
+  useElsewhere(socket, state);
   useEffect(
     () =>
       socket.subscribe({ topic: "alerts" }, ({ alerts, event }) => {
@@ -27,17 +28,19 @@ export function Page({ socket, go }) {
     return socket.subscribe({ topic: "classrooms", teacher_id: me.value }, (message) => {
       const isFirst = classes.value === null;
       classes.value = merge(classes.value, message, message.classrooms, (each) => each.classroomId);
-      if (isFirst && me.value && message.active?.length === 1) go(addressOf(message.active[0]));
+      if (isFirst && me.value && message.active?.length === 1) go(classAddress(message.active[0]));
     });
   }, [me.value]);
 
-  if (classes.value === null) return html`<main class="plain"><p>${common.connecting}</p></main>`;
-  const found = [...classes.value.values()];
+  const here = [...(classes.value?.values() ?? [])];
+  const hasClasses = withElsewhere(here).length > 0;
+  if (classes.value === null && !hasClasses) return html`<main class="plain"><p>${common.connecting}</p></main>`;
   // Everybody may look at classes that belong to nobody.
-  const isFirstStep = !found.length && !me.value;
+  const isFirstStep = !hasClasses && !me.value;
   if (isFirstStep || me.value) {
-    for (const id of unlisted.value) if (!classes.value.has(id)) found.push({ classroomId: id });
+    for (const id of unlisted.value) if (!classes.value?.has(id)) here.push({ classroomId: id });
   }
+  const found = withElsewhere(here);
   if (!found.length) {
     return html`<main class="plain"><h1>${words.title}</h1><p>${words.none}</p><pre>${words.command}</pre></main>`;
   }
@@ -49,8 +52,8 @@ export function Page({ socket, go }) {
     <h1>${words.title}</h1>
     <ul id="classes">
       ${found.map(
-        (each) => html`<li key=${each.classroomId}>
-          <a href=${addressOf(each.classroomId)}>${each.name || each.classroomId}</a>
+        (each) => html`<li key=${classAddress(each.classroomId, each.cell)}>
+          <a href=${classAddress(each.classroomId, each.cell)}>${each.label}</a>
         </li>`,
       )}
     </ul>

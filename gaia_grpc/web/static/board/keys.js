@@ -1,6 +1,7 @@
 // Single keys, which can be switched off, and the field that finds a name.
 import { signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
+import { classAddress, studentAddress } from "../cell.js";
 import { html } from "../html.js";
 import { board as words } from "../words.js";
 import { covered, setCovered } from "./cover.js";
@@ -52,7 +53,7 @@ function act(key, { socket, students, open, shown, dialog, classroomId, go }) {
   if (key === "p" || key === "P") return setCovered(!covered.value), true;
   if (covered.value) return false;
   if (STEPS[key]) return move(STEPS[key]), true;
-  if (key === "Escape" && open) return go(`/class/${encodeURIComponent(classroomId)}`), true;
+  if (key === "Escape" && open) return go(classAddress(classroomId)), true;
   if (key === "/") return (finding.value = true);
   if (key === "?") return dialog.current?.showModal(), true;
 
@@ -74,7 +75,7 @@ export function Find({ students, classroomId, go }) {
     const text = new FormData(event.target).get("name").trim().toLowerCase();
     const fits = (each) => [nameOf(each.id), each.id].some((name) => name.toLowerCase().startsWith(text));
     const found = text && students.find(fits);
-    if (found) go(`/class/${encodeURIComponent(classroomId)}/${encodeURIComponent(found.id)}`);
+    if (found) go(studentAddress(classroomId, found.id));
     close();
   };
   return html`<form class="find" onSubmit=${find} onKeyDown=${(event) => event.key === "Escape" && close()}>

@@ -1,5 +1,6 @@
 // The left side: whom this teacher is with, and who next.
 import { useRef } from "preact/hooks";
+import { inCell } from "../cell.js";
 import { html } from "../html.js";
 import { board as words, timeOf } from "../words.js";
 import { me, nameOf, time, wallOf } from "./data.js";
@@ -66,7 +67,7 @@ function First({ socket, student, row }) {
 }
 
 const Name = ({ id }) =>
-  html`<a href=${`${location.pathname}/${encodeURIComponent(id)}`}><mark>${nameOf(id)}</mark></a>`;
+  html`<a href=${inCell(`${location.pathname}/${encodeURIComponent(id)}`)}><mark>${nameOf(id)}</mark></a>`;
 
 export const Buttons = ({ socket, student }) => html`<p class="do">
   <button class="main" onClick=${() => go(socket, student)}>${words.go}</button>

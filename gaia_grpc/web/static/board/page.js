@@ -1,5 +1,6 @@
 // /class/ID and /class/ID/STUDENT: the board of a teacher.
 import { useEffect, useRef } from "preact/hooks";
+import { classAddress } from "../cell.js";
 import { html } from "../html.js";
 import { board as words, common, exactTimeOf, timeOf } from "../words.js";
 import { Cover, covered, setCovered } from "./cover.js";
@@ -8,6 +9,7 @@ import {
   rooms, time, today, wallOf,
 } from "./data.js";
 import { icon } from "./draw.js";
+import { useElsewhere, withElsewhere } from "./elsewhere.js";
 import { Find, finding, useKeys } from "./keys.js";
 import { More } from "./more.js";
 import { Next } from "./next.js";
@@ -36,6 +38,7 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   }, []);
   useEffect(() => void (time.value = socket.now()), [state.value.live]); // the first one comes at once
   useEffect(() => followClasses(socket), [me.value]);
+  useElsewhere(socket, state);
   useEffect(() => followRoom(socket, classroomId), [classroomId]);
   // One subscription feeds the counts of all tabs too, unless this class is somebody else's.
   const filter = isMine ? { teacher_id: me.value } : { classroom_id: classroomId };
@@ -101,20 +104,21 @@ const byNumber = new Intl.Collator("en", { numeric: true }).compare;
 const lostSince = (at) => (Date.now() - at > LOST_MS ? at : 0);
 
 function Tabs({ classroomId, className }) {
-  const tabs = new Map([...(classes.value ?? [])].map(([id, each]) => [id, each.name || id]));
-  if (!tabs.has(classroomId)) tabs.set(classroomId, className);
-  const waiting = (id) => {
-    const open = [...alerts.value.values()].filter(
-      (each) =>
-        each.classroomId === id && each.severity !== "SEVERITY_LOW" && Number(each.mutedUntilMs ?? 0) < time.value,
+  const here = [...(classes.value?.values() ?? [])];
+  if (!classes.value?.has(classroomId)) here.push({ classroomId, name: className });
+  const waiting = ({ classroomId: id, alerts: known = alerts.value, now = time.value }) => {
+    const open = [...known.values()].filter(
+      (each) => each.classroomId === id && each.severity !== "SEVERITY_LOW" && Number(each.mutedUntilMs ?? 0) < now,
     );
     return new Set(open.map((each) => each.studentId)).size;
   };
   return html`<nav aria-label=${words.classes}>
-    ${[...tabs].map(([id, name]) => {
-      const count = id === classroomId ? 0 : waiting(id);
-      return html`<a key=${id} href=${`/class/${encodeURIComponent(id)}`} aria-current=${id === classroomId ? "page" : null}>
-        ${name}${count > 0 && html`<b><span class="unseen">${words.mayNeedHelp} </span>${count}</b>`}
+    ${withElsewhere(here).map((tab) => {
+      const address = classAddress(tab.classroomId, tab.cell);
+      const isOpen = address === classAddress(classroomId);
+      const count = isOpen || tab.isLost ? 0 : waiting(tab);
+      return html`<a key=${address} href=${address} aria-current=${isOpen ? "page" : null}>
+        ${tab.isLost ? words.lostTab(tab.label) : tab.label}${count > 0 && html`<b><span class="unseen">${words.mayNeedHelp} </span>${count}</b>`}
       </a>`;
     })}
   </nav>`;
@@ -122,14 +126,12 @@ function Tabs({ classroomId, className }) {
 
 // One dark bar at a time, the most serious first.
 function Notice({ lostAt, savedAt, silence }) {
-  const [title, text] = lostAt
-    ? [words.notLive(exactTimeOf(lostAt)), words.notLiveHelp]
-    : lostSince(savedAt)
-      ? [words.cantSave, words.cantSaveHelp]
-      : trouble.value
-        ? [words.failed(trouble.value), ""]
-        : silence
-          ? [words.silent(silence.ids.size, silence.all, timeOf(wallOf(silence.at))), ""]
-          : ["", ""];
+  const [title, text] =
+    (room.value.classroom?.school_left && [words.schoolLeft, words.schoolLeftHelp]) ||
+    (lostAt && [words.notLive(exactTimeOf(lostAt)), words.notLiveHelp]) ||
+    (lostSince(savedAt) && [words.cantSave, words.cantSaveHelp]) ||
+    (trouble.value && [words.failed(trouble.value)]) ||
+    (silence && [words.silent(silence.ids.size, silence.all, timeOf(wallOf(silence.at)))]) ||
+    [];
   return title && html`<p class="notice" role="alert"><strong>${title}</strong> ${text}</p>`;
 }

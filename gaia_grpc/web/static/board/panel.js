@@ -1,4 +1,5 @@
 // One student, in the place of the list, so that the room stays in sight.
+import { classAddress } from "../cell.js";
 import { html } from "../html.js";
 import { board as words, dayOf, timeOf } from "../words.js";
 import { away, me, nameOf, time, today, wallOf } from "./data.js";
@@ -16,7 +17,7 @@ export function Panel({ socket, classroomId, student, row, others }) {
   const needsHelp = NEEDS.includes(student.state);
   const mine = student.state === "with" && student.who === me.value;
   return html`<section class="who" aria-labelledby="who">
-    <a class="back" href=${`/class/${encodeURIComponent(classroomId)}`}>${icon("back")} ${words.back(others)}</a>
+    <a class="back" href=${classAddress(classroomId)}>${icon("back")} ${words.back(others)}</a>
     <div>
       <h1 id="who">${needsHelp ? html`<mark>${name}</mark>` : name}</h1>
       <p>${stateText(student, row)}</p>

@@ -1,5 +1,6 @@
 // The right side: the seats, in the teacher's own plan. A seat never moves by itself.
 import { signal } from "@preact/signals";
+import { studentAddress } from "../cell.js";
 import { html } from "../html.js";
 import { board as words, timeOf } from "../words.js";
 import { me, nameOf, options, rooms, time } from "./data.js";
@@ -75,7 +76,7 @@ function Seat({ classroomId, student, isOpen, isCalm }) {
   const state = isCalm ? "work" : student.state;
   const [text, more] = words.seat[state](time.value - student.at, student.who && student.who !== me.value && nameOf(student.who));
   const marked = ["asked", "soon", "look"].includes(state);
-  const address = `/class/${encodeURIComponent(classroomId)}/${encodeURIComponent(id)}`;
+  const address = studentAddress(classroomId, id);
   return html`<li class=${`seat ${state}`} aria-current=${isOpen ? "true" : null}>
     <a href=${address} data-student=${id}>
       ${marked ? html`<mark>${nameOf(id)}</mark>` : nameOf(id)}

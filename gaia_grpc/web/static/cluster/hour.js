@@ -8,7 +8,7 @@ const STEP_MS = 15000;
 const HEIGHT = 64;
 const MARGIN = 6;
 
-export function LastHour({ hour, events }) {
+export function LastHour({ hour, events, hasLeader }) {
   const steps = [...hour.values()].sort((a, b) => a.begin_ms - b.begin_ms);
   const last = steps.at(-1);
   if (!last) return null;
@@ -31,13 +31,13 @@ export function LastHour({ hour, events }) {
   return html`<section aria-labelledby="hour">
     <h2 id="hour">${length === HOUR_MS ? words.hour : words.lastMinutes(length)}</h2>
     <div class="hour">
-      <div class="name low">${words.leader}</div>
+      ${hasLeader && html`<div class="name low">${words.leader}</div>
       <div class="plot low reign">${reigns(steps, begin, end).map(
         ({ id, from, to, blank }) => html`<span key=${from} class=${blank ? "blank" : id ? null : "none"} style=${{ flex: to - from }}>
           ${id && words.reign(id, to - from)}
         </span>`,
       )}</div>
-      <div class="now low">${last.leader_id || "–"}</div>
+      <div class="now low">${last.leader_id || "–"}</div>`}
       ${numbered.length > 0 &&
       html`<div class="name low few">${words.events}</div>
         <div class="plot low few events">

@@ -1,5 +1,6 @@
 // /cluster and its tables: is it well, and if not, what to do?
 import { useEffect } from "preact/hooks";
+import { inCell } from "../cell.js";
 import { html } from "../html.js";
 import { cluster as words, common, exactTimeOf, timeOf } from "../words.js";
 import { cluster, followCluster, now, sessions } from "./data.js";
@@ -25,7 +26,7 @@ export function Page({ parts: [table], socket, state }) {
     <header class="bar">
       <nav aria-label=${words.title}>
         ${Object.entries(words.pages).map(
-          ([name, text]) => html`<a key=${name} href=${name ? `/cluster/${name}` : "/cluster"} aria-current=${name === (table ?? "") ? "page" : null}>${text}</a>`,
+          ([name, text]) => html`<a key=${name} href=${inCell(name ? `/cluster/${name}` : "/cluster")} aria-current=${name === (table ?? "") ? "page" : null}>${text}</a>`,
         )}
       </nav>
       <span class=${state.value.connected ? "live" : "live lost"} role="status">${state.value.connected ? common.live : common.connecting}</span>
@@ -41,11 +42,11 @@ function Overview({ socket, peers }) {
   return html`<main>
     <${Verdict} peers=${peers} failed=${Number(queue.failed ?? 0)} late=${needCare(sessions.value)} />
     <div>
-      <${LastHour} hour=${hour} events=${events} />
+      <${LastHour} hour=${hour} events=${events} hasLeader=${!peers.areReplicas} />
       <${Tasks} socket=${socket} types=${queue.types ?? []} />
     </div>
     <div>
-      <${Peers} socket=${socket} found=${peers.found} />
+      <${Peers} socket=${socket} found=${peers.found} areReplicas=${peers.areReplicas} />
       <${Sessions} sessions=${sessions.value} />
     </div>
   </main>`;

@@ -5,8 +5,12 @@ import { cluster as words } from "../words.js";
 
 const outcome = signal("");
 
-export function Peers({ socket, found }) {
+export function Peers({ socket, found, areReplicas }) {
   const isWhole = found.every((each) => each.status) && found.length > 1;
+  const roleOf = ({ status, leads, voter }) => {
+    if (areReplicas) return status.writable ? words.saves : html`<span class="bad">${words.savesNothing}</span>`;
+    return leads ? words.leads : voter === false ? words.learns : words.follows;
+  };
   const handOver = async () => {
     try {
       const { leader_id: leader } = await socket.act({ do: "transfer" });
@@ -23,7 +27,7 @@ export function Peers({ socket, found }) {
         ${found.map(
           ({ nodeId, leads, status, behind, voter }) => html`<tr key=${nodeId}>
               <th>${nodeId}</th>
-              <td>${status ? (leads ? words.leads : voter === false ? words.learns : words.follows) : html`<span class="bad">${words.isGone}</span>`}</td>
+              <td>${status ? roleOf({ status, leads, voter }) : html`<span class="bad">${words.isGone}</span>`}</td>
               <td class="n">${behind === null ? "–" : words.count(behind)}</td>
               <td class="n">${sameData(status?.same_data)}</td>
             </tr>
@@ -31,7 +35,7 @@ export function Peers({ socket, found }) {
         )}
       </tbody>
     </table>
-    ${isWhole && html`<p class="do"><button onClick=${handOver}>${words.tryFailover}</button> <span role="status">${outcome.value}</span></p>`}
+    ${isWhole && !areReplicas && html`<p class="do"><button onClick=${handOver}>${words.tryFailover}</button> <span role="status">${outcome.value}</span></p>`}
   </section>`;
 }
 

@@ -1,4 +1,5 @@
 // AI sessions: late and failed ones first.
+import { inCell } from "../cell.js";
 import { html } from "../html.js";
 import { cluster as words } from "../words.js";
 import { ageOf } from "./data.js";
@@ -40,7 +41,7 @@ export function Sessions({ sessions, all }) {
             )}
           </tbody>
         </table>`}
-    ${found.length > shown.length && html`<p><a href="/cluster/sessions">${words.allSessions(found.length)}</a></p>`}
+    ${found.length > shown.length && html`<p><a href=${inCell("/cluster/sessions")}>${words.allSessions(found.length)}</a></p>`}
   </section>`;
 }
 

@@ -8,9 +8,15 @@ const LEAST_FREE = 1e9; // bytes; below it a disk counts as nearly full
 export function readPeers({ peers }) {
   const answers = Object.entries(peers).map(([address, status]) => ({ address, ...status }));
   const living = answers.filter((each) => !each.error);
-  const members = living.find((each) => each.peers)?.peers ?? [];
+  const members = [...(living.find((each) => each.peers)?.peers ?? [])];
   const newest = Math.max(0, ...living.map((each) => Number(each.commitIndex ?? 0)));
-  const leader = living.filter((each) => each.leaderId === each.nodeId).sort((a, b) => b.term - a.term)[0];
+  // Each replica names itself as the leader, since it takes writes.
+  const areReplicas = living.some((each) => each.role === "PEER_ROLE_REPLICA");
+  const leader = living.filter((each) => !areReplicas && each.leaderId === each.nodeId).sort((a, b) => b.term - a.term)[0];
+  if (areReplicas) {
+    // One that is cut off from the stream may not know the others.
+    for (const each of living) if (!members.some(({ nodeId }) => nodeId === each.nodeId)) members.push(each);
+  }
   const found = members.map(({ nodeId, clientAddress, voter }) => {
     const status = living.find((each) => each.nodeId === nodeId);
     const behind = status ? Math.max(newest - Number(status.appliedIndex ?? 0), 0) : null;
@@ -18,25 +24,27 @@ export function readPeers({ peers }) {
   });
   const care = (peer) => (peer.status ? (peer.status.same_data === false ? 1 : peer.leads ? 2 : 3) : 0);
   found.sort((a, b) => care(a) - care(b));
-  return { found, living, leader, asked: answers.length };
+  return { found, living, leader, areReplicas, asked: answers.length };
 }
 
 const isFull = ({ status }) => status?.resources && Number(status.resources.freeDiskBytes ?? 0) < LEAST_FREE;
 
 // Returns { bad, rest, text, command }: the title is `bad` in red, then `rest`.
-export function judge({ found, living, leader }) {
+export function judge({ found, living, leader, areReplicas }) {
   if (!living.length) return words.nobody;
   const gone = found.filter((each) => !each.status);
-  const majority = Math.floor(found.length / 2) + 1;
+  const majority = areReplicas ? 1 : Math.floor(found.length / 2) + 1;
   const names = gone.map((each) => each.nodeId);
   if (found.length - gone.length < majority) return words.noMajority(names, found.length, majority);
-  if (!leader?.writable) return words.noLeader;
+  if (!areReplicas && !leader?.writable) return words.noLeader;
   const other = found.find((each) => each.status?.same_data === false);
-  if (other) return words.otherData(other.nodeId);
+  if (other) return areReplicas ? words.replicasDiffer : words.otherData(other.nodeId);
+  const cutOff = found.filter(({ status }) => areReplicas && status && !status.writable).map((each) => each.nodeId);
+  if (cutOff.length) return words.cutOff(cutOff, cutOff.length + gone.length === found.length);
   if (names.length) return words.gone(names, found.length - names.length === majority);
   const full = found.find(isFull);
   if (full) return words.fullDisk(full.nodeId, full.status.resources.freeDiskBytes);
-  return words.well(found.length, leader.nodeId);
+  return areReplicas ? words.replicasWell(found.length) : words.well(found.length, leader.nodeId);
 }
 
 export function Verdict({ peers, failed, late }) {

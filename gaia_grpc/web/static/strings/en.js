@@ -39,6 +39,9 @@ export const home = {
 
 export const board = {
   classes: "Your classes",
+  lostTab: (name) => `${name} (not live)`,
+  schoolLeft: "This school is no longer served here.",
+  schoolLeftHelp: "You see the class as it was. Choose its new tab above, or ask for the new link.",
   mayNeedHelp: "may need help:",
   title: (count, name) => (count ? `(${count}) ${name}` : name),
   next: "Who next",
@@ -272,6 +275,20 @@ export const cluster = {
     rest: "All is running",
     text: count > 1 ? `${count} of ${count} peers answer, ${leader} leads.` : "One peer answers. Three would go on if one fails.",
   }),
+  cutOff: (names, isAll) => ({
+    bad: `${and(names)} can’t save`,
+    rest: isAll ? ", nothing can be saved" : ", work goes on",
+    text: "Replicas save through the NATS servers. Look at those, and at the network between. The log of a replica says what it misses.",
+  }),
+  replicasDiffer: {
+    bad: "The replicas hold different data",
+    rest: "",
+    text: "The stream may be damaged. Keep the replicas running, since they hold the data. Make a backup, and restore it into a new stream.",
+  },
+  replicasWell: (count) => ({
+    rest: "All is running",
+    text: count > 1 ? `${count} of ${count} replicas answer, and each saves.` : "One replica answers. Two would go on if one fails.",
+  }),
   toLookAt: "To look at:",
   failedTasks: (count) => plural(count, "failed task", "failed tasks"),
   lateSessions: (count) => plural(count, "session", "sessions") + " not heard",
@@ -315,6 +332,8 @@ export const cluster = {
   behind: "Entries behind",
   data: "Data",
   leads: "leads",
+  saves: "replica",
+  savesNothing: "replica, can’t save",
   follows: "follows",
   learns: "catches up",
   isGone: "gone",

@@ -1,0 +1,52 @@
+// The teacher's classes in other cells. Each cell has a socket of its own, since ids, cursors and time
+// mean something in one cell only. So a cell that fails holds up no other.
+import { signal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
+import { cell } from "../cell.js";
+import { GaiaSocket, merge } from "../socket.js";
+import { changed, me, withAlerts } from "./data.js";
+
+const elsewhere = signal(new Map()); // cell -> { socket, classes, alerts }
+
+// Follows the other cells while the page is shown.
+export function useElsewhere(socket, state) {
+  const names = state.value.cells ? ["", ...state.value.cells].filter((name) => name !== cell) : [];
+  useEffect(() => {
+    elsewhere.value = new Map();
+    const sockets = names.map((name) => follow(socket, name));
+    return () => sockets.forEach((each) => each.close());
+  }, [JSON.stringify(names), me.value]);
+}
+
+function follow({ token, origins }, name) {
+  const socket = new GaiaSocket(token, undefined, name);
+  socket.origins = [...new Set([location.origin, ...origins])];
+  const known = { socket, classes: new Map(), alerts: new Map() };
+  const take = (change) => (elsewhere.value = changed(elsewhere.value, name, Object.assign(known, change)));
+  socket.subscribe({ topic: "classrooms", teacher_id: me.value }, (message) =>
+    take({ classes: merge(known.classes, message, message.classrooms, (each) => each.classroomId) }),
+  );
+  if (me.value) {
+    socket.subscribe({ topic: "alerts", teacher_id: me.value }, (message) =>
+      take({ alerts: withAlerts(known.alerts, message) }),
+    );
+  }
+  return socket;
+}
+
+// Returns the classes `here` and those of the other cells, in the same order on every page. Each has its
+// `cell` and a `label`; one of another cell also that cell's `alerts`, its time `now`, and `isLost`.
+export function withElsewhere(here) {
+  const all = here.map((each) => ({ ...each, cell }));
+  for (const [name, { socket, classes, alerts }] of elsewhere.value) {
+    const there = { cell: name, alerts, now: socket.now(), isLost: !socket.state.live };
+    for (const each of classes.values()) all.push({ ...each, ...there });
+  }
+  const isSpread = all.some((each) => each.cell !== all[0].cell);
+  for (const each of all) {
+    const name = each.name || each.classroomId;
+    const where = isSpread && (each.schoolId || each.cell);
+    each.label = where ? `${name} · ${where}` : name;
+  }
+  return all.sort((a, b) => a.cell.localeCompare(b.cell));
+}
