@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, parse_cluster
+from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption
 from gaia_grpc.errors import ConfigError, NotFoundError
 
 if TYPE_CHECKING:
@@ -50,10 +50,10 @@ def call(
     import grpc
 
     from gaia_grpc.cli.call_request import read_json
-    from gaia_grpc.cli.connect import require_peer
+    from gaia_grpc.cli.connect import cell_addresses, require_peer
     from gaia_grpc.cli.rpc import open_channel, to_command_error
 
-    with open_channel(require_peer(parse_cluster(cluster))) as channel:
+    with open_channel(require_peer(cell_addresses(cluster))) as channel:
         try:
             services, pool = _reflect(channel)
             if method is None:
@@ -113,6 +113,8 @@ def _call(
     from google.protobuf import json_format, message_factory
 
     from gaia_grpc.cli.call_request import to_message
+    from gaia_grpc.cli.schools.option import SCHOOL
+    from gaia_grpc.client.connection import SCHOOL_KEY
 
     request_type = message_factory.GetMessageClass(method.input_type)
     response_type = message_factory.GetMessageClass(method.output_type)
@@ -126,7 +128,10 @@ def _call(
     )
     parsed = [to_message(value, request_type) for value in requests]
     limit_s = timeout_s or (None if method.server_streaming else DEFAULT_TIMEOUT_S)
-    outcome = stub(iter(parsed) if method.client_streaming else parsed[0], timeout=limit_s)
+    metadata = [(SCHOOL_KEY, school_id)] if (school_id := SCHOOL.get()) else []
+    outcome = stub(
+        iter(parsed) if method.client_streaming else parsed[0], timeout=limit_s, metadata=metadata
+    )
     answers = _until(outcome, count) if method.server_streaming else [outcome]
     for answer in answers:
         print(json_format.MessageToJson(answer), flush=True)

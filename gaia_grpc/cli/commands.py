@@ -23,6 +23,7 @@ COMMANDS = {
     "peers": ("peers", "Members of the cluster."),
     "locks": ("locks", "Locks and their holders."),
     "classrooms": ("schools.classrooms", "Teachers and students of a classroom."),
+    "schools": ("schools.commands", "Schools and their cells."),
     "access": ("access", "People and programs that may use a secure cluster."),
     "audit": ("audit", "Show who read or changed what, oldest first."),
     "web": ("web", "Serve web pages for teachers and operators until Ctrl-C."),
@@ -33,6 +34,7 @@ COMMANDS = {
     "bench": ("bench", "Measure speed and memory, and write a report."),
 }
 """The module of each command, and its line in the help, which repeats the command's own."""
+WITH_SCHOOL = ("status", "sessions", "tasks", "metrics", "alerts", "locks", "classrooms", "call")
 
 
 def make_program(first_word: str | None = None) -> Any:
@@ -56,7 +58,13 @@ def make_program(first_word: str | None = None) -> Any:
             app.add_typer(loaded.app, name=name)
         else:
             app.command(name)(getattr(loaded, name))
-    return typer.main.get_command(app)
+    program: Any = typer.main.get_command(app)
+    for name in WITH_SCHOOL:
+        if first_word in (None, name):
+            from gaia_grpc.cli.schools.option import add_option
+
+            add_option(program.commands[name])
+    return program
 
 
 def _print_version(wanted: bool) -> None:

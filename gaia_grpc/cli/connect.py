@@ -9,6 +9,7 @@ from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING
 
 from gaia_grpc.cli.options import parse_cluster, run_async
+from gaia_grpc.cli.schools.option import SCHOOL
 from gaia_grpc.client import Client
 from gaia_grpc.client.retry import DEFAULT_ATTEMPT_TIMEOUT_S, DEFAULT_TIMEOUT_S
 from gaia_grpc.common.credentials import VARIABLE
@@ -36,12 +37,26 @@ async def connect(
     """Yields a client of the cluster. Raises `UnavailableError` if no peer answers."""
     addresses = parse_cluster(cluster) if isinstance(cluster, str) else cluster
     async with Client.connect(
-        addresses, timeout=timeout, attempt_timeout=attempt_timeout, connect_timeout=0
+        addresses,
+        school=SCHOOL.get(),
+        timeout=timeout,
+        attempt_timeout=attempt_timeout,
+        connect_timeout=0,
     ) as client:
         await _find_peer(client, REACH_TIMEOUT_S)
         # A stream that loses its peer continues at any other one, also if the list lacks it.
         await client.connection.discover(REACH_TIMEOUT_S)
         yield client
+
+
+def cell_addresses(cluster: str) -> list[str]:
+    """Returns the addresses of `--cluster`, or with `--school` those of the school's cell."""
+
+    async def find() -> list[str]:
+        async with connect(cluster) as client:
+            return list(client.addresses)
+
+    return run_async(find()) if SCHOOL.get() else parse_cluster(cluster)
 
 
 async def _find_peer(client: Client, timeout_s: float) -> str:
@@ -157,16 +172,23 @@ def peer_statuses(
     One address is enough: the peers there name the others.
     """
 
-    async def ask() -> dict[str, cluster_pb2.GetStatusResponse | Exception]:
+    async def ask() -> dict[str, cluster_pb2.GetStatusResponse | None]:
         async with Client.connect(addresses, connect_timeout=0) as client:
-            return await client.cluster.statuses(timeout=timeout_s)
+            return await ask_statuses(client, timeout_s)
 
+    return run_async(ask())
+
+
+async def ask_statuses(
+    client: Client, timeout_s: float
+) -> dict[str, cluster_pb2.GetStatusResponse | None]:
+    """Returns the same as `peer_statuses`, for the cluster of a client."""
     living = {
         address: answer
-        for address, answer in run_async(ask()).items()
+        for address, answer in (await client.cluster.statuses(timeout=timeout_s)).items()
         if not isinstance(answer, Exception)
     }
-    answers = {address: living.get(address) for address in addresses}
+    answers = {address: living.get(address) for address in client.connection.seeds}
     shown = {answer.node_id for answer in answers.values() if answer}
     for address, answer in living.items():  # a peer may have several addresses
         if answer.node_id not in shown:

@@ -9,6 +9,7 @@ import io
 import os
 import sys
 from collections.abc import Sequence
+from contextvars import copy_context
 
 import typer
 
@@ -36,7 +37,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
             # A shell that completes a line gives its words in variables.
             command = make_program(None if "_GAIA_COMPLETE" in os.environ else name)
             credentials.add_option(command)
-            outcome = command(args=given, prog_name="gaia", standalone_mode=False)
+            # What its options note, such as the school, ends with the command.
+            outcome = copy_context().run(
+                command, args=given, prog_name="gaia", standalone_mode=False
+            )
         sys.stdout.flush()
     except typer.TyperException as error:
         return _print_error(_usage_text(error), error.exit_code)

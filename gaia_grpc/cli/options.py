@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Coroutine, Iterable
+from collections.abc import Callable, Coroutine, Iterable
+from pathlib import Path
 from typing import Annotated, Any, TypeVar
 
 import typer
@@ -32,10 +33,29 @@ OwnClusterOption = Annotated[
         help="Use this cluster. Without it, three new peers are started, and deleted at the end.",
     ),
 ]
+CellsOption = Annotated[
+    Path | None,
+    typer.Option(
+        "--cells", metavar="FILE", help="A file of cells, which names your credentials for each."
+    ),
+]
 JsonOption = Annotated[bool, typer.Option("--json", help="Print JSON instead of a table.")]
 TimeoutOption = Annotated[float, typer.Option("--timeout", min=0.1, help="Seconds to wait.")]
 LimitOption = Annotated[int, typer.Option("--limit", min=1, help="Print at most so many.")]
 CountOption = Annotated[int | None, typer.Option("--count", min=1, help="Stop after so many.")]
+
+
+def add_beside_cluster(command: Any, pattern: Callable[..., None]) -> None:
+    """Adds the options of `pattern` to all commands below `command` that have `--cluster`."""
+    app = typer.Typer(add_completion=False)
+    app.command()(pattern)
+    options = typer.main.get_command(app).params
+    waiting = [command]
+    while waiting:
+        each = waiting.pop()
+        waiting += getattr(each, "commands", {}).values()
+        if any(known.name == "cluster" for known in each.params):
+            each.params.extend(options)
 
 
 def parse_cluster(text: str) -> list[str]:

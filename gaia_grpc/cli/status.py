@@ -11,16 +11,16 @@ import typer
 
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
+    CellsOption,
     ClusterOption,
     JsonOption,
     TimeoutOption,
-    parse_cluster,
     run_async,
 )
 from gaia_grpc.cli.output import enum_word, print_plain_json, print_table
 from gaia_grpc.common.addresses import is_loopback
 from gaia_grpc.common.credentials import find_credentials
-from gaia_grpc.errors import UnavailableError
+from gaia_grpc.errors import ConfigError, UnavailableError
 
 if TYPE_CHECKING:
     from gaia.cluster.v1 import cluster_pb2 as cluster_messages
@@ -40,12 +40,20 @@ def status(
             "--wait", min=0, metavar="S", help="Wait up to S seconds until every peer has all data."
         ),
     ] = 0,
+    all_cells: Annotated[bool, typer.Option("--all", help="Show every cell instead.")] = False,
+    cells: CellsOption = None,
     json_output: JsonOption = False,
 ) -> int:
-    """Show every peer. Exits with 1 if no leader accepts writes, or if --wait ends too early."""
-    from gaia_grpc.cli.connect import peer_statuses, require_peer
+    """Show every peer. Exits with 1 if nobody accepts writes, or if --wait ends too early."""
+    from gaia_grpc.cli.connect import cell_addresses, peer_statuses, require_peer
 
-    addresses = parse_cluster(cluster)
+    if all_cells or cells:
+        from gaia_grpc.cli.schools.overview import show_cells
+
+        if wait:
+            raise ConfigError("--wait is for one cell, not for --all")
+        return run_async(show_cells(cluster, cells, timeout, json_output))
+    addresses = cell_addresses(cluster)
     ends_s, wanted_index = time.monotonic() + wait, 0
     while True:
         answers = peer_statuses(addresses, timeout)
@@ -58,20 +66,22 @@ def status(
     if not living:
         require_peer(addresses, timeout)
         raise UnavailableError("no peer answered in time, but one does now: try again")
-    leader = _find_leader(living)
+    writer = find_writer(living)
     exposed = run_async(_find_exposed(answers))
     if json_output:
-        _print_json(answers, leader, exposed)
+        leader = "" if _are_replicas(living) else writer
+        state = {"leaderId": leader, "writable": bool(writer), "open": bool(exposed)}
+        print_plain_json({**state, "peers": peers_as_json(answers)})
     else:
         _print_table(answers)
         _print_refused(living)
-        led = f"leader {leader}" if leader else "no leader"
-        print(f"{len(living)} of {len(answers)} peers answer; {led}")
+        cell = f"cell {living[0].cell_id}: " if living[0].cell_id else ""
+        print(f"{cell}{len(living)} of {len(answers)} peers answer; {who_writes(living)}")
         _print_unknown(answers)
         _print_days_left(answers)
         if exposed:
             print(f"OPEN: whoever reaches {exposed} may do everything; there is no TLS")
-    return 0 if leader and (complete or not wait) else 1
+    return 0 if writer and (complete or not wait) else 1
 
 
 def _committed(answers: Answers) -> int:
@@ -88,8 +98,25 @@ def _is_complete(answers: Answers, wanted_index: int) -> bool:
     return bool(members) and members <= level
 
 
-def _find_leader(living: Sequence[cluster_messages.GetStatusResponse]) -> str:
-    """Returns the leader that accepts writes; empty if there is none.
+def _are_replicas(living: Sequence[cluster_messages.GetStatusResponse]) -> bool:
+    from gaia.cluster.v1.cluster_pb2 import PEER_ROLE_REPLICA
+
+    return any(answer.role == PEER_ROLE_REPLICA for answer in living)
+
+
+def who_writes(living: Sequence[cluster_messages.GetStatusResponse]) -> str:
+    """Returns in a few words who accepts writes."""
+    if not _are_replicas(living):
+        leader = find_writer(living)
+        return f"leader {leader}" if leader else "no leader"
+    writers = ", ".join(sorted(answer.node_id for answer in living if answer.writable))
+    if writers:
+        return f"writes go through {writers} to {living[0].engine}"
+    return f"no replica can write to {living[0].engine}; their logs say why"
+
+
+def find_writer(living: Sequence[cluster_messages.GetStatusResponse]) -> str:
+    """Returns the leader or a replica that accepts writes; empty if there is none.
 
     A leader that can't be reached from here accepts them through the other peers.
     """
@@ -143,27 +170,27 @@ def _print_unknown(answers: Answers) -> None:
 def _print_table(answers: Answers) -> None:
     from gaia.cluster.v1 import cluster_pb2
 
-    print_table(
-        ("PEER", "CLIENTS", "ROLE", "TERM", "LEADER", "COMMIT", "APPLIED", "STATE HASH"),
-        (
-            ("-", address, "down", "-", "-", "-", "-", "-")
-            if answer is None
-            else (
-                answer.node_id,
-                address,
-                enum_word(cluster_pb2.PeerRole.Name, answer.role, "PEER_ROLE"),
-                answer.term,
-                answer.leader_id or "-",
-                answer.commit_index,
-                answer.applied_index,
-                f"{answer.state_hash.hex()[:16]} at {answer.hash_index}"
-                if answer.state_hash
-                else "-",
-            )
-            for address, answer in answers.items()
-        ),
-        "",
-    )
+    columns = ["PEER", "CLIENTS", "ROLE", "TERM", "LEADER", "COMMIT", "APPLIED", "STATE HASH"]
+    if _are_replicas([answer for answer in answers.values() if answer]):
+        columns[3:5] = ["WRITES"]  # they hold no elections
+
+    def row(address: str, answer: cluster_messages.GetStatusResponse | None) -> list[object]:
+        known: dict[str, object] = {"CLIENTS": address, "ROLE": "down"}
+        if answer is not None:
+            known |= {
+                "PEER": answer.node_id,
+                "ROLE": enum_word(cluster_pb2.PeerRole.Name, answer.role, "PEER_ROLE"),
+                "TERM": answer.term,
+                "LEADER": answer.leader_id or "-",
+                "WRITES": "yes" if answer.writable else "no",
+                "COMMIT": answer.commit_index,
+                "APPLIED": answer.applied_index,
+            }
+            if answer.state_hash:
+                known["STATE HASH"] = f"{answer.state_hash.hex()[:16]} at {answer.hash_index}"
+        return [known.get(column, "-") for column in columns]
+
+    print_table(columns, (row(address, answer) for address, answer in answers.items()), "")
 
 
 def _print_refused(living: Sequence[cluster_messages.GetStatusResponse]) -> None:
@@ -178,17 +205,12 @@ def _print_refused(living: Sequence[cluster_messages.GetStatusResponse]) -> None
             )
 
 
-def _print_json(answers: Answers, leader: str, exposed: str) -> None:
+def peers_as_json(answers: Answers) -> list[dict[str, object]]:
+    """Returns the peers as `--json` prints them."""
     from google.protobuf import json_format
 
-    print_plain_json(
-        {
-            "leaderId": leader,
-            "open": bool(exposed),
-            "peers": [
-                {"address": address, "reachable": answer is not None}
-                | (json_format.MessageToDict(answer) if answer else {})
-                for address, answer in answers.items()
-            ],
-        }
-    )
+    return [
+        {"address": address, "reachable": answer is not None}
+        | (json_format.MessageToDict(answer) if answer else {})
+        for address, answer in answers.items()
+    ]

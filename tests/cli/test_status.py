@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from gaia.cluster.v1 import cluster_pb2
 
+from gaia_grpc.cli.main import main
 from gaia_grpc.cli.status import _find_exposed, _is_complete, _print_refused
 
 
@@ -53,3 +54,37 @@ def test_a_cluster_is_complete_once_every_member_has_the_data() -> None:
     assert not _is_complete({"a": level, "b": answer("n2", 7, writable=False)}, 7)
     assert not _is_complete({"a": level, "b": None}, 7), "a member is silent"
     assert not _is_complete({"a": None}, 0)
+
+
+@pytest.mark.parametrize(
+    ("writable", "code", "verdict"),
+    [
+        (True, 0, "writes go through n2 to jetstream"),
+        (False, 1, "no replica can write to jetstream"),
+    ],
+)
+def test_among_replicas_nobody_leads(
+    writable: bool,
+    code: int,
+    verdict: str,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    answers = {
+        f"127.0.0.1:{name[1]}": cluster_pb2.GetStatusResponse(
+            node_id=name,
+            leader_id=name,
+            role=cluster_pb2.PEER_ROLE_REPLICA,
+            engine="jetstream",
+            writable=writable and name == "n2",
+        )
+        for name in ("n1", "n2")
+    }
+    monkeypatch.setattr("gaia_grpc.cli.connect.peer_statuses", lambda *_: answers)
+    assert main(["status"]) == code
+    text = capsys.readouterr().out
+    assert verdict in text
+    assert text.splitlines()[1].split()[2:4] == ["replica", "no"]
+    assert "leader" not in text.lower()
+    main(["status", "--json"])
+    assert '"leaderId": "",' in capsys.readouterr().out

@@ -1,201 +1,293 @@
-"""A school moves between two clusters under load, and everything is in exactly one of them."""
+"""A school moves between two clusters, and its client never gives a wrong answer."""
 
 from __future__ import annotations
 
 import asyncio
 import json
 import shutil
-import uuid
 from collections import Counter
-from collections.abc import AsyncIterator, Callable
-from contextlib import AsyncExitStack, asynccontextmanager
+from collections.abc import AsyncIterator, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import grpc
-from gaia.metrics.v1 import metrics_pb2, metrics_pb2_grpc
+import pytest
+import pytest_asyncio
+from gaia.metrics.v1 import metrics_pb2
 from gaia.school.v1 import school_pb2, school_pb2_grpc
-from gaia.task.v1 import task_pb2, task_pb2_grpc
+from gaia.task.v1 import task_pb2
 
+from gaia_grpc.cli.schools import move
+from gaia_grpc.cli.schools.cells import Door
+from gaia_grpc.client import Client, Connection, Job, Worker, connect_blocking, publisher
 from gaia_grpc.common.channels import CONNECT_OPTIONS
+from gaia_grpc.errors import (
+    ConfigError,
+    FailedPreconditionError,
+    LockLostError,
+    OutcomeUnknownError,
+    WrongCellError,
+)
 from gaia_grpc.testing import Cluster
 from tests.e2e.support import eventually, report
 from tests.support.patience import PATIENCE_S
-from tests.support.patient_clusters import PATIENT
-from tests.support.served_peer import read_failure
+from tests.support.two_cells import TwoCells, two_cells
 
-SCHOOL = "north-high"
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
 APPS = 4
 PACE_S = 0.01
-ATTEMPT_S = 2.0
-
-Method = Callable[[grpc.aio.Channel], Any]
 
 
-def enqueue(channel: grpc.aio.Channel) -> Any:
-    return task_pb2_grpc.TaskServiceStub(channel).EnqueueTask
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def cells(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[TwoCells]:
+    async with two_cells(tmp_path_factory.mktemp("cells"), north_peers=3) as running:
+        yield running
 
 
-def publish(channel: grpc.aio.Channel) -> Any:
-    return metrics_pb2_grpc.MetricsServiceStub(channel).PublishMetrics
+@pytest_asyncio.fixture(loop_scope="module")
+async def school(cells: TwoCells, request: pytest.FixtureRequest) -> str:
+    """A new school in the north."""
+    return (await cells.old.schools.put(request.node.name)).school.school_id
 
 
-class Caller:
-    """A client in any language: it stays in a cell until that one names another."""
-
-    def __init__(self, addresses: str) -> None:
-        self._addresses = addresses.split(",")
-        self._channels: dict[str, grpc.aio.Channel] = {}
-
-    async def call(self, method: Method, request: Any, school_id: str = SCHOOL) -> Any:
-        """Repeats the call until a cell has answered it."""
-        while True:
-            address = self._addresses[0]
-            if address not in self._channels:
-                channel = grpc.aio.insecure_channel(address, options=CONNECT_OPTIONS)
-                self._channels[address] = channel
-            metadata = (("gaia-school", school_id),) if school_id else ()
-            try:
-                call = method(self._channels[address])
-                return await call(request, metadata=metadata, timeout=ATTEMPT_S)
-            except grpc.aio.AioRpcError as error:
-                failure = read_failure(error)
-                if failure.reason == "WRONG_CELL":
-                    self._addresses = failure.metadata["addresses"].split(",")
-                elif error.code() in (
-                    grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED,
-                ):  # fmt: skip
-                    self._addresses.append(self._addresses.pop(0))
-                else:
-                    raise
-                await asyncio.sleep(PACE_S)
-
-    async def close(self) -> None:
-        for channel in self._channels.values():
-            await channel.close()
+@pytest_asyncio.fixture(loop_scope="module")
+async def client(cells: TwoCells, school: str) -> AsyncIterator[Client]:
+    async with cells.client(school) as connected:
+        yield connected
 
 
-class App:
-    """One student's app, which sends a batch and a task at a time."""
-
-    def __init__(self, student_id: str, caller: Caller) -> None:
-        self.student_id = student_id
-        self.sent = 0
-        """All of them were acknowledged, once the app has ended."""
-        self._caller = caller
-
-    async def run(self, ended: asyncio.Event) -> None:
-        while not ended.is_set():
-            self.sent += 1
-            batch = metrics_pb2.MetricBatch(
-                source_id=self.student_id,
-                source_epoch=1,
-                sequence=self.sent,
-                student_id=self.student_id,
-                app_name="math",
-                metrics=[metrics_pb2.Metric(metric_type=f"step-{self.sent % 500}", value=1)],
-            )
-            await self._caller.call(publish, metrics_pb2.PublishMetricsRequest(batches=[batch]))
-            task = task_pb2.EnqueueTaskRequest(
-                task_type=f"{self.student_id}.{self.sent}", request_id=str(uuid.uuid4())
-            )
-            await self._caller.call(enqueue, task)
-            await asyncio.sleep(PACE_S)
-
-
-@asynccontextmanager
-async def platform(folder: Path) -> AsyncIterator[tuple[Cluster, Cluster]]:
-    """Runs the cells north and south."""
-    cells = folder / "cells.toml"
-    cells.write_text('[cells]\nnorth = "127.0.0.1:1"\nsouth = "127.0.0.1:1"', encoding="utf-8")
-    settings = {**PATIENT, "metrics.window": "1h"}
-    north, south = (
-        Cluster(3, settings=settings, arguments=("--cell", name, "--cells", str(cells)))
-        for name in ("north", "south")
-    )
-    async with north, south:
-        lines = (
-            f"{name} = {json.dumps(cluster.addresses)}"
-            for name, cluster in (("north", north), ("south", south))
-        )
-        cells.write_text("\n".join(["[cells]", *lines]), encoding="utf-8")
-        yield north, south
-
-
-async def steps(caller: Caller, student_id: str) -> Counter[str]:
-    """Returns how often each metric of a student counts in the caller's cell."""
-    request = metrics_pb2.GetAggregateRequest(student_id=student_id, app_name="math")
-
-    def read(channel: grpc.aio.Channel) -> Any:
-        return metrics_pb2_grpc.MetricsServiceStub(channel).GetAggregate
-
-    answer = await caller.call(read, request, school_id="")
+async def steps(client: Client, student_id: str) -> Counter[str]:
+    """Returns how often each metric of a student counts in the client's cell."""
+    answer = await client.metrics.aggregate(student_id, "math")
     return Counter({each.metric_type: each.count for each in answer.aggregate.metrics})
 
 
-async def tasks(caller: Caller) -> Counter[str]:
-    """Returns how many tasks of each type are in the caller's cell."""
-
-    def read(channel: grpc.aio.Channel) -> Any:
-        return task_pb2_grpc.TaskServiceStub(channel).ListTasks
-
-    found: Counter[str] = Counter()
-    request = task_pb2.ListTasksRequest(page_size=1_000)
-    while True:
-        page = await caller.call(read, request, school_id="")
-        found.update(task.task_type for task in page.tasks)
-        request.page_token = page.next_page_token
-        if not request.page_token:
-            return found
+async def tasks(client: Client, prefix: str) -> Counter[str]:
+    """Returns how many tasks of some types are in the client's cell."""
+    found = [task.task_type async for task in client.tasks.list()]
+    return Counter(task_type for task_type in found if task_type.startswith(prefix))
 
 
-async def test_a_school_moves_and_each_metric_and_task_is_in_one_cell(tmp_path: Path) -> None:
-    async with platform(tmp_path) as (north, south), AsyncExitStack() as stack:
+@contextmanager
+def answer_lost() -> Iterator[None]:
+    """The call in the block is applied, and its caller does not learn it."""
+    call = Connection.call
 
-        def caller(cluster: Cluster) -> Caller:
-            made = Caller(",".join(cluster.addresses))
-            stack.push_async_callback(made.close)
-            return made
+    async def losing(*arguments: Any, **options: Any) -> None:
+        await call(*arguments, **options)
+        raise OutcomeUnknownError("the answer was lost")
 
-        old, new = caller(north), caller(south)
+    with pytest.MonkeyPatch.context() as patch, pytest.raises(OutcomeUnknownError):  # noqa: PT012  # the block is the call
+        patch.setattr(Connection, "call", losing)
+        yield
 
-        def put(channel: grpc.aio.Channel) -> Any:
-            return school_pb2_grpc.SchoolServiceStub(channel).PutSchool
 
-        def close(channel: grpc.aio.Channel) -> Any:
-            return school_pb2_grpc.SchoolServiceStub(channel).CloseSchool
+async def test_an_id_means_the_same_task_after_a_move(
+    cells: TwoCells, school: str, client: Client
+) -> None:
+    before = await client.tasks.enqueue("before")
+    await cells.move(school)
+    after = await client.tasks.enqueue("after")
+    assert (await client.tasks.get(before)).task.task_type == "before"
+    assert (await client.tasks.get(after)).task.task_type == "after"
+    with pytest.raises(WrongCellError, match="its cell is south"):
+        await client.tasks.cancel(before)
+    with pytest.raises(WrongCellError, match="north and south"):
+        await client.tasks.enqueue("both", depends_on=[before, after])
+    with pytest.raises(WrongCellError, match="'west'"):
+        await client.tasks.get("t-000000000001@west")
 
-        await old.call(put, school_pb2.PutSchoolRequest(school_id=SCHOOL))
-        ended = asyncio.Event()
-        apps = [App(f"student-{number}", caller(north)) for number in range(APPS)]
-        running = [asyncio.create_task(app.run(ended)) for app in apps]
+    def restarted() -> tuple[str, str]:
+        with connect_blocking(cells.south.addresses, school=school) as other:
+            return other.schools.find(school).cell_id, other.tasks.get(before).task.task_type
 
-        async def have_sent(least: int) -> bool:
-            return all(app.sent >= least for app in apps)
+    assert await asyncio.to_thread(restarted) == ("south", "before")
 
+
+async def test_an_unknown_or_malformed_school_is_an_error(cells: TwoCells) -> None:
+    with pytest.raises(WrongCellError, match="gaia schools put nowhere"):
+        await cells.client("nowhere")
+    for bad in ("", "a\r\nb: c", "zoë"):
+        with pytest.raises(ConfigError, match="must match"):
+            cells.client(bad)
+
+
+async def test_a_call_without_an_answer_is_repeated_in_its_old_cell(
+    cells: TwoCells, school: str, client: Client
+) -> None:
+    batches = [
+        metrics_pb2.MetricBatch(
+            source_id="dot",
+            source_epoch=1,
+            sequence=number,
+            student_id="dot",
+            app_name="math",
+            metrics=[metrics_pb2.Metric(metric_type=f"step-{number}", value=1)],
+        )
+        for number in (1, 2, 3, 4)
+    ]
+    with answer_lost():
+        await client.tasks.enqueue("doubt", request_id="r1")
+    with answer_lost():
+        await client.metrics.publish(batches[2:3])
+    await client.metrics.publish(batches[:1])
+    await cells.move(school)
+    # The old cell knows the first batch and refuses the second, so the client goes south.
+    answer = await client.metrics.publish(batches[:2])
+    assert [each.sequence for each in answer.results] == [1, 2]
+    await client.metrics.publish(batches[2:])
+    await client.tasks.enqueue("doubt", request_id="r1")
+    assert await steps(cells.old, "dot") == {"step-1": 1, "step-3": 1}
+    assert await steps(cells.new, "dot") == {"step-2": 1, "step-4": 1}
+    assert (await tasks(cells.old, "doubt"), await tasks(cells.new, "doubt")) == ({"doubt": 1}, {})
+
+
+async def test_a_buffer_keeps_its_metrics_while_no_cell_serves_the_school(
+    cells: TwoCells, school: str, client: Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(publisher, "CALL_TIMEOUT_S", 0.5)
+    await cells.old.schools.close(school)
+
+    async def is_refused() -> bool:
+        return isinstance(client.metrics.publisher.last_error, WrongCellError)
+
+    async with client.metrics.buffer(student_id="kai", app_name="math", flush_size=1) as buffer:
+        buffer.record("kept")
+        await eventually(is_refused, "a call has given up")
+        monkeypatch.undo()
+        await cells.move(school)
+    assert await steps(cells.new, "kai") == {"kept": 1}
+
+
+async def test_a_worker_ends_its_tasks_in_the_old_cell_and_goes_on_in_the_new(
+    cells: TwoCells, school: str, client: Client
+) -> None:
+    worker = Worker(client, name="mover", concurrency=2, claim_wait=0.1)
+    began, may_end = asyncio.Event(), asyncio.Event()
+
+    @worker.task("echo")
+    async def echo(job: Job) -> bytes:
+        began.set()
+        await may_end.wait()
+        return job.data
+
+    async def is_refused() -> bool:
+        return any("WrongCellError" in each for each in worker.counters.errors)
+
+    async with asyncio.timeout(PATIENCE_S), worker:
+        first = asyncio.create_task(client.tasks.run("echo", b"north"))
+        await began.wait()
+        await cells.move(school)
+        second = await client.tasks.enqueue("echo", b"south")
+        await eventually(is_refused, "the worker knows of the move")
+        may_end.set()
+        assert (await first, await client.tasks.result(second)) == (b"north", b"south")
+        assert [each.name async for each in cells.old.sessions.list()] == []
+    assert (worker.counters.registrations, worker.counters.lost) == (2, 0)
+
+
+async def test_a_lock_is_lost_with_the_move(cells: TwoCells, school: str, client: Client) -> None:
+    single = await client.locks.acquire("single", owner="a", lease=PATIENCE_S)
+    await cells.old.schools.close(school)
+    with pytest.raises(WrongCellError):
+        await client.locks.renew(single.lock)
+    await client.locks.release(single.lock)
+    await cells.old.schools.put(school)
+
+    async def hold() -> None:
+        async with (
+            asyncio.timeout(PATIENCE_S),
+            client.locks.hold("held", owner="a", lease=4) as lock,
+        ):
+            await cells.move(school)
+            await client.tasks.stats()  # other calls go south from now on
+            await lock.lost.wait()
+
+    with pytest.raises(LockLostError):
+        await hold()
+    assert (await cells.old.locks.get("held")).lock.holder == ""
+
+
+async def test_a_move_waits_for_the_locks_of_its_school(
+    cells: TwoCells, school: str, client: Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    own = await client.locks.acquire("own", owner="a", lease=2 * PATIENCE_S)
+    other = await cells.old.locks.acquire("other", owner="b", lease=2 * PATIENCE_S)
+    looks = Mock(wraps=cells.old.locks.list)
+    monkeypatch.setattr(cells.old.locks, "list", looks)
+    door = Door(tuple(cells.south.addresses))
+    moving = asyncio.create_task(move.move_school(cells.old, school, "south", door))
+
+    async def has_waited() -> bool:
+        return looks.call_count >= 3 or moving.done()
+
+    await eventually(has_waited, "the move looks at the locks")
+    assert school not in [each.school_id async for each in cells.new.schools.list()]
+    await cells.old.locks.renew(other.lock)
+    await client.locks.release(own.lock)
+    await asyncio.wait_for(moving, PATIENCE_S)
+
+
+async def test_a_watch_begins_anew_and_no_cursor_is_used_in_another_cell(
+    cells: TwoCells, school: str, client: Client
+) -> None:
+    async with (
+        asyncio.timeout(PATIENCE_S),
+        client.alerts.listen(progress_interval=0.2) as listener,
+        client.tasks.watch(task_type="seen", interval=0.2) as watch,
+    ):
+        assert (await anext(watch)).kind == task_pb2.WATCH_KIND_COMPLETE
+        there = await cells.new.tasks.enqueue("seen")
+        await cells.move(school)
+        assert (await anext(watch)).kind == task_pb2.WATCH_KIND_RESYNC
+        assert [each.task_id for each in (await anext(watch)).tasks] == [
+            f"{there.task.task_id}@south"
+        ]
+        with pytest.raises(FailedPreconditionError) as ended:
+            await listener.next()
+        assert ended.value.instance_reason == "CLUSTER_MISMATCH"
+
+
+async def test_a_school_moves_and_each_metric_and_task_is_in_one_cell(
+    cells: TwoCells, school: str, client: Client
+) -> None:
+    sent = {f"student-{number}": 0 for number in range(APPS)}
+    ended = asyncio.Event()
+
+    async def app(student: str) -> None:
+        async with client.metrics.buffer(
+            student_id=student, app_name="math", flush_size=1
+        ) as buffer:
+            while not ended.is_set():
+                sent[student] += 1
+                buffer.record(f"step-{sent[student] % 500}")
+                await client.tasks.enqueue(f"{student}.{sent[student]}")
+                await asyncio.sleep(PACE_S)
+
+    async def have_sent(least: int) -> bool:
+        return min(sent.values()) >= least
+
+    async with asyncio.TaskGroup() as apps:
+        for student in sent:
+            apps.create_task(app(student))
         await eventually(lambda: have_sent(20), "the apps send")
         # Answers are lost, and their calls come again while the school moves.
-        await north.aio.kill(north.leader())
-        leaving = school_pb2.CloseSchoolRequest(school_id=SCHOOL, to_cell_id="south")
-        await old.call(close, leaving)
-        before = [app.sent for app in apps]
-        await new.call(put, school_pb2.PutSchoolRequest(school_id=SCHOOL))
-        await eventually(lambda: have_sent(max(before) + 20), "the apps go on in the other cell")
+        await cells.north.aio.kill(await cells.north.aio.leader())
+        await cells.move(school)
+        before = max(sent.values())
+        await eventually(lambda: have_sent(before + 20), "the apps go on in the other cell")
         ended.set()
-        async with asyncio.timeout(PATIENCE_S):
-            await asyncio.gather(*running)
-        for app in apps:
-            there, here = await steps(old, app.student_id), await steps(new, app.student_id)
-            assert there
-            assert here
-            wanted = Counter(f"step-{number % 500}" for number in range(1, app.sent + 1))
-            assert there + here == wanted
-        there, here = await tasks(old), await tasks(new)
-        wanted = Counter(
-            f"{app.student_id}.{number}" for app in apps for number in range(1, app.sent + 1)
-        )
-        assert there + here == wanted
-        report(f"{there.total()} tasks before the move, {here.total()} after it")
+    for student, count in sent.items():
+        there, here = await steps(cells.old, student), await steps(cells.new, student)
+        assert there
+        assert here
+        assert there + here == Counter(f"step-{number % 500}" for number in range(1, count + 1))
+        there, here = await tasks(cells.old, student), await tasks(cells.new, student)
+        assert there + here == Counter(f"{student}.{number}" for number in range(1, count + 1))
+        report(f"{student}: {there.total()} tasks before the move, {here.total()} after it")
 
 
 async def test_a_secure_cell_answers_whoever_has_its_credentials_file(tmp_path: Path) -> None:

@@ -1,5 +1,10 @@
-"""Commands for schools and their classrooms.
+"""Commands for schools, their classrooms and their cells.
 
+commands.py        `gaia schools`
+move.py            the steps of `gaia schools move`
+cells.py           how to reach the other cells
+overview.py        `gaia status --all`
+option.py          `--school`
 classrooms.py      `gaia classrooms`
 roster_import.py   `gaia classrooms import`
 """

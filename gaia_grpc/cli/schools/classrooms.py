@@ -228,10 +228,9 @@ def forget_student(
 
 def _compact(cluster: str, through_index: int) -> list[str]:
     """Makes every member take a snapshot at or after an entry; returns the failures."""
-    from gaia_grpc.cli.connect import peer_statuses
-    from gaia_grpc.cli.options import parse_cluster
+    from gaia_grpc.cli.connect import cell_addresses, peer_statuses
 
-    answers = peer_statuses(parse_cluster(cluster), REACH_TIMEOUT_S)
+    answers = peer_statuses(cell_addresses(cluster), REACH_TIMEOUT_S)
     members = {member.node_id for answer in answers.values() if answer for member in answer.peers}
     addresses = {answer.node_id: address for address, answer in answers.items() if answer}
     deadline_s = time.monotonic() + COMPACT_TIMEOUT_S

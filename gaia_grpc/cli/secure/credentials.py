@@ -13,6 +13,7 @@ from typing import Annotated, Any
 
 import typer
 
+from gaia_grpc.cli.options import add_beside_cluster
 from gaia_grpc.common.credentials import VARIABLE
 
 
@@ -48,17 +49,7 @@ def _pattern(
 
 def add_option(command: Any) -> Any:
     """Adds `--credentials` to all commands below `command` that have `--cluster`."""
-    pattern = typer.Typer()
-    pattern.command()(_pattern)
-    [option] = [
-        each for each in typer.main.get_command(pattern).params if each.name == "credentials"
-    ]
-    waiting = [command]
-    while waiting:
-        each = waiting.pop()
-        waiting += getattr(each, "commands", {}).values()
-        if any(known.name == "cluster" for known in each.params):
-            each.params.append(option)
+    add_beside_cluster(command, _pattern)
     return command
 
 

@@ -1,0 +1,97 @@
+"""Moves a school into another cell. A move that was interrupted can be run again."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+
+from gaia.classroom.v1.classroom_pb2 import Classroom
+
+from gaia_grpc.cli.output import print_note
+from gaia_grpc.cli.schools.cells import Door
+from gaia_grpc.client import Client
+from gaia_grpc.errors import AlreadyExistsError, NotFoundError
+
+LOOK_S = 0.2
+
+
+async def move_school(old: Client, school_id: str, to: str, door: Door) -> int:
+    """Moves a school from the cell of `old` to the cell `to`; returns the number of classrooms."""
+    here = [each async for each in old.schools.list() if each.school_id == school_id]
+    if not here or not (here[0].open or here[0].moved_to_cell_id == to):
+        raise NotFoundError(
+            f"this cell does not serve the school {school_id}; `gaia schools find {school_id}` "
+            "prints the addresses for --cluster"
+        )
+    async with door.client() as new:
+        arrived = school_id in [each.school_id async for each in new.schools.list() if each.open]
+        if not arrived:
+            # Whatever the new cell refuses shows now, while the school still works.
+            copied = await _copy(await _rooms(old, school_id), new, school_id, ())
+        await old.schools.close(school_id, to=to)
+        rooms = await _rooms(old, school_id)
+        if not arrived:
+            await _copy(rooms, new, school_id, copied)
+            await _wait_for_locks(old)
+            await new.schools.put(school_id)
+    async with door.client(school_id) as school:
+        for room in rooms:
+            # A change in its name gives a classroom to the school.
+            await school.classrooms.change(room.classroom_id)
+    return len(rooms)
+
+
+async def _rooms(client: Client, school_id: str) -> list[Classroom]:
+    return [room async for room in client.classrooms.list() if room.school_id == school_id]
+
+
+async def _copy(
+    rooms: Sequence[Classroom], new: Client, school_id: str, copied: Sequence[str]
+) -> list[str]:
+    """Copies all classrooms, or none if others have one of their ids. Returns the ids."""
+    wanted = {room.classroom_id: _content(room) for room in rooms}
+    students = {student for room in rooms for student in room.student_ids}
+    there = {room.classroom_id: room async for room in new.classrooms.list()}
+    same = {name for name, room in there.items() if wanted.get(name) == _content(room)}
+    for name, room in there.items():
+        if room.school_id == school_id or (not room.school_id and (name in same or name in copied)):
+            continue
+        shared = sorted(students.intersection(room.student_ids))
+        if name in wanted or shared:
+            what = f"a classroom {name!r}" if name in wanted else f"a student {shared[0]!r}"
+            raise AlreadyExistsError(
+                f"the other cell has {what} already: the ids of all schools in a cell must differ"
+            )
+    for room in rooms:
+        if room.classroom_id not in same:
+            await new.classrooms.put(
+                room.classroom_id,
+                name=room.name,
+                teacher_ids=room.teacher_ids,
+                student_ids=room.student_ids,
+            )
+    return list(wanted)
+
+
+def _content(room: Classroom) -> tuple[object, ...]:
+    return room.name, list(room.teacher_ids), list(room.student_ids)
+
+
+async def _wait_for_locks(old: Client) -> None:
+    """Waits until a closed school holds no lock, since the new cell gives out the same names.
+
+    A lock does not tell its school. But one that is renewed is another's.
+    """
+
+    async def leases() -> set[tuple[int, int]]:
+        held = old.locks.list()
+        return {
+            (each.fencing_token, each.lease_expire_time.ToMilliseconds()) async for each in held
+        }
+
+    running = await leases()
+    if running:
+        print_note(f"waiting for the leases of locks: {len(running)}; `gaia locks` shows them")
+    while running:
+        await asyncio.sleep(LOOK_S)
+        running &= await leases()
