@@ -78,17 +78,25 @@ class School:
     """One class, for one `run`."""
 
     def __init__(
-        self, addresses: Sequence[str], options: ClassOptions, *, operator: str | None = None
+        self,
+        addresses: Sequence[str],
+        options: ClassOptions,
+        *,
+        operator: str | None = None,
+        school: str = "",
     ) -> None:
         """Does no I/O. Raises `ValueError` if the options do not fit together.
 
         `operator` is the credentials file of a secure cluster's operator. With it, each person and
         program of the class gets a credential of its own. Apps may publish live metrics only, so
         the class has no timeline: what it does in a minute comes within a second.
+
+        With `school`, the class finds its cell by that name.
         """
         self._addresses = list(addresses)
         self._options = options
         self._operator = operator
+        self._school = school
         if operator and options.minutes * 60 > LIVE_CLASS_S * options.speed:
             raise ValueError(
                 f"this class is live and may take {LIVE_CLASS_S:.0f} s: "
@@ -117,7 +125,12 @@ class School:
         """
         async with AsyncExitStack() as stack:
             client = await stack.enter_async_context(
-                Client.connect(self._addresses, credentials=self._operator, timeout=CALL_TIMEOUT_S)
+                Client.connect(
+                    self._addresses,
+                    credentials=self._operator,
+                    timeout=CALL_TIMEOUT_S,
+                    school=self._school,
+                )
             )
             begin_index = (await client.cluster.status()).commit_index
             return await self._run(client, stack, begin_index, before_audit)

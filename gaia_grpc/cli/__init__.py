@@ -13,7 +13,7 @@
     up.py, serve.py          start peers; local_cluster.py has the processes of `gaia up`
     web.py                   serves the pages; local_web.py has the process of `gaia up`
     status.py, peers.py      show and change the members
-    backup.py                `gaia backup` and `gaia restore`
+    upkeep/                  `gaia backup`, `gaia restore` and `gaia doctor`
     demo.py, replay.py       a simulated class, and recorded students; live.py shows the class
     tasks.py                 with task_view, task_policies and dead_letters
     alerts.py                with alert_replay

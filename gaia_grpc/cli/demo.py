@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import AsyncExitStack, suppress
+from dataclasses import asdict
 from typing import TYPE_CHECKING, Annotated
 
 import typer
 
 from gaia_grpc.cli.options import JsonOption, OwnClusterOption, parse_cluster, run_async
+from gaia_grpc.cli.output import console, print_plain_json
 from gaia_grpc.cli.secure.credentials import use_none
 from gaia_grpc.errors import ConfigError
 
@@ -30,6 +32,9 @@ def demo(
     secure: Annotated[
         bool, typer.Option("--secure", help="Use TLS, and a credential for each teacher and app.")
     ] = False,
+    cells: Annotated[
+        bool, typer.Option("--cells", help="Two schools in two clusters, one of them on JetStream.")
+    ] = False,
     cluster: OwnClusterOption = "",
     json_output: JsonOption = False,
 ) -> int:
@@ -41,11 +46,14 @@ def demo(
     from gaia_grpc.classroom.school import ClassOptions
     from gaia_grpc.cli.connect import require_cluster
 
-    if secure and (cluster or web):
-        raise ConfigError(
-            "--secure starts a cluster of its own, without web pages: leave out --web and "
-            "--cluster, and unset GAIA_CLUSTER"
-        )
+    for flag, is_given in (("--secure", secure), ("--cells", cells)):
+        if is_given and (cluster or web):
+            raise ConfigError(
+                f"{flag} starts a cluster of its own, without web pages: leave out --web and "
+                "--cluster, and unset GAIA_CLUSTER"
+            )
+    if cells and secure:
+        raise ConfigError("--cells and --secure exclude each other")
     if cluster:
         require_cluster(cluster, quiet=json_output)
     if web:
@@ -55,19 +63,31 @@ def demo(
             run_async(hold_class(cluster, seed))
         print("stopped", flush=True)
         return 0
-    options = ClassOptions(
-        students=students,
-        minutes=minutes,
-        speed=speed,
-        bursts=min(5, students),
-        seed=seed,
-    )
+    options = ClassOptions(students, minutes, speed, bursts=min(5, students), seed=seed)
+    if cells:
+        return _run_cells(options, json_output)
     report = run_async(_run_class(options, cluster, secure=secure, quiet=json_output))
     if json_output:
-        _print_report_json(report)
+        print_plain_json(_as_json(report))
     else:
         _print_report(report, lasting=bool(cluster))
     return 0 if report.reconciled else 1
+
+
+def _run_cells(options: ClassOptions, json_output: bool) -> int:
+    from gaia_grpc.cli.schools.demo import hold_classes
+
+    use_none()
+    if not json_output:
+        print("starting five peers and three NATS servers, then both classes ...", flush=True)
+    reports = run_async(hold_classes(options))
+    if json_output:
+        print_plain_json({name: _as_json(report) for name, report in reports.items()})
+    else:
+        for name, report in reports.items():
+            print(f"\nCell {name}")
+            _print_report(report, lasting=False)
+    return 0 if all(report.reconciled for report in reports.values()) else 1
 
 
 async def _run_class(
@@ -149,8 +169,6 @@ def _print_report(report: ClassReport, *, lasting: bool) -> None:
     from rich.table import Table
     from rich.text import Text
 
-    from gaia_grpc.cli.output import console
-
     table = Table(title="Check of all numbers", title_justify="left")
     for column in ("", "what", "expected", "found", "note"):
         table.add_column(column, overflow="fold")
@@ -174,9 +192,5 @@ def _print_report(report: ClassReport, *, lasting: bool) -> None:
         print(f"its alerts: gaia alerts list --timeline {report.timeline_id}")
 
 
-def _print_report_json(report: ClassReport) -> None:
-    import dataclasses
-
-    from gaia_grpc.cli.output import print_plain_json
-
-    print_plain_json(dataclasses.asdict(report) | {"reconciled": report.reconciled})
+def _as_json(report: ClassReport) -> dict[str, object]:
+    return asdict(report) | {"reconciled": report.reconciled}

@@ -70,3 +70,13 @@ def test_the_demo_command_tells_what_it_does(
     assert "every number is right (19 rows)" in printed
     assert "alert opened: student-" in printed
     assert "metrics 240 of 240 acknowledged" in printed or "240" in printed
+
+
+@pytest.mark.e2e
+def test_two_schools_reconcile_in_cells_of_both_engines(capsys) -> None:
+    assert main(["demo", "--cells", "--students", "6", "--minutes", "1", "--json"]) == 0
+    reports = json.loads(capsys.readouterr().out)
+    assert {name: report["rows"][-1]["note"] for name, report in reports.items()} == {
+        "north": "its log is on raft",
+        "south": "its log is on jetstream",
+    }

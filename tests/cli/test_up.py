@@ -21,13 +21,17 @@ READY = "ready; Ctrl-C stops the cluster"
 
 
 def free_base_port() -> int:
-    """Returns a port; the next two and those 100 higher are free too."""
+    """Returns a port; the others that `gaia up` derives from it are free too."""
     import socket
 
     for _ in range(100):
         base = free_ports(1)[0]
         try:
-            for port in (*range(base, base + 3), *range(base + 100, base + 103)):
+            for port in (
+                *range(base, base + 3),
+                *range(base + 100, base + 103),
+                *range(base + 150, base + 156),
+            ):
                 with socket.socket() as probe:
                     probe.bind(("127.0.0.1", port))
         except OSError:
@@ -170,3 +174,18 @@ def test_a_secure_cluster_stays_secure(tmp_path: Path) -> None:
             )
             assert done.returncode == 0, done.stderr
             assert "3 of 3 peers answer" in done.stdout
+
+
+@pytest.mark.e2e
+def test_a_cluster_on_jetstream_keeps_its_engine_and_data(tmp_path: Path) -> None:
+    base = free_base_port()
+    options = ("--base-port", str(base), "--data-dir", str(tmp_path / "my dätä"), "--no-web")
+    with up(*options, "--peers", "1", "--engine", "jetstream") as first:
+        assert first.read_until(READY).count("  nats-server") == 3
+        task_id = gaia(f"127.0.0.1:{base}", "tasks", "enqueue", "keep").split()[0]
+    with up(*options, "--engine", "raft") as other:
+        assert other.finish() == 2
+    assert "holds a cluster on jetstream" in other.text
+    with up(*options, "--peers", "1") as second:
+        second.read_until(READY)
+        assert task_id in gaia(f"127.0.0.1:{base}", "tasks", "list")

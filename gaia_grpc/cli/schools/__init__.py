@@ -4,6 +4,7 @@ commands.py        `gaia schools`
 move.py            the steps of `gaia schools move`
 cells.py           how to reach the other cells
 overview.py        `gaia status --all`
+demo.py            `gaia demo --cells`
 option.py          `--school`
 classrooms.py      `gaia classrooms`
 roster_import.py   `gaia classrooms import`
