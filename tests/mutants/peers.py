@@ -21,6 +21,7 @@ LEASES = "tests/node/test_leases.py::"
 ENGINE = "tests/node/test_engine.py::"
 PEER_SNAPSHOTS = "tests/node/test_snapshots.py::"
 RECONFIGURATION = "tests/node/test_reconfiguration.py::"
+STREAM = "tests/node/stream/test_"
 PROCESSES = "tests/e2e/test_bug_classes.py::"
 
 MUTANTS = (
@@ -173,5 +174,21 @@ MUTANTS = (
         "        if False:\n",
         (PROCESSES + "test_b29_what_was_refused_is_never_seen",),
         limit_s=90,
+    ),
+    Mutant(
+        "B28",
+        "a replica goes on in a stream without a look at its last entry",
+        "gaia_grpc/node/stream/jetstream/follower.py",
+        "max(before - 1, 1)",
+        "before",
+        (STREAM + "jetstream_log.py::test_a_lost_end_is_noticed_although_others_have_filled_it",),
+    ),
+    Mutant(
+        "B22",
+        "a slow replica deletes a newer snapshot",
+        "gaia_grpc/node/stream/jetstream/bucket.py",
+        "_index_of(subject) < summary.index",
+        "_index_of(subject) != summary.index",
+        (STREAM + "jetstream_log.py::test_a_snapshot_replaces_older_ones_and_interrupted_uploads",),
     ),
 )

@@ -161,6 +161,8 @@ class Replica(Turns):
         """Goes on after a snapshot that has become the state. Follow the stream from there on."""
         self.repetitions = Repetitions(meta.configuration)
         self.last_index = meta.index
+        # Entries in the snapshot never come back, and the servers drop their repetitions.
+        self.sender.abandon("a snapshot has replaced the state; repeat with the same request_id")
         self._inbox.clear()
 
     # --- inputs ---
@@ -292,10 +294,7 @@ class Replica(Turns):
                 log.warning("foreign_entry_skipped", index=entry.index, size_bytes=len(entry.data))
         index, kind = Index(entry.index), EntryKind.COMMAND if is_new else EntryKind.NOOP
         waiting = self.sender.returned(entry.identity)
-        if waiting is not None and not is_new:
-            # A snapshot has replaced the entry itself, and its outcome is not known here.
-            waiting.set_exception(OutcomeUnknownError("repeat with the same request_id"))
-        elif waiting is not None:
+        if waiting is not None:
             self.applier.expect(EntryId(TERM, index), waiting, len(entry.data))
         self.applier.committed((Entry(TERM, index, kind, entry.data),))
         try:

@@ -131,9 +131,14 @@ class Sender:
                 entry.left = had_left
 
     async def stop(self, why: str) -> None:
-        """Ends all waits."""
+        """Sends nothing more."""
         self._task.cancel()
         await asyncio.wait((self._task,))
+        self.abandon(why)
+
+    def abandon(self, why: str) -> None:
+        """Ends all waits, and sends none of their entries again."""
+        self.waiting_size_bytes, self.stalled = 0, False
         for entry in (*self._under_way.values(), *self._for_later):
             if not entry.waiting.done():
                 error = OutcomeUnknownError if entry.left else UnavailableError

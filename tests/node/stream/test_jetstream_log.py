@@ -210,3 +210,13 @@ def test_servers_are_read_as_people_write_them():
 def test_wrong_options_name_their_cause(engine, cell, cause):
     with pytest.raises(ConfigError, match=cause):
         parse_engine(engine, cell)
+
+
+def test_a_creds_file_may_come_from_windows_but_must_be_whole(tmp_path):
+    file = tmp_path / "user.creds"
+    text = f"---BEGIN NATS USER JWT---\nabc\n\n---BEGIN USER NKEY SEED---\nSU{'A' * 56}\n"
+    file.write_text(text, encoding="utf-8-sig", newline="\r\n")
+    assert read_login(str(file)) == {"user_credentials": text}
+    file.write_text(text[:-9])
+    with pytest.raises(ConfigError, match=r"neither a \.creds file"):
+        read_login(str(file))

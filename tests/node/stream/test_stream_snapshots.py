@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
 from dataclasses import replace
 
 import pytest
 from gaia.command.v1 import command_pb2
 
 from gaia_grpc.config import StorageConfig
-from gaia_grpc.errors import StorageDamagedError
+from gaia_grpc.errors import OutcomeUnknownError, StorageDamagedError, UnavailableError
 from tests.support.local_cluster import count_tasks, enqueue, until
 from tests.support.memory_stream import Faults
 from tests.support.patience import PATIENCE_S
@@ -107,3 +108,35 @@ async def test_the_stream_holds_no_data_of_a_deleted_student_after_a_snapshot() 
         await write(cell, "n1", 2)
         await cell.logs["n1"].take_snapshot(timeout_s=PATIENCE_S)
         assert cell.servers.first == deleted.index + 1
+
+
+@in_virtual_time
+async def test_a_replica_does_not_wait_for_its_entry_that_a_snapshot_has_replaced() -> None:
+    """The servers drop each repetition of it, so it never comes back."""
+    cell = StreamCell()
+    cell.storage = FEW
+    async with running_cell("n1", "n2", cell=cell):
+        cell.streams["n2"].delay_s = 5.0
+        unheard = asyncio.create_task(write(cell, "n2", 1))
+        await write(cell, "n1", 10)
+        await cell.logs["n1"].take_snapshot(timeout_s=PATIENCE_S)
+        cell.streams["n2"].delay_s = 0.0
+        with pytest.raises(OutcomeUnknownError, match="a snapshot"):
+            await unheard
+        await until(lambda: cell.logs["n2"].status().writable)
+        await write(cell, "n2", 1)
+        assert await count_tasks(cell.logs["n2"]) == 12
+
+
+@in_virtual_time
+async def test_a_replica_that_finds_a_hole_keeps_its_state_and_shares_no_snapshot() -> None:
+    async with running_cell("n1", "n2") as cell:
+        await write(cell, "n2", 2)
+        cell.streams["n2"].delay_s = 1.0
+        await write(cell, "n1", 3)
+        await cell.streams["n1"].delete_before(cell.servers.last)
+        await until(lambda: not cell.logs["n1"].status().writable)
+        with pytest.raises(UnavailableError, match="the stream lacks entry"):
+            await cell.logs["n2"].take_snapshot(timeout_s=PATIENCE_S)
+        assert cell.servers.snapshots == {}
+        assert await count_tasks(cell.logs["n2"]) == 2
