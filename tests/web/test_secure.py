@@ -44,7 +44,7 @@ async def pages(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Pages]:
             client.connection.metadata += as_("page")["metadata"]
             return client
 
-        monkeypatch.setattr(sites.Client, "connect", connect_as_reader)
+        monkeypatch.setattr(Client, "connect", connect_as_reader)
         peer.node.set_status(members=(), leader="")
         for name, role in (("teacher-kim-token", "TEACHER"), ("operator-pat-token", "OPERATOR")):
             teacher = {"teacher_id": "kim"} if role == "TEACHER" else {}

@@ -53,6 +53,6 @@ function Overview({ socket, peers }) {
 }
 
 function Clock() {
-  const apart = now.value && Math.abs(Date.now() - now.value) > APART_MS;
+  const apart = now.value > 0 && Math.abs(Date.now() - now.value) > APART_MS;
   return html`<time>${timeOf(Date.now())} ${apart && html`<span class="soft">(${words.logTime(timeOf(now.value))})</span>`}</time>`;
 }
