@@ -25,6 +25,7 @@ NAMES = [
     "doctor",
     "replay",
     "status",
+    "schools",
     "sessions",
     "tasks",
     "metrics",

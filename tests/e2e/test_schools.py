@@ -22,6 +22,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.cli.schools import move
 from gaia_grpc.cli.schools.cells import Door
 from gaia_grpc.client import Client, Connection, Job, Worker, connect_blocking, publisher
+from gaia_grpc.client.connection import is_read
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.errors import (
     ConfigError,
@@ -76,8 +77,10 @@ def answer_lost() -> Iterator[None]:
     """The call in the block is applied, and its caller does not learn it."""
     call = Connection.call
 
-    async def losing(*arguments: Any, **options: Any) -> None:
-        await call(*arguments, **options)
+    async def losing(connection: Connection, method: Any, request: Any, **options: Any) -> Any:
+        answer = await call(connection, method, request, **options)
+        if is_read(request):
+            return answer
         raise OutcomeUnknownError("the answer was lost")
 
     with pytest.MonkeyPatch.context() as patch, pytest.raises(OutcomeUnknownError):  # noqa: PT012  # the block is the call
@@ -105,6 +108,18 @@ async def test_an_id_means_the_same_task_after_a_move(
             return other.schools.find(school).cell_id, other.tasks.get(before).task.task_type
 
     assert await asyncio.to_thread(restarted) == ("south", "before")
+
+
+async def test_a_new_client_does_not_stay_where_an_old_answer_sent_it(
+    cells: TwoCells, school: str
+) -> None:
+    await cells.move(school)
+    await cells.new.schools.close(school, to="north")
+    await cells.old.schools.put(school)
+    await cells.new.schools.put("any")  # makes the south ask the north
+    await cells.old.schools.close(school, to="south")
+    async with cells.south.client(school=school) as client:
+        assert (await client.cluster.status()).cell_id == "south"
 
 
 async def test_an_unknown_or_malformed_school_is_an_error(cells: TwoCells) -> None:
@@ -270,9 +285,9 @@ async def test_a_school_moves_and_each_metric_and_task_is_in_one_cell(
     async def have_sent(least: int) -> bool:
         return min(sent.values()) >= least
 
-    async with asyncio.TaskGroup() as apps:
+    async with asyncio.TaskGroup() as group:
         for student in sent:
-            apps.create_task(app(student))
+            group.create_task(app(student))
         await eventually(lambda: have_sent(20), "the apps send")
         # Answers are lost, and their calls come again while the school moves.
         await cells.north.aio.kill(await cells.north.aio.leader())

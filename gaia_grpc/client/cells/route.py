@@ -71,6 +71,9 @@ class Route:
     async def _find_school(self) -> Cell:
         if self.current is None:
             self.current = await self._find_first()
+            if self.current.connection is not self.given:
+                # The answer may be old, and no cell refuses calls such as GetStatus.
+                self._to_ask = [self.current.connection]
         while self._to_ask:
             try:
                 with suppress(NotFoundError, UnavailableError):
