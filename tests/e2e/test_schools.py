@@ -10,7 +10,7 @@ from collections.abc import AsyncIterator, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
 
 import grpc
 import pytest
@@ -22,6 +22,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.cli.schools import move
 from gaia_grpc.cli.schools.cells import Door
 from gaia_grpc.client import Client, Connection, Job, Worker, connect_blocking, publisher
+from gaia_grpc.client.cells.route import Route
 from gaia_grpc.client.connection import is_read
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.errors import (
@@ -83,8 +84,8 @@ def answer_lost() -> Iterator[None]:
             return answer
         raise OutcomeUnknownError("the answer was lost")
 
-    with pytest.MonkeyPatch.context() as patch, pytest.raises(OutcomeUnknownError):  # noqa: PT012  # the block is the call
-        patch.setattr(Connection, "call", losing)
+    with pytest.MonkeyPatch.context() as change, pytest.raises(OutcomeUnknownError):  # noqa: PT012  # the block is the call
+        change.setattr(Connection, "call", losing)
         yield
 
 
@@ -291,7 +292,14 @@ async def test_a_school_moves_and_each_metric_and_task_is_in_one_cell(
         await eventually(lambda: have_sent(20), "the apps send")
         # Answers are lost, and their calls come again while the school moves.
         await cells.north.aio.kill(await cells.north.aio.leader())
-        await cells.move(school)
+        await cells.old.schools.close(school, to="south")
+        with patch.object(Route, "distrust", autospec=True, side_effect=Route.distrust) as refusals:
+
+            async def are_refused() -> bool:
+                return refusals.call_count >= 4 * APPS
+
+            await eventually(are_refused, "the apps call while no cell serves their school")
+        await cells.new.schools.put(school)
         before = max(sent.values())
         await eventually(lambda: have_sent(before + 20), "the apps go on in the other cell")
         ended.set()
