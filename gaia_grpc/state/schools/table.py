@@ -148,7 +148,7 @@ class SchoolTable:
         size = page_tokens.page_size(body.page_size)
         after = page_tokens.decode(body, body.page_token)
         answer = school_pb2.ListSchoolsResponse(
-            through_index=self._context.index, cluster_id=self._context.cluster_id
+            through_index=self._last_index, cluster_id=self._context.cluster_id
         )
         ids = self._ids if self._last_index > body.after_index else []
         for school_id in ids[bisect_right(ids, after) :]:
