@@ -398,7 +398,7 @@ def test_the_table_of_transitions_is_what_the_core_allows(
         assert allowed == (before is RoleName.CANDIDATE)
     if after is RoleName.FOLLOWER:
         assert allowed
-    assert sorted([*ROLE_NAMES.values(), RoleName.LEARNER]) == sorted(RoleName)
+    assert sorted([*ROLE_NAMES.values(), RoleName.LEARNER, RoleName.REPLICA]) == sorted(RoleName)
 
 
 # --- learners -----------------------------------------------------------------------------------

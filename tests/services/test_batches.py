@@ -30,6 +30,13 @@ async def client(cluster3: Cluster) -> AsyncIterator[Client]:
         yield connected
 
 
+@pytest.fixture
+async def lone_client(cluster1: Cluster) -> AsyncIterator[Client]:
+    """For tests that look at one peer's groups: no election leads this client to another."""
+    async with cluster1.client() as connected:
+        yield connected
+
+
 def enqueue(task_type: str, request_id: str = "", timeout_ms: int = 0) -> batch_pb2.BatchedCall:
     request = task_pb2.EnqueueTaskRequest(task_type=task_type, request_id=request_id)
     return batch_pb2.BatchedCall(
@@ -116,28 +123,30 @@ async def test_grouped_calls_over_a_killed_leader_are_each_done_once(cluster3: C
         assert (await client.tasks.stats()).enqueued_total - before == 641
 
 
-async def test_an_older_peer_gets_single_calls(client: Client) -> None:
-    peer = client.peer()
+async def test_an_older_peer_gets_single_calls(lone_client: Client) -> None:
+    peer = lone_client.peer()
 
     class OlderStub:
         def RunBatch(self, *_: object, **__: object) -> object:
-            return client.peer().channel.unary_unary("/gaia.batch.v1.BatchService/Unknown")(b"")
+            return lone_client.peer().channel.unary_unary("/gaia.batch.v1.BatchService/Unknown")(
+                b""
+            )
 
     peer.groups._stub = OlderStub()
-    answers = await asyncio.gather(*(client.tasks.enqueue("grade") for _ in range(20)))
+    answers = await asyncio.gather(*(lone_client.tasks.enqueue("grade") for _ in range(20)))
     assert len({each.task.task_id for each in answers}) == 20
     assert not peer.groups._is_known
-    await client.tasks.enqueue("grade")
+    await lone_client.tasks.enqueue("grade")
 
 
 async def test_an_older_peer_gets_single_claims(
-    client: Client, monkeypatch: pytest.MonkeyPatch
+    lone_client: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """It knows RunBatch, but answers UNIMPLEMENTED for a claim in it."""
     unknown = "/gaia.task.v1.TaskService/Unknown"
     monkeypatch.setitem(METHODS, task_pb2.ClaimTasksRequest, (unknown, task_pb2.ClaimTasksResponse))
-    assert len(await claim_at_once(client, payload=b"x")) == CLAIMS
-    assert client.peer().groups._alone == {task_pb2.ClaimTasksRequest}
+    assert len(await claim_at_once(lone_client, payload=b"x")) == CLAIMS
+    assert lone_client.peer().groups._alone == {task_pb2.ClaimTasksRequest}
 
 
 async def test_claims_made_at_once_get_all_payloads(client: Client) -> None:
