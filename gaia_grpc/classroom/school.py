@@ -83,7 +83,7 @@ class School:
         options: ClassOptions,
         *,
         operator: str | None = None,
-        school: str = "",
+        school: str | None = None,
     ) -> None:
         """Does no I/O. Raises `ValueError` if the options do not fit together.
 
