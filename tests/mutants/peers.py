@@ -181,7 +181,7 @@ MUTANTS = (
         "gaia_grpc/node/stream/jetstream/follower.py",
         "max(before - 1, 1)",
         "before",
-        (STREAM + "jetstream_log.py::test_a_lost_end_is_noticed_although_others_have_filled_it",),
+        (STREAM + "jetstream_log.py::test_b28_a_lost_end_is_noticed_although_others_filled_it",),
     ),
     Mutant(
         "B22",
@@ -189,6 +189,6 @@ MUTANTS = (
         "gaia_grpc/node/stream/jetstream/bucket.py",
         "_index_of(subject) < summary.index",
         "_index_of(subject) != summary.index",
-        (STREAM + "jetstream_log.py::test_a_snapshot_replaces_older_ones_and_interrupted_uploads",),
+        (STREAM + "jetstream_log.py::test_b22_a_snapshot_replaces_only_what_is_older",),
     ),
 )

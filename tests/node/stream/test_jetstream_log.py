@@ -85,7 +85,7 @@ async def test_entries_come_once_and_in_order_whenever_they_were_appended(nats, 
     assert tuple(seen) == await writer.read(2, 1_000)
 
 
-async def test_a_lost_end_is_noticed_although_others_have_filled_it(nats, connect, tmp_path):
+async def test_b28_a_lost_end_is_noticed_although_others_filled_it(nats, connect, tmp_path):
     server, writer, seen = nats.servers["s1"], await connect(nats.url), []
     shutil.copytree(server.data_dir, tmp_path / "before")
     with Network() as network:
@@ -106,7 +106,7 @@ async def test_a_lost_end_is_noticed_although_others_have_filled_it(nats, connec
     assert len(seen) == 3
 
 
-async def test_a_snapshot_replaces_older_ones_and_interrupted_uploads(nats, connect, tmp_path):
+async def test_b22_a_snapshot_replaces_only_what_is_older(nats, connect, tmp_path):
     stream, file = await connect(nats.url), tmp_path / "file"
     left = "gaia.north.1.snapshots.7.interrupted.data"
     await asyncio.to_thread(ask_nats, nats, lambda jetstream: jetstream.publish(left, b"student"))

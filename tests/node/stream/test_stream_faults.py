@@ -6,6 +6,7 @@ Time is simulated. The clocks of the replicas run at different speeds.
 from __future__ import annotations
 
 import asyncio
+import itertools
 from random import Random
 
 import pytest
@@ -28,6 +29,8 @@ SETTING = "session.failed_after"
 QUERY = query_pb2.Query(get_settings=cluster_pb2.GetSettingsRequest()).SerializeToString()
 CALLS = 40
 CLIENTS = 4
+MOMENTS = itertools.count()
+"""The order of events. By simulated time most calls would overlap, which allows any order."""
 
 
 def drawn_cell(seed: int) -> StreamCell:
@@ -51,25 +54,24 @@ class Client:
         self._version = 0
 
     async def run(self) -> None:
-        loop = asyncio.get_running_loop()
         for call in range(CALLS):
             log = self._cell.logs[self._random.choice(sorted(self._cell.logs))]
-            began_s = loop.time()
+            began = next(MOMENTS)
             action: tuple[object, ...] = ("read",)
             answer: object = None
-            returned_s = NEVER
+            returned = NEVER
             try:
                 if self._random.random() < 0.4:
                     answer = await self._read(log)
                 else:
                     action = self._new_change(call)
                     answer = await self._change(log, action, call)
-                returned_s = loop.time()
+                returned = next(MOMENTS)
             except UnavailableError:
                 continue
             except OutcomeUnknownError:
                 pass
-            self.operations.append(Operation(began_s, returned_s, action, answer))
+            self.operations.append(Operation(began, returned, action, answer))
 
     def _new_change(self, call: int) -> tuple[object, ...]:
         value = f"{1_000 * (self._number + 1) + call}.001s"
