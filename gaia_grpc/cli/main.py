@@ -5,6 +5,8 @@ Commands import gRPC and the SDK only when they run, so that help is fast.
 
 from __future__ import annotations
 
+import atexit
+import gc
 import io
 import os
 import sys
@@ -20,6 +22,7 @@ from gaia_grpc.errors import ConfigError, GaiaError
 EXIT_FAILURE = 1
 EXIT_USAGE = 2
 EXIT_INTERRUPTED = 130
+OBJECTS_OF_IMPORTS = 200_000
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -27,6 +30,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
     Without arguments it shows the help.
     """
+    if arguments is None:  # the process is this command's own
+        _spare_collections()
     _prepare_streams()
     given = list(sys.argv[1:] if arguments is None else arguments) or ["--help"]
     # gRPC's C core prints broken connections, but the commands report them already.
@@ -51,6 +56,19 @@ def main(arguments: Sequence[str] | None = None) -> int:
     except Exception as error:
         return _handle(error)
     return outcome if isinstance(outcome, int) else 0
+
+
+def _spare_collections() -> None:
+    """Collects no garbage among the imports, or at the exit: that is a fifth of a short command."""
+    usual = gc.get_threshold()
+
+    def collect_as_usual(phase: str, info: object) -> None:
+        gc.set_threshold(*usual)
+        gc.callbacks.remove(collect_as_usual)
+
+    gc.set_threshold(OBJECTS_OF_IMPORTS)
+    gc.callbacks.append(collect_as_usual)
+    atexit.register(gc.freeze)
 
 
 def _prepare_streams() -> None:

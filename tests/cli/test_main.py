@@ -268,3 +268,12 @@ def test_the_shell_completes_commands_and_options(typed: str, completed: str) ->
         check=False,
     )
     assert done.stdout.split() == [completed]
+
+
+def test_a_command_that_goes_on_collects_garbage_as_usual() -> None:
+    code = (
+        "import gc; from gaia_grpc.cli.main import main; usual = gc.get_threshold(); main(); "
+        "assert gc.get_threshold() != usual; kept = [[] for _ in range(300_000)]; "
+        "assert gc.get_threshold() == usual"
+    )
+    subprocess.run([sys.executable, "-c", code, "--version"], check=True)
