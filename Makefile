@@ -21,7 +21,8 @@ CACHE := .cache/test
 SEEDS ?= 300
 MINUTES ?= 5
 # Tests of one file run in one process, because they share clusters. WORKERS=1 uses one process.
-WORKERS ?= 2
+# Tests often wait for timers, so three processes keep two cores busy.
+WORKERS ?= 3
 PARALLEL = $(if $(filter-out 1,$(WORKERS)),-n $(WORKERS) --dist loadfile --no-loadscope-reorder)
 
 export PIP_DISABLE_PIP_VERSION_CHECK := 1

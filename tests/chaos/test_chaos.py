@@ -19,7 +19,7 @@ from tests.chaos.report import describe
 from tests.chaos.run import Outcome, Run, broken_program
 from tests.chaos.stream_faults import STREAM_FAULTS
 
-pytestmark = pytest.mark.chaos
+pytestmark = [pytest.mark.chaos, pytest.mark.uncounted]
 
 FAULT_SECONDS = 13.0
 BROKEN_SECONDS = 9.0

@@ -50,6 +50,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     for item in items:
         if item.path.is_relative_to(HERE):
             item.add_marker(pytest.mark.e2e)
+            item.add_marker(pytest.mark.uncounted)  # their subject runs in other processes
             if marker := marker_of.get(item.path.stem):
                 item.add_marker(marker)
 

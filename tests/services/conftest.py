@@ -28,7 +28,9 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     """Runs each test that serves a peer over all logs."""
     if "log_name" in metafunc.fixturenames:
         only = metafunc.definition.get_closest_marker("twin_only")
-        metafunc.parametrize("log_name", LOGS[:1] if only else LOGS)
+        # The services run the same lines over each log, so one of them counts these.
+        others = [pytest.param(name, marks=pytest.mark.uncounted) for name in LOGS[1:]]
+        metafunc.parametrize("log_name", LOGS[:1] if only else [LOGS[0], *others])
 
 
 @pytest.fixture
