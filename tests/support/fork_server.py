@@ -1,0 +1,41 @@
+"""Loads the code of a peer once, and forks a process for each request. See `forked_peers`.
+
+A request is one line of JSON on stdin: a process id, or what `Popen` would get. The answer is the
+exit code so far, or the new id.
+"""
+
+from __future__ import annotations
+
+import gc
+import json
+import os
+import sys
+
+import gaia_grpc.server.process  # noqa: F401  # most of the time of a start
+from gaia_grpc.cli.commands import make_program
+from gaia_grpc.cli.main import main
+
+
+def become_peer(arguments, environment, folder, log):
+    os.setsid()
+    os.chdir(folder)
+    with open(os.devnull, "rb") as nothing, open(log, "ab") as output:
+        for number, file in enumerate((nothing, output, output)):
+            os.dup2(file.fileno(), number)
+    os.environ.clear()
+    os.environ.update(environment)
+    sys.argv[1:] = arguments
+    sys.exit(main())
+
+
+if __name__ == "__main__":
+    make_program("serve").commands["serve"].make_context("serve", ["--node-id", "n1"])
+    gc.freeze()
+    for line in sys.stdin:
+        request = json.loads(line)
+        if isinstance(request, int):
+            ended, status = os.waitpid(request, os.WNOHANG)
+            answer = os.waitstatus_to_exitcode(status) if ended else None
+        elif (answer := os.fork()) == 0:
+            become_peer(*request)
+        print(json.dumps(answer), flush=True)

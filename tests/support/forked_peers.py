@@ -1,0 +1,101 @@
+"""Starts the peers of tests as forks of a process that has loaded their code.
+
+Imports are most of a peer's start, and the suite starts a great many. Each is still a process of
+its own that runs `gaia serve`. A peer with another program, interpreter setting or namespace starts
+the usual way, and so do all with GAIA_LONG=1 and in folders that don't import `forked_peers`.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+import threading
+import time
+from contextlib import ExitStack
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from gaia_grpc.testing import peer_environment, process
+
+SERVERS = 3
+"""The peers of a cluster come from different ones, so that their hash seeds differ."""
+SERVE = [sys.executable, *process.PROGRAM, "serve", "--node-id"]
+
+
+def _of_interpreter(environment):
+    return {
+        key: value for key, value in environment.items() if not key.startswith(("GAIA_", "PYTEST_"))
+    }
+
+
+class ForkServer(subprocess.Popen):
+    def __init__(self):
+        self.environment = _of_interpreter(peer_environment())
+        self._asking = threading.Lock()
+        super().__init__(
+            [sys.executable, "-P", str(Path(__file__).with_name("fork_server.py"))],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            env=self.environment,
+            text=True,
+            start_new_session=True,  # after Ctrl-C it still tells that peers have ended
+        )
+
+    def ask(self, request):
+        with self._asking:
+            print(json.dumps(request), file=self.stdin, flush=True)
+            return json.loads(self.stdout.readline())
+
+
+class Fork:
+    """The part of `Popen` that `PeerProcess` uses."""
+
+    def __init__(self, server, pid):
+        self.pid, self._server, self._code = pid, server, None
+        self._polling = threading.Lock()
+
+    def poll(self):
+        with self._polling:
+            if self._code is None:
+                self._code = self._server.ask(self.pid)
+        return self._code
+
+    def send_signal(self, number):
+        with self._polling:  # the id is this peer's until a poll has seen its end
+            if self._code is None:
+                os.kill(self.pid, number)
+
+    def wait(self, timeout):
+        until_s = time.monotonic() + timeout
+        while self.poll() is None:
+            if time.monotonic() >= until_s:
+                raise subprocess.TimeoutExpired("gaia serve", timeout)
+            time.sleep(0.01)
+        return self._code
+
+
+@pytest.fixture(scope="session")
+def fork_servers():
+    with ExitStack() as stack:
+        yield [stack.enter_context(ForkServer()) for _ in range(SERVERS)]
+
+
+@pytest.fixture(scope="module", autouse=not os.environ.get("GAIA_LONG"))
+def forked_peers(fork_servers):
+    def start(command, *, env, stdout, **options):
+        if command[: len(SERVE)] == SERVE:
+            server = fork_servers[ord(command[len(SERVE)][-1]) % SERVERS]
+            if _of_interpreter(env) == server.environment:
+                arguments = command[SERVE.index("serve") :]
+                return Fork(server, server.ask([arguments, env, os.getcwd(), stdout.name]))
+        return subprocess.Popen(command, env=env, stdout=stdout, **options)
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(
+            process, "subprocess", SimpleNamespace(**{**vars(subprocess), "Popen": start})
+        )
+        yield
