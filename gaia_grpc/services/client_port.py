@@ -120,9 +120,9 @@ class ClientPort:
         self._config = config
         self._credentials = security.credentials if security else None
         self._replicated = log
-        outer = () if traces is None else (traces.interceptor(),)
+        outermost = self.interceptor if traces is None else traces.around_calls(self.interceptor)
         self._server = grpc.aio.server(
-            interceptors=(*outer, self.interceptor),
+            interceptors=(outermost,),
             options=server_arguments(config.limits.max_message_size_bytes),
         )
         self._services.add_to(self._server, self.interceptor.wrap)

@@ -13,6 +13,8 @@ from __future__ import annotations
 import re
 import threading
 from collections.abc import Sequence
+from functools import partial
+from types import MethodType
 from typing import Any, cast
 
 import grpc
@@ -47,12 +49,9 @@ class Traces:
         self._provider.add_span_processor(BatchSpanProcessor(exporter or OTLPSpanExporter()))
         self._tracer = self._provider.get_tracer("gaia")
 
-    def interceptor(self) -> grpc.aio.ServerInterceptor:
-        """Returns the interceptor that makes a span of each call with one answer."""
-        interceptor: grpc.aio.ServerInterceptor = aio_server_interceptor(  # type: ignore[no-untyped-call]
-            self._provider, _is_traced
-        )
-        return interceptor
+    def around_calls(self, inner: grpc.aio.ServerInterceptor) -> grpc.aio.ServerInterceptor:
+        """Returns the interceptor with a span for each traced call that has one answer."""
+        return _TracedCalls(inner, aio_server_interceptor(self._provider))  # type: ignore[no-untyped-call]
 
     def around_log(self, log: ReplicatedLog) -> ReplicatedLog:
         """Returns the log with the context of a traced call added to its commands."""
@@ -79,12 +78,19 @@ _SAMPLED = tuple("13579bdf")
 """Last digits of a `traceparent` whose lowest flag is set. Apps set other flags too."""
 
 
-def _is_traced(details: grpc.HandlerCallDetails) -> bool:
-    """Returns whether the app traces this call. Spans of all calls would cost too much CPU."""
-    metadata: Any = details.invocation_metadata
-    return details.method in _UNARY and any(
-        key == "traceparent" and value.endswith(_SAMPLED) for key, value in metadata or ()
-    )
+class _TracedCalls(grpc.aio.ServerInterceptor):
+    """Gives OpenTelemetry only the calls that the app traces. All calls would cost too much CPU."""
+
+    def __init__(self, inner: Any, spans: Any) -> None:
+        self._inner = inner.intercept_service
+        self._with_span = spans.intercept_service
+
+    def intercept_service(self, continuation: Any, handler_call_details: Any) -> Any:
+        details = handler_call_details
+        for key, value in details.invocation_metadata or ():
+            if key == "traceparent" and value.endswith(_SAMPLED) and details.method in _UNARY:
+                return self._with_span(partial(self._inner, continuation), details)
+        return self._inner(continuation, details)
 
 
 class _Wrapper:
@@ -94,7 +100,10 @@ class _Wrapper:
         self._inner = inner
 
     def __getattr__(self, name: str) -> Any:
-        return getattr(self._inner, name)
+        found = getattr(self._inner, name)
+        if isinstance(found, MethodType):
+            setattr(self, name, found)  # Python comes here only after a slow, failed search
+        return found
 
 
 class _TracedLog(_Wrapper):
