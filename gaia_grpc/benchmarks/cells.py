@@ -1,7 +1,8 @@
 """One, two and four clusters at work at the same time, as the cells of a platform.
 
 Cells share nothing, so the CPU time of a metric must not grow with their number. The rate ends
-where the cores do, which all cells and the client share here.
+where the cores do, which all cells and the client share here. At that rate more cells have more
+heartbeats for the same metrics, so the CPU time is also measured with an equal load on each cell.
 """
 
 from __future__ import annotations
@@ -25,6 +26,8 @@ CALLS = 4
 """Calls in flight in each cell."""
 BATCHES = 20
 METRICS = 100
+EQUAL_RATE = 4_000
+"""Metrics a second for each cell. A slow machine takes four times as many."""
 SHAPES = (
     ("each device calls by itself", 64, 1, 2),
     ("a gateway sends 30 batches a call", 4, 30, 2),
@@ -44,6 +47,8 @@ class _Trial:
     calls: int = CALLS
     batches: int = BATCHES
     metrics: int = METRICS
+    rate: int = 0
+    """Metrics a second for each cell; 0 for as many as it takes."""
     rounds: list[tuple[float, float, float]] = field(default_factory=list)
     """Metrics a second; CPU time of a metric in all processes, and in the busiest peer."""
     total: int = 0
@@ -56,12 +61,21 @@ class _Trial:
         until_s = begin_s + self.beds[0].seconds(SECONDS)
         async with asyncio.TaskGroup() as group:
             for bed, feed in zip(self.beds, feeds, strict=True):
-                group.create_task(feed.call_all(bed, self.calls, self.batches, until_s))
+                group.create_task(self._send(bed, feed, until_s))
         took_s = time.perf_counter() - begin_s
         count = sum(feed.acknowledged for feed in feeds)
         cost = {pid: (cpu_seconds(pid) - was) / count * 1e6 for pid, was in before_s.items()}
-        self.rounds.append((count / took_s, sum(cost.values()), max(cost[pid] for pid in peers)))
+        busiest = max(cost[pid] for pid in peers) * len(self.beds)  # it sees one cell's metrics
+        self.rounds.append((count / took_s, sum(cost.values()), busiest))
         self.total += count
+
+    async def _send(self, bed: Bed, feed: Feed, until_s: float) -> None:
+        if not self.rate:
+            await feed.call_all(bed, self.calls, self.batches, until_s)
+            return
+        period_s = self.batches * self.metrics / self.rate
+        while time.perf_counter() < until_s:
+            await asyncio.gather(feed.call(bed, self.batches), asyncio.sleep(period_s))
 
     def figure(self) -> Figure:
         rate, cost_us, busiest_us = map(statistics.median, zip(*self.rounds, strict=True))
@@ -95,7 +109,8 @@ async def cells(bed: Bed) -> list[Figure]:
         nats = [server.pid for server in first.nats.servers.values()]
         engines = (("raft", embedded, ()), ("jetstream", streamed, nats))
         trials = [
-            _Trial(f"{engine}, cells at work: {count}", beds[:count], servers)
+            _Trial(f"{engine}, cells at {load}: {count}", beds[:count], servers, calls, rate=rate)
+            for load, calls, rate in (("equal load", 1, EQUAL_RATE), ("full load", CALLS, 0))
             for count in counts
             for engine, beds, servers in engines
         ] + [
