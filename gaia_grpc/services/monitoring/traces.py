@@ -12,7 +12,8 @@ from __future__ import annotations
 
 import re
 import threading
-from collections.abc import Sequence
+from collections.abc import Awaitable, Sequence
+from contextvars import ContextVar
 from functools import partial
 from types import MethodType
 from typing import Any, cast
@@ -35,7 +36,8 @@ except ImportError as error:
     raise ConfigError("--traces needs more packages: pip install 'gaia-grpc[traces]'") from error
 
 CLOSE_TIMEOUT_S = 1.0
-_MARK = re.compile(rb"\x4a\x3700-([0-9a-f]{32})-([0-9a-f]{16})-01")
+_MARK_BEGINS = b"\x4a\x3700-"
+_MARK = re.compile(_MARK_BEGINS + rb"([0-9a-f]{32})-([0-9a-f]{16})-01")
 """`Command.trace_parent` in the bytes of an entry, which may hold several commands."""
 
 
@@ -76,6 +78,8 @@ _UNARY = frozenset(
 )
 _SAMPLED = tuple("13579bdf")
 """Last digits of a `traceparent` whose lowest flag is set. Apps set other flags too."""
+_IS_TRACED = ContextVar("is_traced", default=False)
+"""Spares all other calls the search for their span."""
 
 
 class _TracedCalls(grpc.aio.ServerInterceptor):
@@ -89,6 +93,7 @@ class _TracedCalls(grpc.aio.ServerInterceptor):
         details = handler_call_details
         for key, value in details.invocation_metadata or ():
             if key == "traceparent" and value.endswith(_SAMPLED) and details.method in _UNARY:
+                _IS_TRACED.set(True)
                 return self._with_span(partial(self._inner, continuation), details)
         return self._inner(continuation, details)
 
@@ -107,12 +112,13 @@ class _Wrapper:
 
 
 class _TracedLog(_Wrapper):
-    async def propose(self, command: bytes, *, timeout_s: float) -> Applied:
-        context = trace.get_current_span().get_span_context()
-        if context.trace_flags.sampled:
-            parent = f"00-{context.trace_id:032x}-{context.span_id:016x}-01"
-            command += command_pb2.Command(trace_parent=parent).SerializeToString()
-        applied: Applied = await self._inner.propose(command, timeout_s=timeout_s)
+    def propose(self, command: bytes, *, timeout_s: float) -> Awaitable[Applied]:
+        if _IS_TRACED.get():
+            context = trace.get_current_span().get_span_context()
+            if context.trace_flags.sampled:
+                parent = f"00-{context.trace_id:032x}-{context.span_id:016x}-01"
+                command += command_pb2.Command(trace_parent=parent).SerializeToString()
+        applied: Awaitable[Applied] = self._inner.propose(command, timeout_s=timeout_s)
         return applied
 
 
@@ -123,17 +129,17 @@ class _TracedStorage(_Wrapper):
 
     def write(self, batches: Sequence[Any]) -> None:
         """Runs on the thread of the log, so the spans cost the event loop nothing."""
-        spans = [
-            self._begin(int(trace_id, 16), int(span_id, 16), entry.index)
-            for batch in batches
-            for entry in batch.entries
-            for trace_id, span_id in _MARK.findall(entry.data)
-        ]
+        spans: list[trace.Span] = []
+        for batch in batches:
+            for entry in batch.entries:
+                if _MARK_BEGINS in entry.data:  # cheaper than the pattern
+                    spans += (self._begin(ids, entry.index) for ids in _MARK.findall(entry.data))
         self._inner.write(batches)
         for span in spans:
             span.end()
 
-    def _begin(self, trace_id: int, span_id: int, index: int) -> trace.Span:
+    def _begin(self, ids: tuple[bytes, bytes], index: int) -> trace.Span:
+        trace_id, span_id = (int(each, 16) for each in ids)
         flags = trace.TraceFlags(trace.TraceFlags.SAMPLED)
         parent = trace.NonRecordingSpan(trace.SpanContext(trace_id, span_id, True, flags))
         return self._tracer.start_span(
