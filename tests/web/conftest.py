@@ -10,10 +10,7 @@ import pytest_asyncio
 
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
-from tests.support.forked_peers import fork_servers, forked_peers
 from tests.web.support import WebProcess, web_processes
-
-__all__ = ["fork_servers", "forked_peers"]
 
 
 @dataclass(frozen=True, slots=True)
