@@ -15,7 +15,7 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass, field
 
 from gaia_grpc.benchmarks.bed import Bed, make_bed
-from gaia_grpc.benchmarks.figures import Figure, cpu_seconds
+from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, repeat_until
 from gaia_grpc.benchmarks.ingest import Feed
 from gaia_grpc.testing import Cluster, JetStreamCluster
 
@@ -74,7 +74,7 @@ class _Trial:
             await feed.call_all(bed, self.calls, self.batches, until_s)
             return
         period_s = self.batches * self.metrics / self.rate
-        while time.perf_counter() < until_s:
+        for _ in repeat_until(until_s):
             await asyncio.gather(feed.call(bed, self.batches), asyncio.sleep(period_s))
 
     def figure(self) -> Figure:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+import time
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -130,3 +131,10 @@ def quantile(values: Sequence[float], percent: float) -> float:
     ordered = sorted(values)
     place = max(0, -int(-percent * len(ordered) // 100) - 1)
     return ordered[min(place, len(ordered) - 1)]
+
+
+def repeat_until(until_s: float) -> Iterator[None]:
+    """Yields until that time of `perf_counter`, and at least once: a slow machine starts late."""
+    yield
+    while time.perf_counter() < until_s:
+        yield

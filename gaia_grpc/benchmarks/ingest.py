@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure, cpu_seconds
+from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, repeat_until
 from gaia_grpc.benchmarks.stream import count_of
 from gaia_grpc.client import LOCAL, MetricsBuffer
 
@@ -72,7 +72,7 @@ class Feed:
         """Keeps `count` calls in flight until `until_s`."""
 
         async def caller() -> None:
-            while time.perf_counter() < until_s:
+            for _ in repeat_until(until_s):
                 await self.call(bed, batches)
 
         async with asyncio.TaskGroup() as group:
@@ -88,7 +88,7 @@ class Feed:
             ahead = asyncio.Semaphore(STREAM_AHEAD)
 
             async def requests() -> AsyncIterator[metrics_pb2.StreamMetricsRequest]:
-                while time.perf_counter() < until_s:
+                for _ in repeat_until(until_s):
                     await ahead.acquire()
                     yield metrics_pb2.StreamMetricsRequest(batch=self.batch())
 
@@ -176,7 +176,7 @@ async def students(bed: Bed) -> list[Figure]:
         async with bed.client.metrics.buffer(
             student_id=f"{feed.name}.{number}", app_name="math", classroom_id=feed.name
         ) as buffer:
-            while time.perf_counter() < until_s:
+            for _ in repeat_until(until_s):
                 for place in range(BUFFER):
                     buffer.record(TYPES[place % 4], 90.0 + place % 10)
                 begin_s = time.perf_counter()
@@ -259,7 +259,7 @@ async def reading(bed: Bed) -> list[Figure]:
     until_s = begin_s + bed.seconds(SHAPE_SECONDS)
     async with asyncio.TaskGroup() as group:
         group.create_task(feed.call_all(bed, 1, 4, until_s))
-        while time.perf_counter() < until_s:
+        for _ in repeat_until(until_s):
             page = await bed.client.call(lambda peer: peer.metrics.ListAggregates, request)
             returned += len(page.aggregates)
     took_s = time.perf_counter() - begin_s

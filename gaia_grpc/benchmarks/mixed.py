@@ -7,7 +7,7 @@ import time
 
 from gaia_grpc.benchmarks.alerts import WAIT_S, error_batches
 from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure, quantile
+from gaia_grpc.benchmarks.figures import Figure, quantile, repeat_until
 from gaia_grpc.benchmarks.ingest import BUFFER, Feed
 from gaia_grpc.benchmarks.load import repeat
 from gaia_grpc.benchmarks.queue import register_session, run_cycle
@@ -77,7 +77,7 @@ async def _alerts(bed: Bed, seconds: float) -> list[float]:
     durations: list[float] = []
     until_s = time.perf_counter() + seconds
     async with bed.client.alerts.listen(classroom_id=room) as alerts:
-        while time.perf_counter() < until_s:
+        for _ in repeat_until(until_s):
             student = f"{room}.{len(durations)}"
             begin_s = time.perf_counter()
             await bed.client.metrics.publish(error_batches(room, [student], now_ms()))

@@ -7,7 +7,7 @@ import time
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure
+from gaia_grpc.benchmarks.figures import Figure, repeat_until
 from gaia_grpc.benchmarks.load import Calls, repeat
 
 PAYLOAD = b"x" * 100
@@ -116,7 +116,7 @@ async def batched(bed: Bed) -> list[Figure]:
         nonlocal took_s, done
         begin_s = time.perf_counter()
         until_s = begin_s + bed.seconds(4.0)
-        while time.perf_counter() < until_s:
+        for _ in repeat_until(until_s):
             await bed.client.tasks.enqueue_batch(tasks)
             claimed = await bed.client.tasks.claim(
                 session_id, max_tasks=batch, task_types=[task_type]

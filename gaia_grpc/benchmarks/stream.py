@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.benchmarks.bed import Bed, Cost
-from gaia_grpc.benchmarks.figures import Figure
+from gaia_grpc.benchmarks.figures import Figure, repeat_until
 from gaia_grpc.client import LOCAL
 
 METRICS_PER_BATCH = 100
@@ -67,7 +67,7 @@ async def publish_all(
 
     async def caller(until_s: float) -> None:
         nonlocal acknowledged, next_call
-        while time.perf_counter() < until_s:
+        for _ in repeat_until(until_s):
             place, round_number = next_call % len(requests), next_call // len(requests)
             next_call += 1
             request = requests[place]
@@ -125,7 +125,7 @@ async def _read_aggregates(bed: Bed, classroom_id: str) -> Figure:
     returned = 0
     begin_s = time.perf_counter()
     until_s = begin_s + bed.seconds(3.0)
-    while time.perf_counter() < until_s:
+    for _ in repeat_until(until_s):
         page = await bed.client.call(lambda peer: peer.metrics.ListAggregates, request)
         returned += len(page.aggregates)
     return Figure(

@@ -11,7 +11,7 @@ import pytest
 
 from gaia_grpc.benchmarks import run
 from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure, Report, quantile
+from gaia_grpc.benchmarks.figures import Figure, Report, quantile, repeat_until
 from gaia_grpc.benchmarks.profile import shares
 from gaia_grpc.benchmarks.run import markdown, number, verdict, write_report
 from gaia_grpc.cli.main import main
@@ -132,3 +132,7 @@ def test_every_case_runs(
     size = re.compile(r"(batch|batches|buffers|pages) of [\d,]+")
     assert len(rates) >= 9
     assert [rate for rate in rates if "3 peers, fsync" not in rate or not size.search(rate)] == []
+
+
+def test_a_measurement_that_starts_too_late_has_one_sample():
+    assert len(list(repeat_until(0.0))) == 1
