@@ -46,6 +46,8 @@ class PeerSet:
         self._given = tuple(self._peers.values())
         self._preferred = self._given[0].address
         self._cluster_ids: set[str] = set()
+        self._looks: dict[str, tuple[float, asyncio.Task[Status | None]]] = {}
+        """The newest request for each peer's status, with the loop time of its start."""
         self._checks: dict[str, asyncio.Task[bool]] = {}
 
     # --- known peers ---
@@ -180,9 +182,20 @@ class PeerSet:
         peer.failed_at = asyncio.get_running_loop().time()
         return False
 
+    def look_at(
+        self, peer: Peer, timeout_s: float, *, max_age_s: float
+    ) -> asyncio.Task[Status | None]:
+        """Returns a running or recent request for the peer's status, or starts one."""
+        now_s = asyncio.get_running_loop().time()
+        began_s, look = self._looks.get(peer.address, (now_s, None))
+        if look is None or (look.done() and now_s - began_s >= max_age_s):
+            look = asyncio.create_task(peer_status(peer, timeout_s))
+            self._looks[peer.address] = now_s, look
+        return look
+
     async def close(self) -> None:
         """Closes every channel, which cancels the calls on it."""
-        checks = list(self._checks.values())
+        checks = [*self._checks.values(), *(look for _, look in self._looks.values())]
         for check in checks:
             check.cancel()
         if checks:

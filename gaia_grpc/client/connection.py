@@ -249,7 +249,7 @@ class Connection:
                 await self.peers.require(peer)
                 left = max(deadline - loop.time(), MIN_ATTEMPT_S)
                 rpc = self._start(peer, method(peer), request, min(each, left))
-                response: Response = await self._answer(peer, rpc, given_up)
+                response: Response = await self._answer(peer, rpc, request, given_up)
                 self._follow(leader_hint(await rpc.trailing_metadata()))
                 return response
             except grpc.aio.AioRpcError as error:
@@ -279,11 +279,12 @@ class Connection:
         self,
         peer: Peer,
         rpc: grpc.aio.UnaryUnaryCall[Request, Response],
+        request: Request,
         given_up: list[grpc.aio.Call],
     ) -> Response:
         """Returns the peer's answer; raises `OutcomeUnknownError` if the peer has fallen silent."""
         try:
-            async with SilenceWatch(self.peers, peer, rpc) as watch:
+            async with SilenceWatch(self.peers, peer, rpc, request, len(given_up)) as watch:
                 if await watch.answered():
                     return await rpc
         except asyncio.CancelledError:

@@ -5,6 +5,9 @@ would wait until its deadline. So would a call to a peer without a leader, which
 from the others or removed from the cluster. Therefore a call that gets no answer checks all peers
 by GetStatus, which never waits. If another peer accepts writes and this one does not, the call is
 repeated there. That is safe, as every retry is (see `retry`), even if the peer was only slow.
+
+The checks must not make a slow peer slower. So calls share them, and a call waits twice as long
+after each peer that it has left.
 """
 
 from __future__ import annotations
@@ -14,8 +17,9 @@ from types import TracebackType
 from typing import Self
 
 import grpc
+from google.protobuf.message import Message
 
-from gaia_grpc.client.channels import PeerSet, peer_status
+from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.peer import Peer
 
 FIRST_LOOK_S = 0.4
@@ -23,6 +27,8 @@ FIRST_LOOK_S = 0.4
 LOOK_TIMEOUT_S = 0.25
 LONGEST_PAUSE_S = 4.0
 """The checks become less frequent up to this pause, for calls that wait on purpose (claims)."""
+SLOW_LINE_BYTES_PER_S = 500_000
+"""A check would wait behind its own large request, so that gets the time of such a line first."""
 
 
 class SilenceWatch:
@@ -33,12 +39,17 @@ class SilenceWatch:
     the wait before the repeated call has joined the queue.
     """
 
-    __slots__ = ("_done", "_handle", "_peer", "_peers", "_task")
+    __slots__ = ("_done", "_first_s", "_handle", "_peer", "_peers", "_request", "_task")
 
-    def __init__(self, peers: PeerSet, peer: Peer, attempt: grpc.aio.Call) -> None:
+    def __init__(
+        self, peers: PeerSet, peer: Peer, attempt: grpc.aio.Call, request: Message, left: int
+    ) -> None:
+        """`left` counts the attempts of this call that were given up."""
         loop = asyncio.get_running_loop()
         self._peers = peers
         self._peer = peer
+        self._request = request
+        self._first_s = FIRST_LOOK_S * 2**left
         self._done: asyncio.Future[bool] = loop.create_future()
         attempt.add_done_callback(lambda _: self._end(answered=True))
         self._task: asyncio.Task[None] | None = None
@@ -54,7 +65,7 @@ class SilenceWatch:
 
     async def __aenter__(self) -> Self:
         if len(self._peers.addresses) > 1:
-            self._handle = asyncio.get_running_loop().call_later(FIRST_LOOK_S, self._start_checks)
+            self._handle = asyncio.get_running_loop().call_later(self._first_s, self._start_checks)
         return self
 
     async def __aexit__(
@@ -73,6 +84,7 @@ class SilenceWatch:
         self._task = asyncio.ensure_future(self._check_until_silent())
 
     async def _check_until_silent(self) -> None:
+        await asyncio.sleep(self._request.ByteSize() / SLOW_LINE_BYTES_PER_S)
         pause_s = FIRST_LOOK_S
         while not await self._is_silent():
             pause_s = min(2 * pause_s, LONGEST_PAUSE_S)
@@ -82,9 +94,12 @@ class SilenceWatch:
     async def _is_silent(self) -> bool:
         """Returns whether another peer accepts writes, and this one does not or gives no answer."""
         others = self._peers.after(self._peer.address)
-        own, *answers = await asyncio.gather(
-            *(peer_status(peer, LOOK_TIMEOUT_S) for peer in (self._peer, *others))
-        )
+        looks = [
+            self._peers.look_at(peer, LOOK_TIMEOUT_S, max_age_s=FIRST_LOOK_S)
+            for peer in (self._peer, *others)
+        ]
+        await asyncio.wait(looks)
+        own, *answers = (look.result() for look in looks)
         if own is not None and own.writable:
             return False
         return any(

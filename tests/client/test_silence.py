@@ -11,9 +11,11 @@ from gaia.cluster.v1 import cluster_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client, silence
+from gaia_grpc.errors import OutcomeUnknownError
 from tests.client.conftest import Connect
 from tests.client.fake_peer import Context, FakePeer, never
 from tests.support.patience import PATIENCE_S
+from tests.support.served_peer import eventually
 
 Peers = tuple[FakePeer, FakePeer]
 Request = task_pb2.EnqueueTaskRequest
@@ -161,3 +163,49 @@ async def test_a_caller_that_is_cancelled_meanwhile_stays_cancelled(
     assert isinstance((await asyncio.gather(call, return_exceptions=True))[0], BaseException)
     assert call.cancelled()
     assert not other.of("EnqueueTask")
+
+
+async def test_calls_that_wait_together_share_one_check(peers, connect, monkeypatch):
+    """A check for each call would multiply the load of a peer that is slow already."""
+    monkeypatch.setattr(silence, "LOOK_TIMEOUT_S", PATIENCE_S)
+    slow, other = peers
+    client = await connect(slow, other, attempt_timeout=300.0)
+    slow.answers = {"GetTask": never, "GetStatus": never}
+    before = len(slow.of("GetStatus"))
+    checking, check = [], silence.SilenceWatch._is_silent
+    monkeypatch.setattr(
+        silence.SilenceWatch, "_is_silent", lambda watch: checking.append(watch) or check(watch)
+    )
+    calls = [asyncio.create_task(client.tasks.get("t-1", timeout=300.0)) for _ in range(30)]
+    await eventually(lambda: len(checking) == 30 and len(slow.of("GetStatus")) > before)
+    await stopped_answers(client, slow)
+    for call in calls:
+        call.cancel()
+    await asyncio.wait(calls)
+    assert len(slow.of("GetStatus")) == before + 1
+
+
+async def test_a_large_request_has_time_to_arrive_before_its_peer_is_checked(peers, connect):
+    """On a slow line it was given up each time, and sent again until the call failed."""
+    receiving, other = peers
+    client = await connect(receiving, other, attempt_timeout=300.0)
+    receiving.answers = {"EnqueueTask": never, "GetStatus": never}
+    other.answers = {"EnqueueTask": accept}
+    other.status.writable = True
+    with pytest.raises(OutcomeUnknownError):
+        await client.tasks.enqueue("grade", bytes(1_000_000), timeout=1.5)
+    assert not other.of("EnqueueTask")
+
+
+async def test_a_call_stays_longer_at_each_further_peer(peers, connect, monkeypatch):
+    async def all_seem_silent(watch):
+        return True
+
+    monkeypatch.setattr(silence, "FIRST_LOOK_S", 0.2)
+    monkeypatch.setattr(silence.SilenceWatch, "_is_silent", all_seem_silent)
+    client = await connect(*peers, attempt_timeout=300.0)
+    for peer in peers:
+        peer.answers = {"EnqueueTask": never}
+    with pytest.raises(OutcomeUnknownError):
+        await client.tasks.enqueue("grade", timeout=2.9)  # 0.2 + 0.4 + 0.8 + 1.6 is more
+    assert sum(len(peer.of("EnqueueTask")) for peer in peers) <= 4
