@@ -281,3 +281,21 @@ async def test_each_caller_that_is_refused_gets_an_error_of_its_own(tmp_path: Pa
         errors = await asyncio.gather(*futures, return_exceptions=True)
         assert len({id(error) for error in errors}) == 3
         assert all(isinstance(error, UnavailableError) for error in errors)
+
+
+async def test_reads_that_come_during_a_round_share_the_next(tmp_path, monkeypatch):
+    cluster = LocalCluster(tmp_path)
+    cluster.consensus = replace(FAST, election_timeout_min_ms=2_000, election_timeout_max_ms=3_000)
+    async with running(cluster):
+        name = await cluster.leader()
+        engine = engine_of(cluster.drivers[name])
+        await engine.read_index()
+        monkeypatch.setattr("gaia_grpc.node.loop.gathering.GATHER_S", PATIENCE_S)
+        cluster.network.isolate(NodeId(name), [NodeId(other) for other in cluster.names])
+        before, reads = engine._reads._rounds, []
+        for _ in range(10):
+            reads.append(engine.read_index())
+            await asyncio.sleep(0)  # a turn
+        cluster.network.heal()
+        await asyncio.gather(*reads)
+        assert engine._reads._rounds - before == 2

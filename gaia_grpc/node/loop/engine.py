@@ -96,11 +96,10 @@ class Engine(Turns):
         self._events = events
         self._inbox: deque[Envelope] = deque()
         self._proposals = admission.proposals
-        self._gathering = Gathering(
-            self._proposals, lambda: core.commit_index < core.last_index, self.wake
-        )
+        self._gathering = Gathering(lambda: core.commit_index < core.last_index, self.wake)
         self._large = LargeCommands(self._queue)
         self._reads = ReadQueue(peer_uuid, boot, config.max_pending_reads)
+        self._gathering_reads = Gathering(self._reads.has_round_under_way, self.wake)
         self._after_write: deque[tuple[int, tuple[Envelope, ...], SnapshotMeta | None]] = deque()
 
     # --- life ---
@@ -284,9 +283,13 @@ class Engine(Turns):
                 self._proposals.refuse(self._not_leader)
             self._reads.drop_gathered(self._not_leader)
             return
-        if (read_id := self._reads.start_round()) is not None:
-            core.request_read(read_id)
-        if self._proposals and self.time.running and self._gathering.may_go():
+        if self._reads.has_gathered() and self._gathering_reads.may_go():
+            core.request_read(self._reads.start_round())
+        if (
+            self._proposals
+            and self.time.running
+            and self._gathering.may_go(self._proposals.size_bytes)
+        ):
             self._admit_proposals()
 
     def _admit_proposals(self) -> None:
@@ -328,6 +331,8 @@ class Engine(Turns):
             self.applier.committed(effects.committed)
         for grant in effects.read_grants:
             self._reads.grant(grant.read_id, grant.index, self.time.now_ms())
+        if effects.read_grants and self._reads.has_gathered():
+            self.wake()
         for read_id in effects.reads_dropped:
             self._reads.drop(read_id, self._not_leader)
         if effects.role_change is not None:

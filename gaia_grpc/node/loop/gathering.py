@@ -1,4 +1,4 @@
-"""Lets small commands wait while earlier ones are on their way, so that they go as one.
+"""Lets small commands or reads wait while earlier ones are on their way, so that they go as one.
 
 Each round of the log costs the same for one command or a hundred: a write and a sync on every disk,
 and a message to and from each follower. A command that comes alone waits for nothing.
@@ -9,8 +9,6 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable
 
-from gaia_grpc.node.loop.pending import ProposalQueue
-
 GATHER_S = 0.005
 """Longest wait. A round takes less on a local network; on a slow one several are on their way."""
 ENOUGH_BYTES = 16_384
@@ -18,27 +16,21 @@ ENOUGH_BYTES = 16_384
 
 
 class Gathering:
-    """Decides when the collected commands go to the log."""
+    """Decides when the collected commands or reads begin a round."""
 
-    def __init__(
-        self,
-        proposals: ProposalQueue,
-        is_on_its_way: Callable[[], bool],
-        wake: Callable[[], None],
-    ) -> None:
-        """`is_on_its_way` tells whether an earlier entry is still without its place in the log."""
-        self._proposals = proposals
+    def __init__(self, is_on_its_way: Callable[[], bool], wake: Callable[[], None]) -> None:
+        """`is_on_its_way` tells whether an earlier round still waits for its quorum."""
         self._is_on_its_way = is_on_its_way
         self._wake = wake
         self._loop = asyncio.get_running_loop()
         self._sent_at_s = float("-inf")
         self._timer: asyncio.TimerHandle | None = None
 
-    def may_go(self) -> bool:
-        """Returns whether the commands go now; otherwise there is a turn when they may."""
+    def may_go(self, size_bytes: int = 0) -> bool:
+        """Returns whether they go now; otherwise there is a turn when they may."""
         now_s = self._loop.time()
         left_s = self._sent_at_s + GATHER_S - now_s
-        if left_s > 0 and self._proposals.size_bytes < ENOUGH_BYTES and self._is_on_its_way():
+        if left_s > 0 and size_bytes < ENOUGH_BYTES and self._is_on_its_way():
             if self._timer is None:
                 self._timer = self._loop.call_later(left_s, self._end)
             return False

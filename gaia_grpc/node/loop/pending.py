@@ -100,7 +100,7 @@ class ProposalQueue:
 
 
 class ReadQueue:
-    """Reads collected between two turns, and those whose round is under way."""
+    """Reads collected for the next round, and those whose round is under way."""
 
     def __init__(self, peer_uuid: str, boot: int, max_reads: int) -> None:
         self._peer_uuid = peer_uuid
@@ -124,10 +124,14 @@ class ReadQueue:
         self._count += 1
         return future
 
-    def start_round(self) -> ReadId | None:
-        """Gives all collected reads one id; None if there are none."""
-        if not self._gathered:
-            return None
+    def has_gathered(self) -> bool:
+        return bool(self._gathered)
+
+    def has_round_under_way(self) -> bool:
+        return bool(self._under_way)
+
+    def start_round(self) -> ReadId:
+        """Gives all collected reads one id."""
         self._rounds += 1
         read_id = ReadId(self._peer_uuid, self._boot, self._rounds)
         self._under_way[read_id], self._gathered = self._gathered, []

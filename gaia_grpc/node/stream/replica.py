@@ -106,9 +106,7 @@ class Replica(Turns):
         self.time = ReplicaTime(applier, clock, config.stream, self._queue, events.rank)
         self._clock = clock
         self._events = events
-        self._gathering = Gathering(
-            self._admission.proposals, lambda: len(self.sender) > 0, self.wake
-        )
+        self._gathering = Gathering(lambda: len(self.sender) > 0, self.wake)
         self._inbox: deque[StreamEntry] = deque()
         self._round: Proposal | None = None
         self._reads = 0
@@ -253,7 +251,11 @@ class Replica(Turns):
 
     def _admit(self) -> None:
         proposals = self._admission.proposals
-        if not proposals or self.applier.restoring or not self._gathering.may_go():
+        if (
+            not proposals
+            or self.applier.restoring
+            or not self._gathering.may_go(proposals.size_bytes)
+        ):
             return
         admitted = proposals.take()
         times_ms = self.time.now_ms(), self._clock.wall_ms()
