@@ -19,6 +19,7 @@ from gaia_grpc.services.access.audit import AuditLog
 from gaia_grpc.services.access.guard import Guard
 from gaia_grpc.services.access.joining import Authority
 from gaia_grpc.services.metrics.gate import MetricGate
+from gaia_grpc.services.port.accepting import create_server
 from gaia_grpc.services.port.binding import bind
 from gaia_grpc.services.port.drain import Drain
 from gaia_grpc.services.port.health import HealthService
@@ -121,9 +122,8 @@ class ClientPort:
         self._credentials = security.credentials if security else None
         self._replicated = log
         outermost = self.interceptor if traces is None else traces.around_calls(self.interceptor)
-        self._server = grpc.aio.server(
-            interceptors=(outermost,),
-            options=server_arguments(config.limits.max_message_size_bytes),
+        self._server = create_server(
+            outermost, server_arguments(config.limits.max_message_size_bytes)
         )
         self._services.add_to(self._server, self.interceptor.wrap)
         health_pb2_grpc.add_HealthServicer_to_server(self.health, self._server)

@@ -1,6 +1,7 @@
 """The parts of the client port that all calls share.
 
 binding.py       binds the ports
+accepting.py     the gRPC server, which accepts many new calls at once
 exposure.py      decides whether an open cluster may have these addresses
 security.py      opens or creates the certificates of a secure peer
 interceptor.py   limits, timeouts and errors of every call

@@ -1,0 +1,81 @@
+"""A gRPC server that accepts many new calls at once.
+
+`grpc.aio` asks its core for one call, gets it through another thread, and only then asks for the
+next. A busy peer runs a round of the log in between. So calls share no rounds, and queue where no
+limit sees them, until their clients give up and call again.
+
+grpcio has no option for this, so one private method of it is overridden. With a version that lacks
+the method, the server works the usual way.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import functools
+import sys
+import threading
+from collections import deque
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import grpc
+
+CALLS_AHEAD = 64
+"""So many calls are requested before they come."""
+
+_creating = threading.Lock()
+
+
+class _AcceptingAhead:
+    """A mixin for grpcio's `AioServer`."""
+
+    _requested: deque[asyncio.Task[object]] | None = None
+    _stopping = False
+
+    async def _request_call(self, *unknown: object) -> object:
+        usual: Any = super()
+        if self._stopping or unknown:
+            return await usual._request_call(*unknown)
+        if self._requested is None:
+            self._requested = deque()
+        while len(self._requested) < CALLS_AHEAD:
+            self._requested.append(asyncio.create_task(usual._request_call()))
+        return await self._requested.popleft()  # the core serves the oldest request first
+
+    async def shutdown(self, grace: float | None) -> None:
+        # The core ends open requests with an error. It cancels a call that nothing refers to.
+        self._stopping = True
+        while self._requested:
+            self._requested.pop().add_done_callback(_ignore_error)
+        usual: Any = super()
+        await usual.shutdown(grace)
+
+
+def _ignore_error(request: asyncio.Task[object]) -> None:
+    if not request.cancelled():
+        request.exception()
+
+
+def create_server(
+    interceptor: grpc.aio.ServerInterceptor, options: Sequence[tuple[str, int]]
+) -> grpc.aio.Server:
+    """Returns a server that is used like one of `grpc.aio.server`."""
+    create = functools.partial(grpc.aio.server, interceptors=(interceptor,), options=options)
+    core: Any = sys.modules.get("grpc._cython.cygrpc")
+    with _creating:
+        usual: Any = getattr(core, "AioServer", None)
+        if not hasattr(usual, "_request_call"):
+            return create()
+        core.AioServer = type("AioServer", (_AcceptingAhead, usual), {})
+        try:
+            server = create()
+        finally:
+            core.AioServer = usual
+
+    def add_as_generic(service: str, handlers: Mapping[str, Any]) -> None:
+        generic = grpc.method_handlers_generic_handler(service, dict(handlers))
+        server.add_generic_rpc_handlers((generic,))
+
+    # Each registered method has a request of its own, and grpcio visits them all for every call.
+    vars(server)["add_registered_method_handlers"] = add_as_generic
+    return server

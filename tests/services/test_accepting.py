@@ -1,0 +1,55 @@
+"""The server that accepts many calls at once. It relies on a private method of grpcio."""
+
+from __future__ import annotations
+
+import asyncio
+
+import grpc
+import pytest
+
+from gaia_grpc.services.port import accepting
+from tests.support.patience import PATIENCE_S
+
+
+class Passing(grpc.aio.ServerInterceptor):
+    async def intercept_service(self, continuation, details):
+        return await continuation(details)
+
+
+@pytest.fixture
+async def served():
+    async def echo(request, context):
+        return request
+
+    server = accepting.create_server(Passing(), [])
+    server.add_registered_method_handlers("S", {"M": grpc.unary_unary_rpc_method_handler(echo)})
+    port = server.add_insecure_port("127.0.0.1:0")
+    await server.start()
+    async with grpc.aio.insecure_channel(f"127.0.0.1:{port}") as channel:
+        yield server, channel.unary_unary("/S/M")
+    await server.stop(None)
+
+
+async def test_calls_come_through_requests_that_were_made_ahead(served):
+    """Fails if a new grpcio accepts calls in another way: peers then work, but slower."""
+    server, call = served
+    await call(b"first", timeout=PATIENCE_S)
+    ahead = list(server._server._requested)
+    assert len(ahead) == accepting.CALLS_AHEAD - 1
+    sent = [b"%d" % number for number in range(3 * accepting.CALLS_AHEAD)]
+    assert await asyncio.gather(*(call(each, timeout=PATIENCE_S) for each in sent)) == sent
+    assert all(request.done() for request in ahead)
+
+
+async def test_a_stop_during_a_burst_leaves_no_call_waiting(served):
+    server, call = served
+    calls = [call(b"x") for _ in range(5 * accepting.CALLS_AHEAD)]
+    await calls[0]
+    async with asyncio.timeout(PATIENCE_S):
+        await server.stop(2 * PATIENCE_S)
+        await asyncio.gather(*calls, return_exceptions=True)
+    assert not [task for task in asyncio.all_tasks() if "_request_call" in repr(task.get_coro())]
+
+
+async def test_other_servers_of_the_process_stay_as_they_are(served):
+    assert not isinstance(grpc.aio.server()._server, accepting._AcceptingAhead)
