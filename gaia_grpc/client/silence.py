@@ -42,7 +42,12 @@ class SilenceWatch:
     __slots__ = ("_done", "_first_s", "_handle", "_peer", "_peers", "_request", "_task")
 
     def __init__(
-        self, peers: PeerSet, peer: Peer, attempt: grpc.aio.Call, request: Message, left: int
+        self,
+        peers: PeerSet,
+        peer: Peer,
+        attempt: grpc.aio.Call,
+        request: Message | None = None,
+        left: int = 0,
     ) -> None:
         """`left` counts the attempts of this call that were given up."""
         loop = asyncio.get_running_loop()
@@ -84,7 +89,8 @@ class SilenceWatch:
         self._task = asyncio.ensure_future(self._check_until_silent())
 
     async def _check_until_silent(self) -> None:
-        await asyncio.sleep(self._request.ByteSize() / SLOW_LINE_BYTES_PER_S)
+        if self._request is not None:
+            await asyncio.sleep(self._request.ByteSize() / SLOW_LINE_BYTES_PER_S)
         pause_s = FIRST_LOOK_S
         while not await self._is_silent():
             pause_s = min(2 * pause_s, LONGEST_PAUSE_S)
