@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable, Iterator
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 
 import pytest
@@ -32,6 +32,12 @@ Rule = Callable[[Path, ast.Module], Iterator[tuple[int, str]]]
 
 def parse(path: Path) -> ast.Module:
     return ast.parse(path.read_text(encoding="utf-8"), filename=str(path))
+
+
+@lru_cache(maxsize=1)
+def nodes(tree: ast.Module) -> list[ast.AST]:
+    """Walks a tree once for all rules."""
+    return list(ast.walk(tree))
 
 
 def sources(root: Path) -> list[Path]:
@@ -67,7 +73,7 @@ def dotted(node: ast.expr) -> str:
 
 
 def calls(tree: ast.Module) -> Iterator[tuple[ast.Call, str]]:
-    for node in ast.walk(tree):
+    for node in nodes(tree):
         if isinstance(node, ast.Call):
             yield node, dotted(node.func)
 
@@ -83,7 +89,7 @@ def long_file(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
 
 
 def long_function(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
-    for node in ast.walk(tree):
+    for node in nodes(tree):
         if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
             lines = (node.end_lineno or node.lineno) - node.lineno + 1
             if lines > FUNCTION_LINES:
@@ -91,13 +97,13 @@ def long_function(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
 
 
 def bare_except(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
-    for node in ast.walk(tree):
+    for node in nodes(tree):
         if isinstance(node, ast.ExceptHandler) and node.type is None:
             yield node.lineno, "bare except"
 
 
 def swallowed_exception(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
-    for node in ast.walk(tree):
+    for node in nodes(tree):
         if (
             isinstance(node, ast.ExceptHandler)
             and node.type is not None
@@ -125,7 +131,7 @@ def printing(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
 
 def dropped_task(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
     """A task without a reference can be collected while it runs, and its error is lost."""
-    for node in ast.walk(tree):
+    for node in nodes(tree):
         if isinstance(node, ast.Expr) and isinstance(node.value, ast.Call):
             name = dotted(node.value.func)
             owner, _, method = name.rpartition(".")
@@ -144,13 +150,13 @@ def marker(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
     for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), start=1):
         if any(word in line for word in words):
             yield number, "an open end belongs in an issue"
-    for node in ast.walk(tree):
+    for node in nodes(tree):
         if isinstance(node, ast.Name) and node.id == "NotImplementedError":
             yield node.lineno, "NotImplementedError"
 
 
 def inexact_math(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
-    for node in ast.walk(tree):
+    for node in nodes(tree):
         if isinstance(node, ast.ImportFrom) and node.module == "math":
             for alias in node.names:
                 if alias.name not in MATH_ALLOWED:
@@ -165,7 +171,7 @@ def inexact_math(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
 
 def unordered_iteration(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
     """The order of a set differs between processes (PYTHONHASHSEED)."""
-    for node in ast.walk(tree):
+    for node in nodes(tree):
         if isinstance(node, ast.For | ast.comprehension):
             over = node.iter
             made_here = isinstance(over, ast.Call) and dotted(over.func) in {"set", "frozenset"}
@@ -185,10 +191,7 @@ def sleeping_test(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
     if place.startswith(("e2e/", "benchmarks/", "chaos/")):
         return
     polls = {
-        id(node)
-        for loop in ast.walk(tree)
-        if isinstance(loop, ast.While)
-        for node in ast.walk(loop)
+        id(node) for loop in nodes(tree) if isinstance(loop, ast.While) for node in ast.walk(loop)
     }
     for call, name in calls(tree):
         if name not in {"asyncio.sleep", "time.sleep"} or id(call) in polls:

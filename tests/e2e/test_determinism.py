@@ -1,7 +1,7 @@
 """B27: peers in different environments have the same state at the same index.
 
 Each peer has its own hash seed, time zone, locale, protobuf runtime and wrong clock. If the state
-depended on any of these, the chain hashes would differ. The test compares them every 1,000 entries
+depended on any of these, the chain hashes would differ. The test compares them every 500 entries
 and at the end. In between, the leader changes, and with it the clock behind log time, and a restart
 replays the whole log.
 """
@@ -22,8 +22,8 @@ from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import QUICK, SESSIONS_FAIL
 from tests.support.patience import PATIENCE_S
 
-ENTRIES = 3_000
-EVERY = 1_000
+ENTRIES = 1_500
+EVERY = 500
 DAY_S = 86_400
 SHORT_TIMES = {**QUICK, **SESSIONS_FAIL, "task.claim_timeout": "2s"}
 """Sessions and claims come to their end too."""

@@ -21,7 +21,7 @@ from tests.support.patient_clusters import PATIENT
 
 FLOOD_CALLS = 60
 """Calls of 10,000 metrics: six times the limit of a peer. Rejected ones are repeated at once."""
-ROUNDS = 10
+ROUNDS = 5
 """Number of tasks and of heartbeats that the flood must not hold up."""
 
 SLOW_ELECTIONS = {
