@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import asyncio
+import itertools
+from contextlib import asynccontextmanager
 
 import grpc
 import pytest
@@ -16,8 +18,8 @@ class Passing(grpc.aio.ServerInterceptor):
         return await continuation(details)
 
 
-@pytest.fixture
-async def served():
+@asynccontextmanager
+async def serve():
     async def echo(request, context):
         return request
 
@@ -30,15 +32,36 @@ async def served():
     await server.stop(None)
 
 
+@pytest.fixture
+async def served():
+    async with serve() as serving:
+        yield serving
+
+
 async def test_calls_come_through_requests_that_were_made_ahead(served):
     """Fails if a new grpcio accepts calls in another way: peers then work, but slower."""
     server, call = served
     await call(b"first", timeout=PATIENCE_S)
-    ahead = list(server._server._requested)
-    assert len(ahead) == accepting.CALLS_AHEAD - 1
+    ahead = list(server._server._requests)
+    assert len(ahead) >= accepting.CALLS_AHEAD - 1
     sent = [b"%d" % number for number in range(3 * accepting.CALLS_AHEAD)]
     assert await asyncio.gather(*(call(each, timeout=PATIENCE_S) for each in sent)) == sent
     assert all(request.done() for request in ahead)
+
+
+async def test_a_call_is_served_whichever_request_gets_it(monkeypatch):
+    """Tasks start in no promised order. Here each starts after those that were made later."""
+    create_task, delays = asyncio.create_task, itertools.count(accepting.CALLS_AHEAD, -1)
+
+    async def late(request):
+        for _ in range(next(delays)):
+            await asyncio.sleep(0)
+        return await request
+
+    monkeypatch.setattr(asyncio, "create_task", lambda request: create_task(late(request)))
+    async with serve() as (server, call):
+        assert await call(b"first", timeout=PATIENCE_S) == b"first"
+    await asyncio.gather(*server._server._requests)
 
 
 async def test_a_stop_during_a_burst_leaves_no_call_waiting(served):
@@ -48,7 +71,7 @@ async def test_a_stop_during_a_burst_leaves_no_call_waiting(served):
     async with asyncio.timeout(PATIENCE_S):
         await server.stop(2 * PATIENCE_S)
         await asyncio.gather(*calls, return_exceptions=True)
-    assert not [task for task in asyncio.all_tasks() if "_request_call" in repr(task.get_coro())]
+    assert not [task for task in asyncio.all_tasks() if "_request_" in repr(task.get_coro())]
 
 
 async def test_other_servers_of_the_process_stay_as_they_are(served):

@@ -14,7 +14,6 @@ import asyncio
 import functools
 import sys
 import threading
-from collections import deque
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -29,31 +28,41 @@ _creating = threading.Lock()
 class _AcceptingAhead:
     """A mixin for grpcio's `AioServer`."""
 
-    _requested: deque[asyncio.Task[object]] | None = None
-    _stopping = False
+    def __init__(self, *arguments: Any, **options: Any) -> None:
+        super().__init__(*arguments, **options)
+        self._requests: set[asyncio.Task[None]] = set()
+        self._arrived: asyncio.Queue[object | None] = asyncio.Queue()
+        """Calls in the order in which they came. None ends the requests ahead."""
+        self._is_ahead = True
 
     async def _request_call(self, *unknown: object) -> object:
         usual: Any = super()
-        if self._stopping or unknown:
-            return await usual._request_call(*unknown)
-        if self._requested is None:
-            self._requested = deque()
-        while len(self._requested) < CALLS_AHEAD:
-            self._requested.append(asyncio.create_task(usual._request_call()))
-        return await self._requested.popleft()  # the core serves the oldest request first
+        if self._is_ahead and not unknown:
+            while len(self._requests) + self._arrived.qsize() < CALLS_AHEAD:
+                request = asyncio.create_task(self._request_ahead())
+                self._requests.add(request)
+                request.add_done_callback(self._requests.discard)
+            if (call := await self._arrived.get()) is not None:
+                return call
+        return await usual._request_call(*unknown)
+
+    async def _request_ahead(self) -> None:
+        usual: Any = super()
+        try:
+            call = await usual._request_call() if self._is_ahead else None
+        except Exception:  # the server stops, which grpcio learns from its own request
+            call = None
+        if self._is_ahead:
+            self._arrived.put_nowait(call)
 
     async def shutdown(self, grace: float | None) -> None:
         # The core ends open requests with an error. It cancels a call that nothing refers to.
-        self._stopping = True
-        while self._requested:
-            self._requested.pop().add_done_callback(_ignore_error)
+        self._is_ahead = False
+        while not self._arrived.empty():
+            self._arrived.get_nowait()
+        self._arrived.put_nowait(None)
         usual: Any = super()
         await usual.shutdown(grace)
-
-
-def _ignore_error(request: asyncio.Task[object]) -> None:
-    if not request.cancelled():
-        request.exception()
 
 
 def create_server(
