@@ -17,6 +17,7 @@ from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import eventually, report
 from tests.support.metric_flood import BATCHES_PER_CALL, METRICS_PER_BATCH
+from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
 
 FLOOD_CALLS = 60
@@ -72,7 +73,7 @@ async def test_tasks_and_sessions_stay_responsive_at_five_times_the_load(
     async with flood(leader) as flooding:
 
         async def is_overloaded() -> bool:
-            status = await client.cluster.status(address=leader)
+            status = await client.cluster.status(address=leader, timeout=PATIENCE_S)
             return status.metrics.refused_total > before.metrics.refused_total
 
         await eventually(is_overloaded, "the peer refuses metrics")

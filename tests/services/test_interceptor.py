@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from dataclasses import replace
+from types import SimpleNamespace
 from typing import Any
 from urllib.parse import quote
 
@@ -20,6 +21,7 @@ from gaia_grpc.config import ConsensusConfig, LimitsConfig
 from gaia_grpc.services.port.drain import Drain
 from gaia_grpc.services.port.error_table import ERROR_TABLE, find_row, refusal_error
 from gaia_grpc.services.port.interceptor import CallInterceptor
+from gaia_grpc.services.port.reading import LARGE_BYTES
 from gaia_grpc.services.port.refusal_log import RefusalLog
 from tests.support.served_peer import TIMEOUT_S, Failure, eventually, failure_of, read_failure
 
@@ -162,6 +164,34 @@ async def test_every_kind_answers_with_the_leader_in_its_trailers(method: str) -
         trailers = dict(await call.trailing_metadata())
         assert trailers["gaia-leader"] == "10.0.0.1:5000"
         await eventually(lambda: (served.interceptor.calls, served.interceptor.streams) == (0, 0))
+
+
+async def test_a_small_call_overtakes_large_ones_that_came_in_the_same_round() -> None:
+    large = Message(through_sequence=1)
+    large.event.alert.explanation = "x" * LARGE_BYTES
+    requests = [large.SerializeToString()] * 20 + [Message(through_sequence=2).SerializeToString()]
+    seen: list[int] = []
+
+    async def note(request: Message, context: object) -> Message:
+        seen.append(request.through_sequence)
+        return request
+
+    async def find(details: object) -> Any:
+        return grpc.unary_unary_rpc_method_handler(note, Message.FromString)
+
+    details = SimpleNamespace(method="/test.Probe/Note", invocation_metadata=())
+    context = SimpleNamespace(time_remaining=lambda: None, set_trailing_metadata=lambda _: None)
+    async with serve() as served:
+        handler = await served.interceptor.intercept_service(find, details)
+        parsed = map(handler.request_deserializer, requests)
+        await asyncio.gather(*(handler.unary_unary(request, context) for request in parsed))
+    assert seen == [2] + [1] * 20
+
+
+async def test_a_large_malformed_request_is_an_invalid_argument() -> None:
+    async with serve() as served:
+        failure = await failure_of(served.call("UnaryUnary", b"\xff" * 2 * LARGE_BYTES))
+        assert failure.reason == "MALFORMED_PROTOBUF"
 
 
 @pytest.mark.parametrize("method", METHODS)

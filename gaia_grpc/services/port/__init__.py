@@ -7,7 +7,7 @@ security.py      opens or creates the certificates of a secure peer
 interceptor.py   limits, timeouts and errors of every call
 call_counts.py   finished calls by method and code, for monitoring
 refusal_log.py   limits the lines about refused calls
-reading.py       requests that are malformed or too large
+reading.py       requests that are malformed, large or too large
 error_table.py   the gRPC code and details of every error
 deadlines.py     the timeouts of a call, from its client's deadline
 drain.py         ends open streams when the peer stops

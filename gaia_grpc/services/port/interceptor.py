@@ -3,7 +3,8 @@
 It wraps all four kinds of handlers and
 
 * finds out who calls, in a secure cluster (access/guard.py);
-* answers malformed or too large requests with INVALID_ARGUMENT (reading.py);
+* answers malformed or too large requests with INVALID_ARGUMENT, and parses large ones in turn
+  (reading.py);
 * maps errors by `error_table`, and replaces the text of a bug by an error id;
 * sends the leader's client address in the trailer `gaia-leader`, on success and on errors;
 * limits calls and streams separately, so that many watchers can't block calls;
@@ -42,7 +43,7 @@ from gaia_grpc.services.port.error_table import (
     internal_error,
     to_wire,
 )
-from gaia_grpc.services.port.reading import checked, tolerant
+from gaia_grpc.services.port.reading import ParsingQueue, Unparsed, checked, deferring, tolerant
 from gaia_grpc.services.port.refusal_log import RefusalLog
 
 LEADER_KEY = "gaia-leader"
@@ -106,6 +107,7 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
         self._explain = explain
         self._wrapped: dict[str, Handler] = {}
         self._refusals = RefusalLog()
+        self._parsing = ParsingQueue()
         self._log: structlog.typing.FilteringBoundLogger = structlog.get_logger("services").bind()
 
     async def intercept_service(
@@ -125,14 +127,17 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
             # Not kept, or a client could fill the memory with invented names.
             return grpc.stream_stream_rpc_method_handler(self._unknown_method(method))
         if not self._bypass_prefix or not method.startswith(self._bypass_prefix):
-            handler = self.wrap(method, handler)
+            handler = self.wrap(method, handler, in_order=False)
         self._wrapped[method] = handler
         return handler
 
     # --- wrapping ----------------------------------------------------------------------------
 
-    def wrap(self, method: str, handler: Handler) -> Handler:
-        """Returns the handler with limits, timeouts and errors around it."""
+    def wrap(self, method: str, handler: Handler, *, in_order: bool = True) -> Handler:
+        """Returns the handler with limits, timeouts and errors around it.
+
+        Without `in_order`, small calls may overtake large ones.
+        """
         parse = tolerant(handler.request_deserializer, self._limits.max_message_size_bytes)
         serialize = handler.response_serializer
         if handler.response_streaming:
@@ -145,6 +150,8 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
         serve = self._unary(method, behavior)
         if handler.request_streaming:
             return grpc.stream_unary_rpc_method_handler(serve, parse, serialize)
+        if parse is not None and not in_order:
+            parse = deferring(parse)
         return grpc.unary_unary_rpc_method_handler(serve, parse, serialize)
 
     def _unary(self, method: str, behavior: Any) -> Behavior:
@@ -161,6 +168,8 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
                 self.calls += 1
                 try:
                     async with asyncio.timeout(handler_timeout_s(context, consensus)) as scope:
+                        if isinstance(request, Unparsed):
+                            request = await self._parsing.parse(request)
                         if guard is not None:
                             await guard.admit(method, context)
                         take_school(method)

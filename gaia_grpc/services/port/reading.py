@@ -1,11 +1,14 @@
 """Reads requests so that a malformed or too large one fails with details.
 
-grpcio alone answers INTERNAL, or sends no details.
+grpcio alone answers INTERNAL, or sends no details. It also parses all requests that have come in
+one round of the event loop. Small calls and heartbeats would wait for all large ones in each round.
 """
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import AsyncIterator, Callable
+from dataclasses import dataclass
 from typing import Any
 
 from google.protobuf.message import DecodeError
@@ -13,6 +16,9 @@ from google.protobuf.message import DecodeError
 from gaia_grpc import errors
 
 Deserializer = Callable[[bytes], Any]
+
+LARGE_BYTES = 32_768
+"""Some 1,500 metrics. A smaller request is parsed in less time than the call itself takes."""
 
 
 class Unreadable:
@@ -51,6 +57,33 @@ def tolerant(parse: Deserializer | None, most_bytes: int) -> Deserializer | None
             return MALFORMED
 
     return deserialize
+
+
+@dataclass(frozen=True, slots=True)
+class Unparsed:
+    """Replaces a large request until `ParsingQueue` parses it."""
+
+    deserialize: Deserializer
+    data: bytes
+
+
+def deferring(deserialize: Deserializer) -> Deserializer:
+    """Returns a deserializer that gives an `Unparsed` for large requests."""
+    return lambda data: (
+        Unparsed(deserialize, data) if len(data) > LARGE_BYTES else deserialize(data)
+    )
+
+
+class ParsingQueue:
+    """Parses at most one large request in a round of the loop, in the order in which they came."""
+
+    def __init__(self) -> None:
+        self._turn = asyncio.Lock()
+
+    async def parse(self, request: Unparsed) -> Any:
+        async with self._turn:
+            await asyncio.sleep(0)
+            return request.deserialize(request.data)
 
 
 def checked(request: Any) -> Any:
