@@ -70,11 +70,25 @@ def tick(core: Core, leader: Leader) -> None:
 
 def has_quorum(core: Core, leader: Leader) -> bool:
     """Whether a quorum has answered within an election timeout (check-quorum)."""
+    longest = core.patience.factor * core.config.election_ticks_max
+    return _ticks_without_quorum(core, leader) < longest
+
+
+def _ticks_without_quorum(core: Core, leader: Leader) -> int:
     heard = [each.last_heard_ticks for each in leader.progress if each.is_voter]
     if core.is_voter:
         heard.append(leader.ticks)
-    longest = core.patience.factor * core.config.election_ticks_max
-    return leader.ticks - reached_by_majority(heard) < longest
+    return leader.ticks - reached_by_majority(heard)
+
+
+def ticks_until_due(core: Core, leader: Leader) -> int:
+    """Returns which tick from now is the first that may do more than count."""
+    if leader.transfer_to != NO_NODE:
+        return 1
+    return min(
+        core.config.heartbeat_ticks - leader.heartbeat_elapsed_ticks,
+        core.config.election_ticks_max - _ticks_without_quorum(core, leader),
+    )
 
 
 def on_append_response(core: Core, from_node: NodeId, response: AppendResponse) -> None:

@@ -59,6 +59,16 @@ class RaftNode:
         else:
             election.tick(core)
 
+    @property
+    def idle_ticks(self) -> int:
+        """How many of the next ticks have no effect, unless another input comes before them."""
+        core = self._core
+        if isinstance(core.role, Leader):
+            due = leading.ticks_until_due(core, core.role)
+        else:
+            due = core.election_timeout_ticks - core.election_elapsed_ticks
+        return max(0, due - 1)
+
     def step(self, envelope: Envelope) -> None:
         """Handles one message; ignores messages for other peers.
 

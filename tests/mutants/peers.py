@@ -191,4 +191,30 @@ MUTANTS = (
         "_index_of(subject) != summary.index",
         (STREAM + "jetstream_log.py::test_b22_a_snapshot_replaces_only_what_is_older",),
     ),
+    Mutant(
+        "nap",
+        "an input during a nap loses its ticks",
+        "gaia_grpc/node/loop/turns.py",
+        "        self._count_idle_ticks(passed)\n",
+        "",
+        ("tests/node/test_turns.py::test_inputs_during_naps_move_no_timer",),
+    ),
+    Mutant(
+        "nap",
+        "a nap goes beyond a heartbeat or an election",
+        "gaia_grpc/raft/node.py",
+        "max(0, due - 1)",
+        "max(0, due)",
+        ("tests/raft/test_random.py::test_a_random_run_is_safe_and_comes_to_rest",),
+    ),
+    Mutant(
+        "nap",
+        "a leader naps beyond a timer of the state",
+        ENGINE_LOOP,
+        "min(self.core.idle_ticks, before_entry)",
+        "self.core.idle_ticks",
+        (
+            "tests/node/test_turns.py::test_a_leader_does_not_nap_beyond_the_next_timer_of_the_state",
+        ),
+    ),
 )

@@ -82,7 +82,7 @@ class Run:
         random = self.random
         for peer in self.up():
             if random.random() < 0.5:
-                peer.node.tick()
+                self.tick(peer)
         for _ in range(min(len(self.wire), random.randint(0, 12))):
             envelope = self.wire.pop(random.randrange(min(len(self.wire), 4)))
             if random.random() < 0.03:
@@ -100,6 +100,15 @@ class Run:
             while peer.pending and random.random() < 0.7:
                 self.persist(peer)
         self.take_some(1.0)
+
+    @staticmethod
+    def tick(peer: Peer) -> None:
+        """Checks that a tick which the core calls idle causes nothing."""
+        node = peer.node
+        idle_ticks, had_effects = node.idle_ticks, node.has_effects
+        node.tick()
+        if idle_ticks:
+            assert (node.has_effects, node.idle_ticks >= idle_ticks - 1) == (had_effects, True)
 
     def take_some(self, chance: float) -> None:
         for peer in self.up():
@@ -202,6 +211,7 @@ class Run:
         )
 
 
+@pytest.mark.uncounted
 @pytest.mark.parametrize("seed", range(RUNS))
 def test_a_random_run_is_safe_and_comes_to_rest(seed: int) -> None:
     run = Run(seed)

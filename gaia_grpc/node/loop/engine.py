@@ -100,13 +100,15 @@ class Engine(Turns):
         self._large = LargeCommands(self._queue)
         self._reads = ReadQueue(peer_uuid, boot, config.max_pending_reads)
         self._gathering_reads = Gathering(self._reads.has_round_under_way, self.wake)
+        self._untold_ticks = 0
+        """Ticks of a nap. The owner hears of them with the next tick."""
         self._after_write: deque[tuple[int, tuple[Envelope, ...], SnapshotMeta | None]] = deque()
 
     # --- life ---
 
     def start(self) -> None:
         self.writer.start()
-        self._schedule_tick()
+        self._start_ticks()
         self.wake()
 
     async def stop(self, timeout_s: float = 5.0) -> bool:
@@ -167,10 +169,10 @@ class Engine(Turns):
         Raises `NotLeaderError`, `ConfigurationRefusedError`, `UnavailableError`.
         """
         self._check_running()
+        self.wake()
         entry_id = self.core.propose_configuration(data)
         future: asyncio.Future[Applied] = self._loop.create_future()
         self.applier.expect(entry_id, future, len(data))
-        self.wake()
         return future
 
     def read_index(self) -> ReadFuture:
@@ -230,11 +232,11 @@ class Engine(Turns):
     def _tell_core(self, tell: Callable[..., None], *what: object) -> None:
         if self.stopped:
             return
+        self.wake()
         try:
             tell(*what)
         except Exception as error:
             self._fail_with(error)
-        self.wake()
 
     def campaign(self) -> None:
         """Starts an election now, if no leader is known."""
@@ -244,8 +246,8 @@ class Engine(Turns):
         """Hands leadership over; raises `NotLeaderError`, `InvalidArgumentError` or
         `UnavailableError`."""
         self._check_running()
-        self.core.transfer(to)
         self.wake()
+        self.core.transfer(to)
 
     # --- the turn ---
 
@@ -254,11 +256,13 @@ class Engine(Turns):
         self._drain_inbox()
         if self._tick_due:
             self._tick_due = False
-            self.stats.ticks += 1
             self.core.tick()
             self.disk.tick()
             self.time.on_tick(may_propose=not self.disk_full)
-            self._events.on_tick()
+            ticks, self._untold_ticks = self._untold_ticks + 1, 0
+            for _ in range(ticks):
+                self.stats.ticks += 1
+                self._events.on_tick()
         self._admit()
         if self.core.has_effects:
             self._carry_out(self.core.take_effects())
@@ -269,6 +273,17 @@ class Engine(Turns):
             more = True
         if more or self.core.has_effects:
             self.wake()
+
+    def _idle_ticks(self) -> int:
+        if self._after_write or self.applier.behind:
+            return 0  # a stalled disk or a slow restore is noticed by its ticks
+        before_entry = (self.time.ms_until_entry() - 1) // self._tick_ms
+        return max(0, min(self.core.idle_ticks, before_entry))
+
+    def _count_idle_ticks(self, count: int) -> None:
+        for _ in range(count):
+            self.core.tick()
+        self._untold_ticks += count
 
     def _drain_inbox(self) -> None:
         inbox, step, checked = self._inbox, self.core.step, self.applier.checked

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from gaia.command.v1 import command_pb2
 
 from gaia_grpc.node.api import Applied
-from gaia_grpc.node.clock import Clock, LogClock, entry_needed_ms
+from gaia_grpc.node.clock import MAX_ADVANCE_MS, Clock, LogClock, entry_needed_ms
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.pending import Proposal
 from gaia_grpc.raft.effects import RoleChange, RoleName
@@ -66,6 +66,14 @@ class LeaderTime:
     def stop(self) -> None:
         self.clock.stop()
         self._advance_pending = False
+
+    def ms_until_entry(self) -> int:
+        """Returns how soon `on_tick` has to propose the time; `MAX_ADVANCE_MS` at most."""
+        if not self.clock.running:
+            return MAX_ADVANCE_MS
+        machine = self._applier.machine
+        needed_ms = entry_needed_ms(machine.elapsed_ms, machine.next_due_ms())
+        return min(needed_ms - self.clock.advance_ms(), MAX_ADVANCE_MS)
 
     def on_tick(self, *, may_propose: bool) -> None:
         """Advances log time, and proposes AdvanceTime when it is needed; one at a time.

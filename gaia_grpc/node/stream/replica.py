@@ -117,7 +117,7 @@ class Replica(Turns):
 
     def start(self) -> None:
         """Begins to apply and append. The state may still be restored meanwhile."""
-        self._schedule_tick()
+        self._start_ticks()
         self.wake()
 
     async def stop(self) -> None:
