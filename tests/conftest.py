@@ -30,7 +30,7 @@ from hypothesis.internal.conjecture import providers
 
 from tests.support.patience import PATIENCE_S
 
-pytest_plugins = ["gaia_grpc.testing.plugin"]
+pytest_plugins = ["gaia_grpc.testing.plugin", "tests.support.forked_peers"]
 
 # Examples have no deadline, because a slow machine is no failure. Each run draws the same ones;
 # `GAIA_LONG=1` draws new ones.

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from tests.support.forked_peers import fork_servers, forked_peers
 from tests.support.patient_clusters import _shared_clusters
 
-__all__ = ["_shared_clusters", "fork_servers", "forked_peers"]
+__all__ = ["_shared_clusters"]

@@ -9,11 +9,10 @@ import pytest
 from gaia_grpc.cli import connect
 from gaia_grpc.cli.main import main
 from gaia_grpc.testing import Cluster
-from tests.support.forked_peers import fork_servers, forked_peers
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import _shared_clusters
 
-__all__ = ["_shared_clusters", "fork_servers", "forked_peers"]
+__all__ = ["_shared_clusters"]
 
 Gaia = Callable[..., tuple[int, str, str]]
 

@@ -16,12 +16,11 @@ from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import QUICK
-from tests.support.forked_peers import fork_servers, forked_peers
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT, _shared_clusters
 from tests.support.twin_cluster import Served, TwinCluster
 
-__all__ = ["_shared_clusters", "fork_servers", "forked_peers"]
+__all__ = ["_shared_clusters"]
 
 HERE = Path(__file__).parent
 

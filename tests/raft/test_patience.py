@@ -48,6 +48,7 @@ def stall_leader(cluster: Cluster) -> None:
                     peer.settle()
 
 
+@pytest.mark.uncounted
 @pytest.mark.parametrize("seed", range(5))
 def test_a_leader_that_stalls_again_and_again_costs_few_elections(seed: int) -> None:
     cluster = running_cluster(seed)

@@ -375,6 +375,7 @@ async def test_clients_beyond_the_limit_of_open_files_are_refused(
         assert await check_health(peer) == SERVING
 
 
+@pytest.mark.uncounted
 async def test_a_crowd_that_comes_at_once_is_served(serve: Serve) -> None:
     """By default gRPC cancels some calls without details if 1,000 arrive at once."""
     async with serve() as peer:

@@ -196,6 +196,7 @@ async def test_task_retry_jitter_shortens_each_wait_by_up_to_its_share(serve: Se
     assert len(set(waits_ms)) > count // 2
 
 
+@pytest.mark.uncounted
 @pytest.mark.parametrize("ageing", ["60s", "0ms"])
 async def test_task_of_low_priority_is_overtaken_for_four_minutes_at_most(
     serve: Serve, ageing: str
@@ -251,6 +252,7 @@ async def test_task_claim_ends_after_ten_minutes(peer: ServedPeer) -> None:
     assert (done.state, done.result) == (task_pb2.TASK_STATE_COMPLETED, b"in time")
 
 
+@pytest.mark.uncounted
 async def test_task_claim_that_is_extended_lasts_beyond_ten_minutes(peer: ServedPeer) -> None:
     session = await peer.register("patient")
     task_id = await enqueue(peer)

@@ -109,6 +109,7 @@ def load_without_sessions(content: bytes) -> Machine:
 LOAD = Machine.load
 
 
+@pytest.mark.uncounted
 @pytest.mark.parametrize(
     ("owner", "name", "bug", "expected"),
     [

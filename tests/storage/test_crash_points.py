@@ -123,6 +123,7 @@ needs_strace = pytest.mark.skipif(
 )
 
 
+@pytest.mark.uncounted
 @needs_strace
 def test_b20_a_crash_at_every_system_call_of_a_process(tmp_path: Path, directory: Path) -> None:
     operations = record(

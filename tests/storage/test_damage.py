@@ -117,6 +117,7 @@ def test_undamaged_images_restore_everything(directory: Path) -> None:
         assert outcome(directory / "copy", image) == image.commits[-1]
 
 
+@pytest.mark.uncounted
 @pytest.mark.parametrize("mark", [True, False])
 def test_flips_in_a_database_at_rest(directory: Path, mark: bool) -> None:
     image = make_image(directory / "n1", clean=True)

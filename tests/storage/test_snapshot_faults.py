@@ -92,6 +92,7 @@ def flipped(data: bytes, step: int) -> Iterator[bytes]:
         yield bytes(changed)
 
 
+@pytest.mark.uncounted
 @pytest.mark.parametrize("mark", [True, False])
 @pytest.mark.parametrize("name", [DATABASE_NAME, JOURNAL])
 def test_b21_flips_in_a_compacted_log(directory: Path, name: str, mark: bool) -> None:

@@ -2,11 +2,12 @@
 
 Imports are most of a peer's start, and the suite starts a great many. Each is still a process of
 its own that runs `gaia serve`. A peer with another program, interpreter setting or namespace starts
-the usual way, and so do all with GAIA_LONG=1 and in folders that don't import `forked_peers`.
+the usual way, and so do all with GAIA_LONG=1 and in the folders of `USUAL_START`.
 """
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import subprocess
@@ -23,6 +24,8 @@ from gaia_grpc.testing import peer_environment, process
 
 SERVERS = 3
 """The peers of a cluster come from different ones, so that their hash seeds differ."""
+USUAL_START = ("benchmarks", "compat", "server", "testing")
+"""Folders of tests that are about the processes themselves."""
 SERVE = [sys.executable, *process.PROGRAM, "serve", "--node-id"]
 
 
@@ -33,8 +36,8 @@ def _of_interpreter(environment):
 
 
 class ForkServer(subprocess.Popen):
-    def __init__(self):
-        self.environment = _of_interpreter(peer_environment())
+    def __init__(self, environment):
+        self.environment = environment
         self._asking = threading.Lock()
         super().__init__(
             [sys.executable, "-P", str(Path(__file__).with_name("fork_server.py"))],
@@ -80,15 +83,19 @@ class Fork:
 
 @pytest.fixture(scope="session")
 def fork_servers():
+    """Returns the servers, which start when they are first needed."""
+    environment = _of_interpreter(peer_environment())
     with ExitStack() as stack:
-        yield [stack.enter_context(ForkServer()) for _ in range(SERVERS)]
+        yield functools.cache(
+            lambda: [stack.enter_context(ForkServer(environment)) for _ in range(SERVERS)]
+        )
 
 
 @pytest.fixture(scope="module", autouse=not os.environ.get("GAIA_LONG"))
-def forked_peers(fork_servers):
+def forked_peers(request, fork_servers):
     def start(command, *, env, stdout, **options):
-        if command[: len(SERVE)] == SERVE:
-            server = fork_servers[ord(command[len(SERVE)][-1]) % SERVERS]
+        if command[: len(SERVE)] == SERVE and request.path.parent.name not in USUAL_START:
+            server = fork_servers()[ord(command[len(SERVE)][-1]) % SERVERS]
             if _of_interpreter(env) == server.environment:
                 arguments = command[SERVE.index("serve") :]
                 return Fork(server, server.ask([arguments, env, os.getcwd(), stdout.name]))

@@ -109,6 +109,7 @@ def without_repetitions(servers: StreamServers) -> StateMachine:
     return machine
 
 
+@pytest.mark.uncounted
 @pytest.mark.parametrize("seed", range(20))
 @in_virtual_time
 async def test_histories_are_linearizable_and_no_fault_changes_the_state(seed: int) -> None:

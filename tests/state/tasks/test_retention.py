@@ -72,6 +72,7 @@ def test_many_that_are_due_at_once_go_in_slices() -> None:
     assert log.stats().cancelled == 0
 
 
+@pytest.mark.uncounted
 @pytest.mark.parametrize("policy", [False, True])
 def test_ten_times_the_bound_leaves_as_many_as_the_bound(policy: bool) -> None:
     most = 200
