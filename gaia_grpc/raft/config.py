@@ -51,3 +51,8 @@ class RaftConfig:
         ):
             if getattr(self, limit) < 1:
                 raise ConfigError(f"{limit} must be at least 1")
+
+    @property
+    def overdue_ticks(self) -> int:
+        """After so many ticks of silence, a heartbeat or its answer is late."""
+        return min(self.heartbeat_ticks + 2, self.election_ticks_min)

@@ -82,12 +82,12 @@ def _ticks_without_quorum(core: Core, leader: Leader) -> int:
 
 
 def ticks_until_due(core: Core, leader: Leader) -> int:
-    """Returns which tick from now is the first that may do more than count."""
+    """Returns which tick from now is the first with a heartbeat, or with an overdue answer."""
     if leader.transfer_to != NO_NODE:
         return 1
     return min(
         core.config.heartbeat_ticks - leader.heartbeat_elapsed_ticks,
-        core.config.election_ticks_max - _ticks_without_quorum(core, leader),
+        core.config.overdue_ticks - _ticks_without_quorum(core, leader),
     )
 
 

@@ -61,12 +61,16 @@ class RaftNode:
 
     @property
     def idle_ticks(self) -> int:
-        """How many of the next ticks have no effect, unless another input comes before them."""
+        """How many of the next ticks have no effect, unless another input comes before them.
+
+        None once a message is overdue. A driver that is stalled must drop those ticks, and it
+        can't tell a stall from sleep.
+        """
         core = self._core
         if isinstance(core.role, Leader):
             due = leading.ticks_until_due(core, core.role)
         else:
-            due = core.election_timeout_ticks - core.election_elapsed_ticks
+            due = core.config.overdue_ticks - core.election_elapsed_ticks
         return max(0, due - 1)
 
     def step(self, envelope: Envelope) -> None:

@@ -108,6 +108,8 @@ class Run:
         idle_ticks, had_effects = node.idle_ticks, node.has_effects
         node.tick()
         if idle_ticks:
+            if node.role is not RoleName.LEADER:  # a stall may count as these ticks, but no more
+                assert node._core.election_elapsed_ticks <= peer.config.heartbeat_ticks + 1
             assert (node.has_effects, node.idle_ticks >= idle_ticks - 1) == (had_effects, True)
 
     def take_some(self, chance: float) -> None:
