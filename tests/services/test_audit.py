@@ -25,6 +25,7 @@ from gaia_grpc.common.disk_thread import AUDIT_THREAD
 from gaia_grpc.node.api import NodeStatus
 from gaia_grpc.services.access import audit as audits
 from gaia_grpc.services.access.audit import AuditLog, target_of
+from gaia_grpc.services.port.reading import LARGE_BYTES
 from tests.services.test_access import BATCH
 from tests.support.fake_node import FakeNode
 from tests.support.secure_peer import as_, serve_school
@@ -77,6 +78,15 @@ async def test_a_change_names_its_log_entry(school: ServedPeer) -> None:
     await failure_of(school.tasks.CancelTask(failed, **as_("w1")))
     [event] = await events(school, principal_id="w1")
     assert (event.code, event.target) == ("NOT_FOUND", "task:t-000000000009")
+
+
+async def test_a_large_request_that_is_denied_names_its_target(school: ServedPeer) -> None:
+    students = [f"student-{number:060}" for number in range(1_000)]
+    change = classroom_pb2.ChangeClassroomRequest(classroom_id="5b", add_student_ids=students)
+    assert change.ByteSize() > LARGE_BYTES
+    await failure_of(school.classrooms.ChangeClassroom(change, **as_("w1")))
+    [event] = await events(school, principal_id="w1")
+    assert (event.code, event.target) == ("PERMISSION_DENIED", "classroom:5b")
 
 
 async def test_unknown_callers_are_written_down_without_their_token(school: ServedPeer) -> None:

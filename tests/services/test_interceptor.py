@@ -188,6 +188,13 @@ async def test_a_small_call_overtakes_large_ones_that_came_in_the_same_round() -
     assert seen == [2] + [1] * 20
 
 
+async def test_a_large_request_that_gets_no_turn_in_time_is_refused_for_overload() -> None:
+    async with serve() as served, served.interceptor._parsing._turn:
+        served.interceptor._consensus = ConsensusConfig(default_timeout_ms=50, max_timeout_ms=50)
+        failure = await failure_of(served.call("UnaryUnary", bytes(2 * LARGE_BYTES), timeout=None))
+        assert (failure.code, failure.reason) == (grpc.StatusCode.RESOURCE_EXHAUSTED, "OVERLOADED")
+
+
 async def test_a_large_malformed_request_is_an_invalid_argument() -> None:
     async with serve() as served:
         failure = await failure_of(served.call("UnaryUnary", b"\xff" * 2 * LARGE_BYTES))

@@ -168,18 +168,16 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
                 self.calls += 1
                 try:
                     async with asyncio.timeout(handler_timeout_s(context, consensus)) as scope:
-                        if isinstance(request, Unparsed):
-                            request = await self._parsing.parse(request)
                         if guard is not None:
                             await guard.admit(method, context)
+                        if isinstance(request, Unparsed):
+                            request = await self._parsing.parse(request)
                         take_school(method)
                         response = await behavior(checked(request), context)
                 except TimeoutError as error:
                     if not scope.expired():
                         raise
-                    raise errors.OutcomeUnknownError(
-                        "no answer in time; repeat the call with the same request_id"
-                    ) from error
+                    raise _too_late(request) from error
                 finally:
                     self.calls -= 1
                     self._note_idle()
@@ -336,6 +334,8 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
         wire = self._describe(method, context, error, started_s, leader, request)
         self.ended[method].ended(wire.code.name, started_s)
         if self._guard is not None:
+            if isinstance(request, Unparsed):  # the audit names what the call was about
+                request = request.parse()
             self._guard.failed(method, request, context, wire.code, wire.reason)
         trailers = ((STATUS_DETAILS_KEY, wire.details), (LEADER_KEY, leader))
         try:
@@ -374,6 +374,14 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
         level = getattr(self._log, name)
         level("call failed", code=wire.code.name, reason=wire.reason, error=wire.message, **fields)
         return wire
+
+
+def _too_late(request: object) -> errors.GaiaError:
+    if isinstance(request, Unparsed):
+        return errors.OverloadedError(
+            "too many large requests are waiting at this peer", retry_after_ms=OVERLOAD_RETRY_MS
+        )
+    return errors.OutcomeUnknownError("no answer in time; repeat the call with the same request_id")
 
 
 def _draining_error(last_sent: object) -> errors.DrainingError:

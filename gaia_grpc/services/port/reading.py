@@ -66,6 +66,9 @@ class Unparsed:
     deserialize: Deserializer
     data: bytes
 
+    def parse(self) -> Any:
+        return self.deserialize(self.data)
+
 
 def deferring(deserialize: Deserializer) -> Deserializer:
     """Returns a deserializer that gives an `Unparsed` for large requests."""
@@ -83,7 +86,7 @@ class ParsingQueue:
     async def parse(self, request: Unparsed) -> Any:
         async with self._turn:
             await asyncio.sleep(0)
-            return request.deserialize(request.data)
+            return request.parse()
 
 
 def checked(request: Any) -> Any:
