@@ -42,6 +42,8 @@ hypothesis.settings.load_profile("gaia")
 # depend on the tests before it, and it takes long to read all that code.
 providers.is_local_module_file = lambda path: False
 
+COUNT_IN_CHILDREN = "COVERAGE_PROCESS_CONFIG"
+"""Each start of the counting sets this variable, with which all child processes count too."""
 RACE_SEED = os.environ.get("GAIA_RACE_SEED", "")
 
 
@@ -87,7 +89,7 @@ def pytest_configure(config: pytest.Config) -> None:
     """Counts covered lines in the processes of the tests only: peers would take twice as long."""
     starts_workers = config.getoption("numprocesses", None) and not hasattr(config, "workerinput")
     if not starts_workers:
-        os.environ.pop("COVERAGE_PROCESS_CONFIG", None)
+        os.environ.pop(COUNT_IN_CHILDREN, None)
 
 
 def pytest_collection_finish() -> None:
@@ -107,6 +109,7 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
     finally:
         if counting is not None:
             counting.start()
+            os.environ.pop(COUNT_IN_CHILDREN, None)
 
 
 # --- make race --------------------------------------------------------------------------------
