@@ -7,7 +7,7 @@ import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 
-from gaia_grpc.benchmarks.figures import quantile
+from gaia_grpc.benchmarks.figures import quantile, repeat_until
 
 
 @dataclass(slots=True)
@@ -28,14 +28,14 @@ class Calls:
 
 
 async def repeat(call: Callable[[], Awaitable[object]], seconds: float, in_flight: int) -> Calls:
-    """Keeps `in_flight` calls running for `seconds`."""
+    """Keeps `in_flight` calls running for `seconds`, and makes each at least once."""
     calls = Calls()
     begin_s = time.perf_counter()
     until_s = begin_s + seconds
 
     async def run_in_turn() -> None:
         now_s = time.perf_counter()
-        while now_s < until_s:
+        for _ in repeat_until(until_s):
             await call()
             call_begin_s, now_s = now_s, time.perf_counter()
             calls.durations.append(now_s - call_begin_s)

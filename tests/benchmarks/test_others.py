@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from gaia_grpc.benchmarks.load import repeat
 from gaia_grpc.benchmarks.others import compare as comparison
 from gaia_grpc.benchmarks.others.compare import CYCLES, ETCD, GAIA, IDLE_WRITE, WRITES, compare
 from gaia_grpc.benchmarks.others.etcd import encode_put
@@ -86,3 +87,7 @@ async def test_a_server_that_ends_at_once_says_why(tmp_path: Path) -> None:
 
 def test_a_key_and_its_value_are_encoded_as_fields_one_and_two() -> None:
     assert encode_put(b"k", b"value") == b"\x0a\x01k\x12\x05value"
+
+
+async def test_a_measurement_whose_time_is_over_before_it_begins_has_samples() -> None:
+    assert len((await repeat(do_nothing, 0.0, 3)).durations) == 3
