@@ -11,6 +11,7 @@ reading.py       requests that are malformed, large or too large
 error_table.py   the gRPC code and details of every error
 deadlines.py     the timeouts of a call, from its client's deadline
 drain.py         ends open streams when the peer stops
+cursors.py       where a stream that was ended can go on
 health.py        grpc.health.v1
 reflection.py    server reflection, v1 and v1alpha
 leader_hint.py   the leader's address, for the trailer of every answer

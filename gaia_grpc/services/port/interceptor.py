@@ -24,21 +24,18 @@ from typing import Any, TypeAlias
 
 import grpc
 import structlog
-from gaia.alert.v1 import alert_pb2
-from gaia.session.v1 import session_pb2
-from gaia.task.v1 import task_pb2
 
 from gaia_grpc import errors
 from gaia_grpc.config import ConsensusConfig, LimitsConfig
 from gaia_grpc.services.access.caller import Caller, note_school, take_school
 from gaia_grpc.services.access.guard import Guard
 from gaia_grpc.services.port.call_counts import CallCounts
+from gaia_grpc.services.port.cursors import cursor_after, draining_error, with_cursor
 from gaia_grpc.services.port.deadlines import Context, handler_timeout_s
 from gaia_grpc.services.port.drain import Drain, OpenStream
 from gaia_grpc.services.port.error_table import (
     STATUS_DETAILS_KEY,
     WireError,
-    copy_error,
     find_row,
     internal_error,
     to_wire,
@@ -47,8 +44,6 @@ from gaia_grpc.services.port.reading import ParsingQueue, Unparsed, checked, def
 from gaia_grpc.services.port.refusal_log import RefusalLog
 
 LEADER_KEY = "gaia-leader"
-THROUGH_SEQUENCE_KEY = "through_sequence"
-THROUGH_INDEX_KEY = "through_index"
 OVERLOAD_RETRY_MS = 200
 ABORT_TIMEOUT_S = 1.0
 """Longest wait for sending a status, which queues behind messages that a client does not read."""
@@ -221,10 +216,10 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
                     self.ended[method].ended(CANCELLED, started_s)
                     raise
                 task.uncancel()
-                error = _with_cursor(lost, sent[0]) if lost else _draining_error(sent[0])
+                error = with_cursor(lost, sent[0]) if lost else draining_error(sent[0])
                 await self._abort(method, context, error, started_s)
             except errors.UnauthenticatedError as error:
-                await self._abort(method, context, _with_cursor(error, sent[0]), started_s)
+                await self._abort(method, context, with_cursor(error, sent[0]), started_s)
             except Exception as error:
                 await self._abort(method, context, error, started_s)
             context.set_trailing_metadata(((LEADER_KEY, self._leader_address()),))
@@ -254,7 +249,7 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
                 except TimeoutError as error:
                     raise errors.ResourceExhaustedError(
                         "the client does not read its stream; continue after the last message",
-                        metadata=_cursor(sent[0]),
+                        metadata=cursor_after(sent[0]),
                         reason="SUBSCRIBER_TOO_SLOW",
                     ) from error
                 finally:
@@ -263,7 +258,7 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
                 if stream.error is not None:
                     raise stream.error
                 if self._drain.started:
-                    raise _draining_error(answer)
+                    raise draining_error(answer)
 
     async def _caller(self, method: str, request: Any, context: Context) -> Caller | None:
         """Returns who opens a stream; None in an open cluster."""
@@ -382,29 +377,6 @@ def _too_late(request: object) -> errors.GaiaError:
             "too many large requests are waiting at this peer", retry_after_ms=OVERLOAD_RETRY_MS
         )
     return errors.OutcomeUnknownError("no answer in time; repeat the call with the same request_id")
-
-
-def _draining_error(last_sent: object) -> errors.DrainingError:
-    return errors.DrainingError(
-        "the peer is stopping; continue at another one", metadata=_cursor(last_sent)
-    )
-
-
-def _cursor(last_sent: object) -> dict[str, str]:
-    """Returns the cursor from which an alert stream or a watch can go on."""
-    if isinstance(last_sent, alert_pb2.SubscribeAlertsResponse):
-        return {THROUGH_SEQUENCE_KEY: str(last_sent.through_sequence)}
-    watches = (task_pb2.WatchTasksResponse, session_pb2.WatchSessionsResponse)
-    if isinstance(last_sent, watches) and last_sent.through_index:
-        return {THROUGH_INDEX_KEY: str(last_sent.through_index)}
-    return {}
-
-
-def _with_cursor(error: errors.GaiaError, last_sent: object) -> errors.GaiaError:
-    """Returns a copy of the error that says where the stream can go on."""
-    copy = copy_error(error)
-    copy.metadata = {**error.metadata, **_cursor(last_sent)}
-    return copy
 
 
 def _since_ms(started_s: float) -> float:
