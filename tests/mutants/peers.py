@@ -195,8 +195,8 @@ MUTANTS = (
         "nap",
         "an input during a nap loses its ticks",
         "gaia_grpc/node/loop/turns.py",
-        "        self._count_idle_ticks(passed)\n",
-        "",
+        "self._count_idle_ticks(passed)",
+        "pass",
         ("tests/node/test_turns.py::test_inputs_during_naps_move_no_timer",),
     ),
     Mutant(

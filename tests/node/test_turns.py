@@ -13,6 +13,13 @@ from tests.support.virtual_time import in_virtual_time
 TICK_MS = 10
 
 
+async def advance(duration_ms):
+    """Moves the virtual clock, and runs what falls due on the way."""
+    passed = asyncio.Event()
+    asyncio.get_running_loop().call_later(duration_ms / 1000, passed.set)
+    await passed.wait()
+
+
 class Timer(Turns):
     """Something falls due at every `period`-th tick."""
 
@@ -45,7 +52,7 @@ class Timer(Turns):
 @in_virtual_time
 async def test_an_idle_loop_wakes_up_only_when_something_is_due():
     timer = Timer(period=10)
-    await asyncio.sleep(0.505)
+    await advance(505)
     assert timer.due_ms == [100, 200, 300, 400, 500]
     assert timer.turns == 1 + 5
 
@@ -55,7 +62,7 @@ async def test_an_idle_loop_wakes_up_only_when_something_is_due():
 async def test_inputs_during_naps_move_no_timer(every_ms):
     timer = Timer(period=10)
     while len(timer.due_ms) < 5:
-        await asyncio.sleep(every_ms / 1000)
+        await advance(every_ms)
         timer.wake()
     assert timer.due_ms[:5] == [100, 200, 300, 400, 500]
 
@@ -63,7 +70,7 @@ async def test_inputs_during_naps_move_no_timer(every_ms):
 @in_virtual_time
 async def test_the_ticks_of_a_nap_are_counted_before_an_input():
     timer = Timer(period=10)
-    await asyncio.sleep(0.075)
+    await advance(75)
     timer.wake()
     assert timer.ticks == 7
 
@@ -71,9 +78,9 @@ async def test_the_ticks_of_a_nap_are_counted_before_an_input():
 @in_virtual_time
 async def test_a_stall_counts_as_one_nap_at_most():
     timer = Timer(period=1_000)
-    await asyncio.sleep(0.015)
+    await advance(15)
     asyncio.get_running_loop().now_s += 60
-    await asyncio.sleep(0.001)
+    await advance(1)
     assert timer.ticks == 1 + LONGEST_NAP_MS // TICK_MS + 1
 
 

@@ -100,8 +100,6 @@ class Engine(Turns):
         self._large = LargeCommands(self._queue)
         self._reads = ReadQueue(peer_uuid, boot, config.max_pending_reads)
         self._gathering_reads = Gathering(self._reads.has_round_under_way, self.wake)
-        self._untold_ticks = 0
-        """Ticks of a nap. The owner hears of them with the next tick."""
         self._after_write: deque[tuple[int, tuple[Envelope, ...], SnapshotMeta | None]] = deque()
 
     # --- life ---
@@ -259,8 +257,7 @@ class Engine(Turns):
             self.core.tick()
             self.disk.tick()
             self.time.on_tick(may_propose=not self.disk_full)
-            ticks, self._untold_ticks = self._untold_ticks + 1, 0
-            for _ in range(ticks):
+            for _ in range(self._ticks_in_turn):
                 self.stats.ticks += 1
                 self._events.on_tick()
         self._admit()
@@ -283,7 +280,6 @@ class Engine(Turns):
     def _count_idle_ticks(self, count: int) -> None:
         for _ in range(count):
             self.core.tick()
-        self._untold_ticks += count
 
     def _drain_inbox(self) -> None:
         inbox, step, checked = self._inbox, self.core.step, self.applier.checked

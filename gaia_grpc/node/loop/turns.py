@@ -28,6 +28,8 @@ class Turns(ABC):
         self._tick_s = tick_ms / 1000
         self._ticked_at_s = 0.0
         self._nap_ticks = 0
+        self._ticks_in_turn = 1
+        """Ticks that the next turn with a tick stands for: its own, and those of a nap."""
         self._tick_due = False
         self._turn_scheduled = False
         self._tick_handle: asyncio.TimerHandle | None = None
@@ -92,8 +94,9 @@ class Turns(ABC):
     def _schedule_tick(self, ticks: int) -> None:
         if self._tick_handle is not None:
             self._tick_handle.cancel()
-        due_s = self._ticked_at_s + ticks * self._tick_s
-        self._tick_handle = self._loop.call_at(due_s, self._on_tick)
+        if not self.stopped:
+            due_s = self._ticked_at_s + ticks * self._tick_s
+            self._tick_handle = self._loop.call_at(due_s, self._on_tick)
 
     def _on_tick(self) -> None:
         if self._nap_ticks:
@@ -111,7 +114,11 @@ class Turns(ABC):
         """Counts the ticks that have passed, and returns their number."""
         passed = min(int((self._loop.time() - self._ticked_at_s) / self._tick_s), self._nap_ticks)
         self._nap_ticks = 0
-        self._count_idle_ticks(passed)
+        self._ticks_in_turn += passed
+        try:
+            self._count_idle_ticks(passed)
+        except Exception as error:
+            self._fail_with(error)
         return passed
 
     def _scheduled_turn(self) -> None:
@@ -121,7 +128,9 @@ class Turns(ABC):
         try:
             has_tick = self._tick_due
             self._turn()
-            if has_tick and not self._turn_scheduled and not self.stopped:
-                self._begin_nap()
+            if has_tick:
+                self._ticks_in_turn = 1
+                if not self._turn_scheduled and not self.stopped:
+                    self._begin_nap()
         except Exception as error:
             self._fail_with(error)
