@@ -15,6 +15,7 @@ import pytest
 from gaia_grpc import __version__
 from gaia_grpc.cli.commands import COMMANDS, make_program
 from gaia_grpc.cli.main import main
+from gaia_grpc.testing.process import free_ports
 from tests.support.patience import PATIENCE_S
 
 NAMES = [
@@ -187,12 +188,9 @@ def test_a_used_port_is_told_before_any_peer_starts(
     capsys: pytest.CaptureFixture[str], tmp_path: Path
 ) -> None:
     with socket.socket() as taken:
-        taken.bind(("127.0.0.1", 0))
+        [port] = free_ports(1)
+        taken.bind(("127.0.0.1", port))
         taken.listen()
-        port = taken.getsockname()[1]
-        base = min(port, 60_000)
-        if base != port:
-            pytest.skip("the kernel chose a port beyond what --base-port takes")
         data_dir = tmp_path / "data"
         code, _, err = run(capsys, "up", "--base-port", str(port), "--data-dir", str(data_dir))
     assert code == 1

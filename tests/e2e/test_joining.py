@@ -191,6 +191,7 @@ def test_a_restored_cluster_has_a_new_ca_and_the_old_tokens(machines: list[Machi
     options = [*printed[1].split(), "--listen", second.address]
     second.serve(*options)
     second.wait_for("READY")
+    second.wait_for("role=leader")  # `gaia status` fails without one
     assert not (data / "operator.json").exists(), "its token would be unknown"
     operator = json.loads((first.folder / "gaia-data" / "operator.json").read_text())
     operator |= {"addresses": [second.address], "ca": (data / "tls" / "ca.pem").read_text()}
