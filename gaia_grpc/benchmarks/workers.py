@@ -28,6 +28,11 @@ class _Run:
     """Seconds of each claim with its completion."""
     enqueued: int = 0
 
+    @property
+    def goes_on(self) -> bool:
+        """A slow machine gets the time for one cycle."""
+        return time.perf_counter() < self.until_s or not self.cycles
+
 
 async def workers(bed: Bed) -> list[Figure]:
     """Measures 1, 10 and 100 workers with a session each, in one client process."""
@@ -87,7 +92,7 @@ async def _measure_workers(bed: Bed, count: int) -> list[Figure]:
 
 async def _fill_queue(bed: Bed, run: _Run, task_type: str, ahead: int) -> None:
     """Keeps up to `ahead` tasks pending until the run ends."""
-    while time.perf_counter() < run.until_s:
+    while run.goes_on:
         missing = ahead + len(run.cycles) - run.enqueued
         if missing < (ahead + 1) // 2:
             await asyncio.sleep(0.001)
@@ -97,7 +102,7 @@ async def _fill_queue(bed: Bed, run: _Run, task_type: str, ahead: int) -> None:
 
 
 async def _work(bed: Bed, run: _Run, session_id: str, task_type: str) -> None:
-    while time.perf_counter() < run.until_s:
+    while run.goes_on:
         begin_s = time.perf_counter()
         claimed = await bed.client.tasks.claim(session_id, wait=WAIT_S, task_types=[task_type])
         now_s = time.perf_counter()
