@@ -85,7 +85,7 @@ async def test_histories_over_jetstream_are_what_was_promised(kind: str, tmp_pat
     ("bug", "kinds", "finders"),
     [
         ("stale-reads", ("isolate",), ("linearizability", "reads")),
-        ("early-ack", ("kill all",), ("log and state hash", "acked durability")),
+        ("early-ack", ("kill all",), ("log and state hash", "log places", "acked durability")),
     ],
 )
 async def test_a_broken_peer_is_found(
