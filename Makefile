@@ -111,7 +111,7 @@ coverage: ## run the tests and show covered lines in htmlcov/
 
 race: setup ## run the tests in Python's debug mode, with very frequent thread switches (RACE_SEED=n)
 	@PYTHONDEVMODE=1 PYTHONWARNINGS=error PYTHONASYNCIODEBUG=1 GAIA_RACE_SEED=$(or $(RACE_SEED),1) \
-	  $(PY) -X dev -W error -m pytest $(PARALLEL) $(ARGS)
+	  PYTHONPATH="$(CURDIR)/tests/support/race" $(PY) -X dev -W error -m pytest $(PARALLEL) $(ARGS)
 
 sim: setup ## simulate clusters in memory with random faults (SEEDS=how many, SEED=n for one)
 	@$(PY) -m tests.sim $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(ARGS)

@@ -102,6 +102,9 @@ async def test_a_large_command_is_finished_although_its_caller_is_gone(tmp_path:
         proposal = engine_of(driver).propose(large(40))
         await until(lambda: proposal.admitted)
         proposal.future.cancel()
+        async with asyncio.timeout(PATIENCE_S):
+            while not await count_tasks(driver):  # noqa: ASYNC110  # nobody waits for its end
+                await asyncio.sleep(0.005)
         again = await driver.propose(large(40), timeout_s=PATIENCE_S)
         assert result_of(again).repeated_from_index > 0
         assert await count_tasks(driver) == TASKS

@@ -211,6 +211,7 @@ async def test_download_that_is_given_up_while_it_begins_keeps_no_file_open(tmp_
         for _ in range(20):
             busy = threading.Event()
             waiting = asyncio.create_task(driver._disk.run(busy.wait))
+            await asyncio.sleep(0)
             reading = asyncio.create_task(driver.read_snapshot(1_000))
             await asyncio.sleep(0.001)
             reading.cancel()
