@@ -175,6 +175,8 @@ def test_that_fails():
 
 def test_a_failed_test_shows_the_peers_logs(tmp_path: Path) -> None:
     (tmp_path / "test_failing.py").write_text(FAILING)
+    # Without it pytest-asyncio warns, which `make race` makes an error.
+    (tmp_path / "pytest.ini").write_text("[pytest]\nasyncio_default_fixture_loop_scope = function")
     done = subprocess.run(
         [sys.executable, "-m", "pytest", "-q", "-p", "gaia_grpc.testing.plugin", str(tmp_path)],
         cwd=tmp_path,

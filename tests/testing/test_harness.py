@@ -167,6 +167,8 @@ def test_the_first_test_of_the_manual_passes(tmp_path: Path) -> None:
     (tmp_path / "test_alerts.py").write_text(test)
     leaking = "def test_that_leaks(no_leaks):\n    global kept\n    kept = open(__file__)\n"
     (tmp_path / "test_leaking.py").write_text(leaking)
+    # Without it pytest-asyncio warns, which `make race` makes an error.
+    (tmp_path / "pytest.ini").write_text("[pytest]\nasyncio_default_fixture_loop_scope = function")
     done = subprocess.run(
         [sys.executable, "-m", "pytest", "-q", str(tmp_path)],
         cwd=tmp_path,

@@ -137,11 +137,12 @@ async def test_a_restarted_follower_is_reached_again_soon(cluster: Cluster) -> N
     await a.recorder.until(lambda: a.recorder.broken == [B])
     b.bind()
     await b.start()
+    assert a.transport is not None
     async with asyncio.timeout(WAIT_S):
-        while 2 not in rounds(b):
+        # The first frame arrives before its sender learns that the stream was accepted.
+        while 2 not in rounds(b) or a.transport.stats()[B].connects < 2:
             a.append("b", round_number=2)
             await asyncio.sleep(0.02)
-    assert a.transport is not None
     assert a.transport.stats()[B].connects == 2
 
 
