@@ -7,26 +7,38 @@ import time
 
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.bed import Bed, make_bed
 from gaia_grpc.benchmarks.figures import Figure, resident_bytes
 from gaia_grpc.benchmarks.queue import PAYLOAD, register_session
+from gaia_grpc.testing import Cluster
 
 RATE = 2_000
 AT_ONCE = 200
 PERIODS = 6
-PERIOD_S = 60.0
+PERIOD_S = 30.0
 SETTINGS = {
     "request.retention": "15s",
     "task.retention": "15s",
     "session.degraded_after": "1h",
     "session.failed_after": "2h",
 }
+SHORT_LOG = {
+    "GAIA_STORAGE_SNAPSHOT_EVERY_SIZE_BYTES": str(8 << 20),
+    "GAIA_STORAGE_SNAPSHOT_KEEP_SIZE_BYTES": str(8 << 20),
+}
+"""The log is in memory too. With the default limits it would grow for longer than the run."""
 
 
 async def steady(bed: Bed) -> list[Figure]:
+    """Measures one peer: all hold the same, and three leave two cores no time for this rate."""
+    cluster = Cluster(1, settings=SETTINGS, environment=SHORT_LOG)
+    async with make_bed(cluster, quick=bed.quick) as own:
+        return await _measure_periods(own)
+
+
+async def _measure_periods(bed: Bed) -> list[Figure]:
     """Adds tasks, each with a request id of its own, and completes them in batches."""
     tasks = bed.client.tasks
-    await bed.client.cluster.update_settings(SETTINGS)
     session_id = await register_session(bed)
     figures = []
     for period in range(1, PERIODS + 1):
@@ -43,7 +55,7 @@ async def steady(bed: Bed) -> list[Figure]:
             sent += AT_ONCE
             most_bytes = max(most_bytes, *map(resident_bytes, bed.pids))
             await asyncio.sleep(begin_s + sent / RATE - time.perf_counter())
-        how = f"3 peers, fsync, {sent / took_s:,.0f} requests a second, retention 15 s"
-        name = f"most memory of a peer in minute {period}"
+        how = f"1 peer, fsync, {sent / took_s:,.0f} requests a second, retention 15 s, log 8 MiB"
+        name = f"most memory of a peer up to second {period * PERIOD_S:.0f}"
         figures.append(Figure(name, most_bytes / 2**20, "MB", how, samples=sent))
     return figures
