@@ -159,7 +159,12 @@ async def test_an_absent_follower_is_reported_and_old_frames_are_dropped(cluster
 
 
 async def test_a_full_queue_drops_and_counts(cluster: Cluster) -> None:
-    a, b = await cluster(2, TransportOptions(max_queue_frames=5, max_queue_size_bytes=1_000))
+    options = TransportOptions(
+        max_queue_frames=5,
+        max_queue_size_bytes=1_000,
+        connect_timeout_ms=int(WAIT_S * 1_000),  # a connection that fails empties the queue
+    )
+    a, b = await cluster(2, options)
     for number in range(20):
         a.append("b", round_number=number)
     assert a.transport is not None
