@@ -44,6 +44,8 @@ RETRY_AFTER_MS = 100
 _ANSWER_SHARE = 0.9
 _PAUSE_S = 0.05
 """Longest pause before the leader is looked up again after a failed attempt."""
+_PAUSES_WITHOUT_LEADER = 20
+"""A new leader ends the pause. If a thousand calls looked often, they would slow its election."""
 
 
 class _Deadline:
@@ -250,8 +252,11 @@ class Router:
         `seen` is the version of the status from before the attempt. So a leader that changed during
         the attempt is tried at once.
         """
+        pause_s = _PAUSE_S * (
+            _PAUSES_WITHOUT_LEADER if self.engine.core.leader_id == NO_NODE else 1
+        )
         await self._topics.wait(
-            self._status_topic, seen, min(_PAUSE_S, max(deadline.remaining_s(), 0.001))
+            self._status_topic, seen, min(pause_s, max(deadline.remaining_s(), 0.001))
         )
 
     def _no_quorum(self) -> UnavailableError:

@@ -63,14 +63,16 @@ class RaftNode:
     def idle_ticks(self) -> int:
         """How many of the next ticks have no effect, unless another input comes before them.
 
-        None once a message is overdue. A driver that is stalled must drop those ticks, and it
-        can't tell a stall from sleep.
+        None without a leader, or once a message is overdue. A stalled driver must drop those
+        ticks, and it can't tell a stall from sleep.
         """
         core = self._core
         if isinstance(core.role, Leader):
             due = leading.ticks_until_due(core, core.role)
-        else:
+        elif core.leader_id != NO_NODE:
             due = core.config.overdue_ticks - core.election_elapsed_ticks
+        else:
+            return 0
         return max(0, due - 1)
 
     def step(self, envelope: Envelope) -> None:

@@ -373,3 +373,26 @@ async def test_a_silent_leader_is_not_waited_for_once_another_one_leads(
                 await cluster.drivers[silent].transfer_leadership(other, timeout_s=2.0)
             await asyncio.sleep(0)
         await waiting
+
+
+async def test_calls_without_a_leader_do_not_look_for_one_again_and_again(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A thousand of them kept two overloaded peers from electing one."""
+    async with running(LocalCluster(tmp_path)) as cluster:
+        leader = await cluster.leader()
+        left, other = (name for name in cluster.names if name != leader)
+        await cluster.crash(other)
+        await cluster.crash(leader)
+        driver = cluster.drivers[left]
+        await until(lambda: not driver.status().leader_id)
+        pauses_s: list[float] = []
+
+        async def note(topic: str, version: int, timeout_s: float) -> int:
+            pauses_s.append(timeout_s)
+            raise LookupError
+
+        monkeypatch.setattr(driver._topics, "wait", note)
+        with pytest.raises(LookupError):
+            await driver.propose(COMMAND, timeout_s=PATIENCE_S)
+        assert pauses_s == [1.0]
