@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import random
 import re
 import signal
 import subprocess
@@ -14,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from gaia_grpc.testing import free_ports
+from gaia_grpc.testing.process import PORT_RANGE
 from tests.support.patience import PATIENCE_S
 
 READY = "ready; Ctrl-C stops the cluster"
@@ -25,7 +26,8 @@ def free_base_port() -> int:
     import socket
 
     for _ in range(100):
-        base = free_ports(1)[0]
+        # Below the ports of other tests, whose clusters could take one before `gaia up` does.
+        base = random.SystemRandom().randrange(10_000, PORT_RANGE[0] - 200)
         try:
             for port in (
                 *range(base, base + 3),
