@@ -206,10 +206,11 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
         finally:
             if self._append_answers.get(peer) is answers:
                 del self._append_answers[peer]
-            await end_task(writer)
             refused = inbound.accepts(hello) is not None
             if not (stream.closed_by_leader or self._closing or refused):
                 self._probes.spawn(self._probe(inbound, peer, stream.term), f"probe-{peer}")
+            # This comes last: gRPC may still cancel the handler of a stream that has ended.
+            await end_task(writer)
 
     async def Forward(  # type: ignore[override]  # aio handlers may write through the context
         self, request_iterator: object, context: Context[Any, Any]

@@ -17,6 +17,7 @@ from gaia_grpc.raft.messages import AppendRequest, AppendResponse, Envelope
 from gaia_grpc.raft.types import Index, NodeId, Term
 from gaia_grpc.transport import servicer
 from gaia_grpc.transport.api import PeerTransport
+from gaia_grpc.transport.links import end_task
 from gaia_grpc.transport.options import TransportOptions, server_arguments
 from gaia_grpc.transport.port_probe import refuses_connections
 from gaia_grpc.transport.wire import hello_to_proto
@@ -88,6 +89,25 @@ async def test_an_end_without_closing_is_reported_with_its_term(cluster: Cluster
     a.append("b", term=3)
     a.append("b", term=2)
     await a.recorder.until(lambda: len(a.recorder.payloads(AppendResponse)) == 2)
+    assert a.transport is not None
+    await a.transport._links[B].channel.close(None)
+    await b.recorder.until(lambda: b.recorder.gone == [(A, 3)])
+
+
+async def test_a_lost_leader_is_reported_although_grpc_cancels_the_handler_late(
+    cluster: Cluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """gRPC may end the reading first and cancel a moment later, while the handler cleans up."""
+
+    async def cancelled_meanwhile(writer: asyncio.Task[None]) -> None:
+        await end_task(writer)
+        raise asyncio.CancelledError
+
+    a, b = await cluster(2)
+    nobody_listens_at(a, b)
+    a.append("b", term=3)
+    await a.recorder.until(lambda: len(a.recorder.payloads(AppendResponse)) == 1)
+    monkeypatch.setattr(servicer, "end_task", cancelled_meanwhile)
     assert a.transport is not None
     await a.transport._links[B].channel.close(None)
     await b.recorder.until(lambda: b.recorder.gone == [(A, 3)])
