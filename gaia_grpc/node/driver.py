@@ -108,7 +108,8 @@ class NodeDriver:
         )
         self.inbound.peer = peer
         peer.start()
-        if founded and peer.membership.voters[:1] == (peer.membership.node_id,):
+        voters = peer.membership.voters
+        if (voters[:1] if founded else voters) == (peer.membership.node_id,):
             self._lead_at_once(peer.engine)
         try:
             await peer.catch_up()
@@ -116,13 +117,13 @@ class NodeDriver:
             raise (self.failed.result() if self.failed.done() else error) from None
 
     def _lead_at_once(self, engine: Engine) -> None:
-        """Lets the founder start an election at once: nobody else can lead yet."""
+        """Starts an election at once, for the founder or the only voter: nobody else can lead."""
         loop = asyncio.get_running_loop()
-        left, founded_index = _FOUNDER_ATTEMPTS, engine.core.last_index
+        left, start_index = _FOUNDER_ATTEMPTS, engine.core.last_index
 
         def attempt() -> None:
             nonlocal left
-            if engine.core.last_index > founded_index:
+            if engine.core.last_index > start_index:
                 return  # there was a leader: an attempt could disturb its handover
             engine.campaign()
             left -= 1

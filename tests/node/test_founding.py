@@ -88,6 +88,17 @@ async def test_single_peer_founds_alone(tmp_path: Path) -> None:
         )
 
 
+async def test_restarted_single_peer_leads_without_an_election_timeout(tmp_path: Path) -> None:
+    async with running(LocalCluster(tmp_path, ("n1",))) as cluster:
+        await cluster.leader()
+        await cluster.stop("n1")
+        cluster.consensus = replace(
+            cluster.consensus, election_timeout_min_ms=600_000, election_timeout_max_ms=700_000
+        )
+        await cluster.start("n1")
+        assert await cluster.leader() == "n1"
+
+
 async def test_late_peer_takes_the_founding_over(
     cluster: LocalCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
