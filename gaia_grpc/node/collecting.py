@@ -7,7 +7,10 @@ long collection, all objects that remain are therefore left out of later ones (`
 
 Frozen objects with reference cycles are never freed. Those are at most the calls and streams that
 were open at the time. It only happens if the state has grown by some 100,000 objects since the last
-time; with a small state, Python collects as usual.
+time; with a small state, nothing is frozen.
+
+By default Python collects after 700 new objects, fewer than a few calls in flight hold. It would
+visit the objects of each call several times, and find no garbage.
 """
 
 from __future__ import annotations
@@ -17,6 +20,8 @@ import time
 from collections.abc import Callable, Mapping
 
 LONG_NS = 15_000_000
+THRESHOLDS = (5_000, 2, 4)
+"""A full collection comes after about as many new objects as with Python's (700, 10, 10)."""
 _FULL = 2
 
 
@@ -28,14 +33,17 @@ class ShortCollections:
         """Counts the freezes."""
         self._now_ns = now_ns
         self._started_ns = 0
+        self._usual = gc.get_threshold()
 
     def install(self) -> None:
         """Freezing concerns the whole process, so nothing else may run in it."""
+        gc.set_threshold(*THRESHOLDS)
         gc.callbacks.append(self._on_collection)
 
     def remove(self) -> None:
         """Stops the watch on collections. Frozen objects stay frozen."""
         gc.callbacks.remove(self._on_collection)
+        gc.set_threshold(*self._usual)
 
     def _on_collection(self, phase: str, info: Mapping[str, int]) -> None:
         if info["generation"] != _FULL:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from gaia_grpc.node.collecting import LONG_NS, ShortCollections
+from gaia_grpc.node.collecting import LONG_NS, THRESHOLDS, ShortCollections
 
 
 class Clock:
@@ -47,6 +47,23 @@ def test_what_a_long_collection_left_is_kept_out_of_later_ones(
     assert gc.get_freeze_count() >= before + len(records)
     gc.collect(1)
     assert collections.frozen == 1, "only full collections count"
+
+
+def test_the_objects_of_calls_in_flight_cause_no_collection(collections: ShortCollections) -> None:
+    gc.collect()
+    before = gc.get_stats()
+    for _ in range(10):
+        calls = [[[] for _ in range(50)] for _ in range(64)]
+        calls.clear()
+    assert gc.get_stats() == before
+
+
+def test_python_collects_as_usual_after_the_removal() -> None:
+    usual = gc.get_threshold()
+    collections = ShortCollections()
+    collections.install()
+    collections.remove()
+    assert gc.get_threshold() == usual != THRESHOLDS
 
 
 def test_after_a_short_collection_all_goes_on(collections: ShortCollections, clock: Clock) -> None:
