@@ -542,6 +542,15 @@ async def test_a_client_that_cancels_a_stream_is_not_told_anything() -> None:
         assert logs == []
 
 
+async def test_calls_that_find_no_leader_do_not_flood_the_log() -> None:
+    """Their lines would hide those of the election."""
+    async with serve() as served:
+        served.probe.behave = raising(errors.UnavailableError("no leader"))
+        with capture_logs() as logs:
+            await asyncio.gather(*(failure_of(served.call("UnaryUnary")) for _ in range(50)))
+    assert 1 <= len(logs) < 25
+
+
 def test_a_flood_of_refusals_is_one_line_a_second() -> None:
     """A line for each refusal would cost an overloaded peer more than the refusal."""
     now_s = 10.0

@@ -62,6 +62,7 @@ _LEVELS: Mapping[grpc.StatusCode, str] = {
 _OFTEN = frozenset(
     {
         grpc.StatusCode.RESOURCE_EXHAUSTED,
+        grpc.StatusCode.UNAVAILABLE,
         grpc.StatusCode.UNAUTHENTICATED,
         grpc.StatusCode.PERMISSION_DENIED,
     }
