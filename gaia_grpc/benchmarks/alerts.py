@@ -136,7 +136,7 @@ def _latency(name: str, durations: Sequence[float], how: str) -> Figure:
         durations,
         how,
         guide=100.0,
-        first=50.0,
+        first=10.0,
     )
 
 

@@ -242,7 +242,7 @@ async def lesson(bed: Bed) -> list[Figure]:
             f"3 peers, fsync, 1 client, {count} students in one classroom at {LESSON_RATE} metrics "
             "a second each meanwhile",
             guide=200.0,
-            first=100.0,
+            first=10.0,
         )
     ]
 

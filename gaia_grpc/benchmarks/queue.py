@@ -142,7 +142,7 @@ async def batched(bed: Bed) -> list[Figure]:
             "/s",
             "3 peers, fsync, 1 client, one call at a time",
             guide=1_000.0,
-            first=5_000.0,
+            first=10_000.0,
             higher_is_better=True,
             samples=done,
             operations=cost.operations,

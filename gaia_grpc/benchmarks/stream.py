@@ -105,7 +105,7 @@ async def publish(bed: Bed) -> list[Figure]:
             f"3 peers, fsync, 1 client, {CALLS_IN_FLIGHT} calls in flight, {BATCHES_PER_CALL} "
             f"batches of {METRICS_PER_BATCH} a call, {STUDENTS:,} students",
             guide=20_000.0,
-            first=50_000.0,
+            first=200_000.0,
             higher_is_better=True,
             samples=cost.operations,
             operations=cost.operations,
@@ -171,7 +171,7 @@ async def watch(bed: Bed) -> list[Figure]:
             durations,
             "3 peers, fsync, 1 client, one metric at a time",
             guide=200.0,
-            first=100.0,
+            first=10.0,
         )
     ]
 
