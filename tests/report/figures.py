@@ -8,6 +8,7 @@ from tests.report.target import Target
 
 CLASS = ("test_full_system_a_class_reconciles_to_the_last_metric",)
 KILLED = ("test_full_system_leaders_killed_at_random_moments_change_no_number",)
+ON_TWO_DISKS = "The answer waits until two peers have it on their disks."
 
 COORDINATION = (
     Target("register a session", case="register", figure="register a session"),
@@ -31,8 +32,8 @@ COORDINATION = (
 )
 
 TASK_QUEUE = (
-    Target("add a task", case="queue", figure="enqueue"),
-    Target("claim a task", case="queue", figure="claim"),
+    Target("add a task", case="queue", figure="enqueue", reason=ON_TWO_DISKS),
+    Target("claim a task", case="queue", figure="claim", reason=ON_TWO_DISKS),
     Target(
         "a claim lasts 10 minutes, then another worker gets the task",
         ("test_task_claim_ends_after_ten_minutes",),
@@ -50,6 +51,7 @@ TASK_QUEUE = (
         "tasks a second of one caller, one by one",
         case="cycles",
         figure="task cycles a second, 1 client, one call",
+        reason="A task takes three writes in turn, and each waits for the disks of two peers.",
     ),
 )
 

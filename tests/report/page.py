@@ -18,8 +18,9 @@ STYLE = """
 :root { color-scheme: light dark }
 body { font: 16px/1.5 sans-serif; max-width: 75rem; margin: 2rem auto; padding: 0 1rem }
 table { border-collapse: collapse; width: 100%; table-layout: fixed }
-th:nth-child(1) { width: 38% }
-th:nth-child(2) { width: 28% }
+th:nth-child(1) { width: 34% }
+th:nth-child(2) { width: 26% }
+th:nth-child(4) { width: 15% }
 th, td { text-align: left; vertical-align: top; padding: .4rem .6rem; border-top: 1px solid #8885 }
 td:nth-child(2) { font-size: .8rem; overflow-wrap: anywhere }
 .missed, .not-shown { font-weight: bold; color: #c4432b }

@@ -66,7 +66,7 @@ def plot_durations(figures: Sequence[dict[str, Any]]) -> str:
         parts.append(text(x, bottom + 16, number(10.0**power, "ms"), "middle"))
     for row, each in enumerate(shown, start=1):
         y, spread = row * ROW, [at(value) for value in each["spread"]]
-        parts.append(text(LABELS - 12, y + 4, each["name"].removesuffix(", p99"), "end"))
+        parts.append(text(LABELS - 12, y + 4, each["name"].replace(", p99", ""), "end"))
         parts.append(line(spread[places[1]], y, spread[places[99]], y, 2, ACCENT))
         parts.append(line(spread[places[25]], y, spread[places[75]], y, 10, ACCENT))
         median = spread[places[50]]
@@ -98,14 +98,16 @@ def plot_failovers(
         return left + seconds / end_s * (WIDTH - left - RIGHT)
 
     def y(rate: float) -> float:
-        return bottom - rate / most * (bottom - 30)
+        return bottom - rate / most * (bottom - 46)
 
     parts = []
-    for dead_s, led_s in killed:
+    for place, (dead_s, led_s) in enumerate(killed):
         width = max(x(led_s) - x(dead_s), 2.0)
-        size = f'x="{x(dead_s):.1f}" y="20" width="{width:.1f}" height="{bottom - 20:.1f}"'
+        size = f'x="{x(dead_s):.1f}" y="36" width="{width:.1f}" height="{bottom - 36:.1f}"'
         parts.append(f'<rect {size} fill="{WARNING}" opacity="0.5"/>')
-        parts.append(text(x(dead_s), 14, f"{(led_s - dead_s) * 1e3:.0f} ms", "middle"))
+        # Neighbours take turns in two rows, so that close ones do not overlap.
+        label = f"{(led_s - dead_s) * 1e3:,.0f} ms"
+        parts.append(text(x(dead_s) + width / 2, 14 + place % 2 * 16, label, "middle"))
     points = " ".join(f"{x(at_s):.1f},{y(rate):.1f}" for at_s, rate in rates)
     parts.append(f'<polyline points="{points}" fill="none" stroke="{ACCENT}" stroke-width="2"/>')
     parts.append(line(left, bottom, WIDTH - RIGHT, bottom, 1, "currentColor"))
