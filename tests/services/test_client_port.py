@@ -51,9 +51,8 @@ async def call_raw(peer: ServedPeer, method: MethodDescriptor, data: bytes) -> F
     """Calls a method of any kind with raw bytes; returns how it fails."""
     channel: Any = peer.channel
     path = path_of(method)
-    if method.client_streaming:
-        return await failure_of(channel.stream_stream(path)(iter([data]), timeout=TIMEOUT_S))
-    if method.server_streaming:
+    # Not written as a stream: grpcio could replace the status of a refusal (grpc#36066).
+    if method.client_streaming or method.server_streaming:
         return await failure_of(channel.unary_stream(path)(data, timeout=TIMEOUT_S))
     return await failure_of(channel.unary_unary(path)(data, timeout=TIMEOUT_S))
 

@@ -103,13 +103,10 @@ class Served:
         path = f"/test.Probe/{method}"
         parse = Message.FromString
         channel: Any = self.channel  # raw bytes in, which the types do not know
-        if method == "UnaryStream":
+        # On the wire a single request is a stream of one. If the client wrote it as a stream,
+        # grpcio could replace the status of a call that is refused meanwhile (grpc#36066).
+        if method in ("UnaryStream", "StreamStream"):
             return channel.unary_stream(path, None, parse)(data, timeout=timeout)
-        if method == "StreamUnary":
-            return channel.stream_unary(path, None, parse)(iter([data]), timeout=timeout)
-        if method == "StreamStream":
-            return channel.stream_stream(path, None, parse)(iter([data]), timeout=timeout)
-        # Unknown ones too: grpcio may replace the status of a stream that ends while it writes.
         return channel.unary_unary(path, None, parse)(data, timeout=timeout)
 
 
