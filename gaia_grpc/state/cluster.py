@@ -10,13 +10,10 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia_grpc.errors import InvalidArgumentError, invariant
 from gaia_grpc.state.alerts.app_rates import AppRates
 from gaia_grpc.state.base import refusal, topics
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL, RESTORE_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.settings import Settings, default_at, format_setting, known_at
 from gaia_grpc.state.base.snapshot import Part
-
-RESTORE_LEVEL = 2
-"""The first feature level whose versions know RestoreCluster."""
 
 TIMERS_PER_ADVANCE = 500
 """Bounds the work of one apply. The other due timers fire with the next AdvanceTime."""

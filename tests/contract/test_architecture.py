@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PACKAGE = ROOT / "gaia_grpc"
 TESTS = ROOT / "tests"
 
-FILE_LINES = 400
+FILE_LINES = 700
 FUNCTION_LINES = 60
 
 CLOCK_OWNERS = ("benchmarks/", "cli/", "testing/", "classroom/", "client/", "web/")

@@ -24,8 +24,8 @@ from gaia_grpc.services.ingress import Ingress, Outcome, propose
 from gaia_grpc.services.metrics.gate import Hold, MetricGate
 from gaia_grpc.services.port.error_table import fail_future
 from gaia_grpc.services.settings_cache import SettingsCache
+from gaia_grpc.state.base.commands import OMISSIONS_LEVEL
 from gaia_grpc.state.detector.channels import ERROR_TYPES
-from gaia_grpc.state.windows.omissions import OMISSIONS_LEVEL
 from gaia_grpc.state.windows.packing import Packing, pack_batch
 from gaia_grpc.state.windows.spellings import name_of
 

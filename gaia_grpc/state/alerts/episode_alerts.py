@@ -21,8 +21,9 @@ from gaia_grpc.state.alerts.episode_store import Episode, EpisodeKey, Episodes, 
 from gaia_grpc.state.alerts.model import AnyEstimate, ModelSeverities
 from gaia_grpc.state.alerts.notification import AlertNotifier
 from gaia_grpc.state.alerts.record import AlertRecord
-from gaia_grpc.state.alerts.store import LIFE_LEVEL, AlertStore, Change
+from gaia_grpc.state.alerts.store import AlertStore, Change
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
+from gaia_grpc.state.base.commands import LIFE_LEVEL, MOVES_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Part, records_section
 from gaia_grpc.state.detector.error_patterns import Finding
@@ -37,10 +38,6 @@ from gaia_grpc.state.detector.severity import beside_usual
 from gaia_grpc.state.detector.text import MEDIUM_PUSH_CONFIDENCE, is_pushed
 from gaia_grpc.state.windows.timelines import Key, Timeline
 
-MOVES_LEVEL: Final = 6
-"""Feature level from which on alerts move with their student."""
-HELP_LEVEL: Final = 7
-"""Feature level from which on a student's request for help is an alert."""
 TIMER: Final = "alert"
 MEDIUM: Final = int(alert_pb2.SEVERITY_MEDIUM)
 CRITICAL: Final = int(alert_pb2.SEVERITY_CRITICAL)

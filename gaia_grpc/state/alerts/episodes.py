@@ -19,7 +19,8 @@ from gaia_grpc.state.alerts.episode_alerts import ALL_GROUPS, CRITICAL, MEDIUM, 
 from gaia_grpc.state.alerts.episode_store import Episode
 from gaia_grpc.state.alerts.model import AnyEstimate, ModelEstimate, ModelSeverities
 from gaia_grpc.state.alerts.notification import AlertNotifier
-from gaia_grpc.state.alerts.store import LIFE_LEVEL, AlertStore
+from gaia_grpc.state.alerts.store import AlertStore
+from gaia_grpc.state.base.commands import LIFE_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.detector.channels import ERROR_TYPES, PLACES_OF
 from gaia_grpc.state.detector.error_patterns import Finding, find_errors

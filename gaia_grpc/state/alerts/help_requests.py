@@ -12,11 +12,12 @@ from typing import Final
 
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.state.alerts.episode_alerts import HELP_LEVEL, EpisodeAlerts
+from gaia_grpc.state.alerts.episode_alerts import EpisodeAlerts
 from gaia_grpc.state.alerts.episode_store import Episode
 from gaia_grpc.state.alerts.model import ModelSeverities
 from gaia_grpc.state.alerts.notification import AlertNotifier
 from gaia_grpc.state.alerts.store import AlertStore
+from gaia_grpc.state.base.commands import HELP_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.detector.error_patterns import Finding
 from gaia_grpc.state.detector.patterns import (

@@ -19,8 +19,8 @@ from gaia.command.v1 import metrics_record_pb2
 
 from gaia_grpc.state.alerts.app_rates import AppRates
 from gaia_grpc.state.alerts.episode_store import EpisodeKey
-from gaia_grpc.state.alerts.store import LIFE_LEVEL
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
+from gaia_grpc.state.base.commands import APP_LEVEL, LIFE_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
 from gaia_grpc.state.detector import prior_model
@@ -37,8 +37,6 @@ from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline, Timelines
 
 TIMER: Final = "alert_struggle"
-APP_LEVEL: Final = any_1.MODEL.since_level
-"""Feature level from which on apps have base rates."""
 SEPARATOR: Final = "\n"
 """Separates student and app in the key of a timer; no id can hold it."""
 

@@ -21,8 +21,9 @@ from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2, metrics_record_pb2
 
 from gaia_grpc.state.alerts.record import AlertRecord
-from gaia_grpc.state.alerts.store import LIFE_LEVEL, AlertStore
+from gaia_grpc.state.alerts.store import AlertStore
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
+from gaia_grpc.state.base.commands import LIFE_LEVEL
 from gaia_grpc.state.base.context import (
     CERTIFICATE_EXPIRES,
     PEER_LOST,

@@ -24,8 +24,6 @@ from gaia_grpc.state.base.timestamps import timestamp
 from gaia_grpc.state.windows.timelines import LIVE, Timelines
 
 ID_PREFIX: Final = "alert-"
-LIFE_LEVEL: Final = 3
-"""Feature level that adds pattern groups, pushes, assigned teachers and operational alerts."""
 
 SEVERITY_WORDS: Final[Mapping[int, str]] = {
     alert_pb2.SEVERITY_LOW: "low",

@@ -33,11 +33,40 @@ FEATURE_LEVEL = 13
        deleted student in the outcomes of requests
    13  schools that live in one cell of many (schools/)
 """
-SCHOOL_IDS_LEVEL = 6
-"""Services accept ids that are not plain (ids.py). Nothing changes in apply."""
 
-SCHOOLS_LEVEL = 13
-"""The first level at which apply checks the school of a call."""
+# The first level at which each behaviour is in force. Below it, apply does what it did before.
+RESTORE_LEVEL: Final = 2
+"""Peers know RestoreCluster."""
+AGEING_LEVEL: Final = 3
+"""Tasks gain priority while they wait."""
+HISTORY_LEVEL: Final = 3
+"""Past windows are kept."""
+INCARNATION_LEVEL: Final = 3
+"""A claim is checked against the incarnation of its session."""
+LIFE_LEVEL: Final = 3
+"""Pattern groups, pushes, assigned teachers and operational alerts."""
+OMISSIONS_LEVEL: Final = 3
+"""Missing metrics count."""
+RULES_LEVEL: Final = 3
+"""Task policies, deadlines, dependencies and their counters."""
+ACCEPT_LEVEL: Final = 4
+"""Grants to waiting calls must be accepted."""
+MOVES_LEVEL: Final = 6
+"""Alerts move with their student."""
+SCHOOL_IDS_LEVEL: Final = 6
+"""Services accept ids that are not plain (ids.py). Nothing changes in apply."""
+SPELLINGS_LEVEL: Final = 6
+"""Metric types have further spellings."""
+CATCH_UP_LEVEL: Final = 7
+"""A sweep that reached its limit goes on after 20 ms, not a second: up to 50,000 items a second."""
+HELP_LEVEL: Final = 7
+"""A student's request for help is an alert."""
+APP_LEVEL: Final = 12
+"""Apps have base rates, and the model `any-1` can be chosen."""
+WHOLE_DELETION_LEVEL: Final = 12
+"""A deleted student also leaves outcomes of requests that have no alert."""
+SCHOOLS_LEVEL: Final = 13
+"""Apply checks the school of a call."""
 
 # A command gets the next level when it is first implemented. Below that level, apply must answer as
 # older versions did: UNIMPLEMENTED if the contract had the command at level 1 already.

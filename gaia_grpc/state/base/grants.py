@@ -9,10 +9,8 @@ from __future__ import annotations
 
 from typing import Final
 
+from gaia_grpc.state.base.commands import ACCEPT_LEVEL
 from gaia_grpc.state.base.context import Context
-
-ACCEPT_LEVEL: Final = 4
-"""Below this feature level, grants need not be accepted."""
 
 ACCEPT_MS: Final = 2_000
 """Log time in which a peer must accept. A busy one needs some 100 ms."""

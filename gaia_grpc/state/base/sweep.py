@@ -6,6 +6,7 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from typing import Generic, TypeVar
 
+from gaia_grpc.state.base.commands import CATCH_UP_LEVEL
 from gaia_grpc.state.base.context import Context
 
 Item = TypeVar("Item")
@@ -15,9 +16,6 @@ STEP_MS = 1_000
 
 ITEMS_PER_SWEEP = 1_000
 
-CATCH_UP_LEVEL = 7
-"""Feature level from which on a sweep that reached its limit goes on after 20 ms, not a second. So
-up to 50,000 items a second are dropped."""
 CATCH_UP_MS = 20
 
 

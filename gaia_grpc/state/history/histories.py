@@ -31,8 +31,6 @@ from gaia_grpc.state.windows.series import Series
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import LIVE, Timeline, Timelines
 
-HISTORY_LEVEL: Final = 3
-"""Feature level from which on past windows are kept."""
 PACKED_A_COMMAND: Final = 8_192
 """Metrics that one command may pack. Each batch adds twice its own metrics and the cost of its
 types, so that in the end everything is packed."""

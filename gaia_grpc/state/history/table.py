@@ -14,13 +14,14 @@ from gaia.command.v1 import query_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.state.base import page_tokens
+from gaia_grpc.state.base.commands import HISTORY_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import NOT_FOUND, feature_level_too_low, invalid, refused
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.detector.channels import CHANNELS
 from gaia_grpc.state.history import detector_inputs
 from gaia_grpc.state.history.codec import Figures, PastWindow
-from gaia_grpc.state.history.histories import HISTORY_LEVEL, Histories
+from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.history.store import AT_ALL_TIMES
 from gaia_grpc.state.history.unpacked import unpacked_windows
 from gaia_grpc.state.windows.packing import MICRO

@@ -21,16 +21,17 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base import topics
+from gaia_grpc.state.base.commands import HISTORY_LEVEL, OMISSIONS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, Judge, QueryHandler
 from gaia_grpc.state.base.refusal import Refused
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.detector.features import WINDOW_MS as DETECTOR_WINDOW_MS
-from gaia_grpc.state.history.histories import HISTORY_LEVEL, Histories
+from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.history.store import TimelineHistory
 from gaia_grpc.state.metrics.queries import WindowQueries
 from gaia_grpc.state.metrics.sources import Admission, Sources
 from gaia_grpc.state.schools.table import SchoolTable
-from gaia_grpc.state.windows.omissions import OMISSIONS_LEVEL, Mark, decode_marks
+from gaia_grpc.state.windows.omissions import Mark, decode_marks
 from gaia_grpc.state.windows.packing import MAX_TIME_MS, decode_column
 from gaia_grpc.state.windows.student_window import RETAINED_WINDOWS, StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline, Timelines

@@ -11,14 +11,12 @@ from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2, snapshot_pb2
 
 from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.commands import WHOLE_DELETION_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import ALREADY_EXISTS, refused
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section, single_section
 from gaia_grpc.state.base.sweep import Sweep
 from gaia_grpc.state.requests.entries import RequestEntry, Scope, ScopeNumbers, unpack
-
-WHOLE_DELETION_LEVEL = 12
-"""Below this level, a deleted student stays in outcomes without an alert until these end."""
 
 
 class Replay(Protocol):

@@ -17,10 +17,10 @@ from typing import Final
 
 from gaia.command.v1 import snapshot_pb2
 
+from gaia_grpc.state.base.commands import AGEING_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Part, Section
 
-AGEING_LEVEL: Final = 3
 NEVER_CLAIMABLE: Final = -1
 """The epoch of a task that could not be claimed yet."""
 

@@ -8,6 +8,7 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.commands import INCARNATION_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.grants import ingress_of
 from gaia_grpc.state.base.refusal import refused
@@ -18,10 +19,6 @@ from gaia_grpc.state.tasks.endings import TaskEndings
 from gaia_grpc.state.tasks.record import Task, task_number_of
 from gaia_grpc.state.tasks.store import TaskStore
 from gaia_grpc.state.tasks.waits import Waiter
-
-INCARNATION_LEVEL = 3
-"""Below this level, older peers do not check the incarnation of a claim."""
-
 
 TASK_BYTES = 512
 """Size of a small task: what it costs to return one without its payload."""

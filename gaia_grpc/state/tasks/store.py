@@ -19,6 +19,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import refusal, topics
 from gaia_grpc.state.base.changes import ChangeLog
+from gaia_grpc.state.base.commands import RULES_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import FrozenInOrder, Part, records_section, single_section
 from gaia_grpc.state.sessions.record import Session
@@ -54,9 +55,6 @@ DROPS_PER_FINISH: Final = 10
 """Finished tasks dropped for each one that finishes: an entry may finish 1,000."""
 CLAIM_TIMER = "task.claim"
 AVAILABLE_TIMER = "task.available"
-
-RULES_LEVEL: Final = 3
-"""The feature level of policies, ageing, deadlines, dependencies and their counters."""
 
 
 class TaskStore:

@@ -20,8 +20,6 @@ from gaia.command.v1 import command_pb2, metrics_record_pb2
 from gaia_grpc.state.windows import columns
 from gaia_grpc.state.windows.packing import MAX_OMITTED, MAX_TIME_MS
 
-OMISSIONS_LEVEL: Final = 3
-"""Feature level from which on missing metrics count; below it apply ignores them."""
 MAX_MARKS: Final = 1_000
 """Marks of one batch in the log: 100 of its sender, and one for each type that a peer sampled."""
 MAX_WINDOW_MARKS: Final = 20_000

@@ -12,7 +12,7 @@ from functools import lru_cache
 from types import MappingProxyType
 from typing import Final
 
-SPELLINGS_LEVEL: Final = 6
+from gaia_grpc.state.base.commands import SPELLINGS_LEVEL
 
 WORDS: Final[Mapping[str, tuple[str, ...]]] = MappingProxyType(
     {

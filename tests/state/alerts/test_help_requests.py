@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.state.alerts.episode_alerts import HELP_LEVEL
+from gaia_grpc.state.base.commands import HELP_LEVEL
 from gaia_grpc.state.detector.patterns import HELP_HOLDS_MS
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import check_restored

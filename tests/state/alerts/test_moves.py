@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.state.alerts.episode_alerts import MOVES_LEVEL
+from gaia_grpc.state.base.commands import MOVES_LEVEL
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import check_restored
 

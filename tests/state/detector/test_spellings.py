@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from gaia_grpc.state.base.commands import SPELLINGS_LEVEL
 from gaia_grpc.state.detector.channels import PLACES_OF
-from gaia_grpc.state.windows.spellings import SPELLINGS_LEVEL, WORDS, name_of
+from gaia_grpc.state.windows.spellings import WORDS, name_of
 from tests.state.metrics.lessons import Lesson, counts
 from tests.state.snapshot_checks import check_restored
 

@@ -13,8 +13,7 @@ from typing import Any
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.state.alerts.store import LIFE_LEVEL
-from gaia_grpc.state.base.commands import FEATURE_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LIFE_LEVEL
 from tests.state.metrics.lessons import Lesson
 
 STUDENTS = [f"s{number}" for number in range(4)]
