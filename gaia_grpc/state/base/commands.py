@@ -16,7 +16,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvalidArgumentError
 
 FIRST_LEVEL = 1
-FEATURE_LEVEL = 13
+FEATURE_LEVEL = 14
 """The highest level that this version understands. What each one brings:
 
     2  locks
@@ -32,6 +32,8 @@ FEATURE_LEVEL = 13
    12  one model for all apps (detector/app_model.py), a base rate for each app, and no trace of a
        deleted student in the outcomes of requests
    13  schools that live in one cell of many (schools/)
+   14  log time that catches up with real time, new numbers after a restore, whole imports of
+       rosters and deleted classrooms, rights that follow the classroom of each record
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -67,6 +69,12 @@ WHOLE_DELETION_LEVEL: Final = 12
 """A deleted student also leaves outcomes of requests that have no alert."""
 SCHOOLS_LEVEL: Final = 13
 """Apply checks the school of a call."""
+CALENDAR_LEVEL: Final = 14
+"""Log time catches up with real time, and a restore begins a new range of numbers."""
+RECORD_RIGHTS_LEVEL: Final = 14
+"""A teacher's writes and their answers are judged by the classroom of each record."""
+ROSTERS_LEVEL: Final = 14
+"""Classrooms can be deleted, and many change in one command."""
 
 # A command gets the next level when it is first implemented. Below that level, apply must answer as
 # older versions did: UNIMPLEMENTED if the contract had the command at level 1 already.
