@@ -9,6 +9,7 @@ import typer
 
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
 from gaia_grpc.cli.output import ListByDefault, print_json, print_table
+from gaia_grpc.cli.upkeep.peers import release_of
 from gaia_grpc.common.credentials import VARIABLE
 from gaia_grpc.errors import ConfigError, NotFoundError, UnavailableError
 
@@ -151,7 +152,7 @@ def _print_members(status: cluster_messages.GetStatusResponse) -> None:
                 "yes" if member.reachable else "no",
                 member.match_index or "-",
                 member.feature_level or "-",
-                member.software_version or "-",
+                release_of(member.software_version, member.feature_level) or "-",
                 member.peer_uuid,
             )
             for member in status.peers

@@ -16,6 +16,12 @@ if TYPE_CHECKING:
 CLOCKS_APART_MS = 2_000
 SLOW_WRITE_MS = 50
 LEAST_FREE_BYTES = 2_000_000_000
+FIRST_RELEASE_LEVEL = 3
+
+
+def release_of(version: str, feature_level: int) -> str:
+    """Returns the version to show to people. Release 0.2.0 calls itself 0.1.0."""
+    return "0.2.0" if version == "0.1.0" and feature_level > FIRST_RELEASE_LEVEL else version
 
 
 def check_peers(answers: Answers, began_ms: int, ended_ms: int) -> Iterator[Finding]:
@@ -51,16 +57,23 @@ def _check_leader(answers: Answers, living: Living) -> Finding:
 
 
 def _check_versions(living: Living) -> Finding:
-    found = {answer.node_id: answer.software_version for answer in living}
+    found = {answer.node_id: _own_release(answer) for answer in living}
     for answer in living:
         for member in answer.peers:
             if member.software_version:
-                found.setdefault(member.node_id, member.software_version)
+                release = release_of(member.software_version, member.feature_level)
+                found.setdefault(member.node_id, release)
     versions = sorted(set(found.values()))
     if len(versions) == 1:
         return Finding("versions", True, f"all peers run {versions[0]}")
     shown = ", ".join(f"{name} {version}" for name, version in sorted(found.items()))
     return Finding("versions", False, f"{shown}: upgrade the others too")
+
+
+def _own_release(answer: cluster_pb2.GetStatusResponse) -> str:
+    # The level of the cluster is that of its oldest peer; this one may support more.
+    own = [member.feature_level for member in answer.peers if member.node_id == answer.node_id]
+    return release_of(answer.software_version, max([answer.feature_level, *own]))
 
 
 def _check_clocks(living: Living, began_ms: int, ended_ms: int) -> Finding:

@@ -1,0 +1,66 @@
+"""The version tells programs apart, in `gaia peers`, in `gaia doctor` and in the package."""
+
+from __future__ import annotations
+
+import json
+import tomllib
+from pathlib import Path
+
+import pytest
+from gaia.cluster.v1 import cluster_pb2
+
+from gaia_grpc import __version__
+from gaia_grpc.cli import peers
+from gaia_grpc.cli.main import main
+from gaia_grpc.cli.upkeep.peers import check_peers
+
+MIXED = {"n1": ("0.1.0", 3), "n2": ("0.1.0", 13), "n3": ("0.3.0", 14)}
+"""The version and the feature level that each peer announces."""
+
+
+def status(node_id, members=MIXED):
+    return cluster_pb2.GetStatusResponse(
+        node_id=node_id,
+        leader_id="n1",
+        writable=True,
+        software_version=members[node_id][0],
+        feature_level=min(level for _, level in members.values()),
+        peers=[
+            {"node_id": name, "software_version": version, "feature_level": level}
+            for name, (version, level) in members.items()
+        ],
+    )
+
+
+def versions(*answers):
+    found = check_peers({answer.node_id: answer for answer in answers}, 0, 0)
+    return next(finding for finding in found if finding.subject == "versions")
+
+
+def test_the_package_and_the_program_have_one_version():
+    project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text("utf-8"))
+    assert project["project"]["version"] == __version__
+
+
+def test_the_table_of_peers_names_the_release_and_json_what_was_said(monkeypatch, capsys):
+    monkeypatch.setattr(peers, "_leader_status", lambda cluster: status("n1"))
+    assert main(["peers"]) == 0
+    rows = capsys.readouterr().out.splitlines()[1:]
+    assert [row.split()[-1] for row in rows] == ["0.1.0", "0.2.0", "0.3.0"]
+    assert main(["peers", "--json"]) == 0
+    said = [list(each.values()) for each in json.loads(capsys.readouterr().out)["peers"]]
+    assert ["0.1.0" in values for values in said] == [True, True, False]
+
+
+@pytest.mark.parametrize("answering", [["n1"], ["n2"], ["n1", "n2", "n3"]])
+def test_the_doctor_tells_the_two_releases_apart_that_say_the_same(answering):
+    finding = versions(*map(status, answering))
+    assert not finding.well
+    assert "n1 0.1.0, n2 0.2.0, n3 0.3.0" in finding.text
+
+
+def test_the_level_of_the_cluster_is_enough_to_know_the_second_release():
+    answer = status("n1", {"n1": ("0.1.0", 13)})
+    answer.ClearField("peers")
+    assert versions(answer).well
+    assert "0.2.0" in versions(answer).text
