@@ -16,7 +16,5 @@ snapshot_file.py      the layout of a snapshot file
 backup_file.py        a snapshot in a file anywhere
 sealed_file.py        a file that only its passphrase opens
 files.py              the file operations that snapshots need
-
-memory.py             for tests: log and snapshots in memory, with crashes and faults
-memory_files.py       for tests: a file system in memory
+memory_files.py       the same in memory, for `stopped.py` and for tests
 """

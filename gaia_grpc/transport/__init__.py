@@ -15,7 +15,4 @@ wire_calls.py         the same for calls, snapshot offers and founding records
 port_probe.py         finds out whether a leader's process is gone
 links.py              shared parts: queues, tasks, counters, the identity check
 options.py            limits, deadlines and gRPC options
-
-memory.py             for tests: the same interface without sockets
-memory_network.py     for tests: a network with loss, delay and cut links
 """

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import pytest
 from gaia.metrics.v1 import metrics_pb2
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -254,6 +255,7 @@ def test_the_counters_always_add_up(steps: list[tuple[str, Any]]) -> None:
     run(steps, live, spooled=False)
 
 
+@pytest.mark.slow
 @settings(deadline=None, max_examples=60)
 @given(STEPS)
 def test_the_counters_always_add_up_over_restarts_with_a_spool(
@@ -294,6 +296,7 @@ async def live_and_die(steps: list[tuple[str, Any]], directory: Path) -> None:
     assert dict(cluster.values) == dict.fromkeys(safe, 1), "each once, whatever was killed"
 
 
+@pytest.mark.slow
 @settings(deadline=None, max_examples=60)
 @given(STEPS)
 def test_killed_apps_deliver_each_metric_once(steps: list[tuple[str, Any]]) -> None:

@@ -6,6 +6,8 @@ import subprocess
 import sys
 from importlib import import_module
 
+import pytest
+
 from gaia_grpc.client.cells.ids import FIELDS
 
 CHOSEN_BY_USERS = {
@@ -30,6 +32,7 @@ def test_each_id_that_a_cell_gives_out_names_the_cell() -> None:
     }
 
 
+@pytest.mark.slow
 def test_a_client_without_a_school_loads_nothing_for_one() -> None:
     script = (
         "import sys; from gaia_grpc.client import Client; Client.connect('127.0.0.1:1');"

@@ -133,6 +133,7 @@ def test_a_file_that_is_wrong_is_named_with_its_fault(
     assert str(path) in caught.value.message
 
 
+@pytest.mark.slow
 def test_the_sdk_works_without_cryptography() -> None:
     code = "import sys; sys.modules['cryptography'] = None; import gaia_grpc.client"
     assert subprocess.run([sys.executable, "-c", code], check=False).returncode == 0

@@ -32,6 +32,7 @@ async def run(name: str, *arguments: str) -> tuple[int | None, str, str]:
     return app.returncode, output.decode(), errors.decode()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", ["script", "failing_script", "asyncio_script", "child_with_own_client"]
 )
@@ -43,6 +44,7 @@ async def test_metrics_of_a_program_that_just_ends_are_sent(peers: Peers, name: 
     assert sorted(store.metrics()) == list(range(50))
 
 
+@pytest.mark.slow
 async def test_a_program_that_just_ends_says_how_many_metrics_are_lost(peers: Peers) -> None:
     store = Store(*peers)
     store.fail_next = 1_000_000
@@ -52,6 +54,7 @@ async def test_a_program_that_just_ends_says_how_many_metrics_are_lost(peers: Pe
     assert errors.count("\n") == 1
 
 
+@pytest.mark.slow
 async def test_with_a_spool_the_next_start_sends_them(
     peers: Peers, connect: Connect, tmp_path: Path
 ) -> None:
@@ -67,6 +70,7 @@ async def test_with_a_spool_the_next_start_sends_them(
     assert sorted(store.metrics()) == list(range(50))
 
 
+@pytest.mark.slow
 async def test_a_client_says_at_once_that_it_does_not_work_after_a_fork(peers: Peers) -> None:
     store = Store(*peers)
     Lock(peers)
@@ -81,6 +85,7 @@ async def test_a_client_says_at_once_that_it_does_not_work_after_a_fork(peers: P
     assert len(peers[0].of("ReleaseLock")) == 1
 
 
+@pytest.mark.slow
 async def test_a_client_says_at_once_that_its_event_loop_has_ended(peers: Peers) -> None:
     code, output, errors = await run("second_run", peers[0].address)
     assert (code, errors) == (0, "")

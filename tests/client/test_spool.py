@@ -55,6 +55,7 @@ def numbered(epoch: int, sequence: int, metrics: int = 3) -> metrics_pb2.MetricB
     )
 
 
+@pytest.mark.slow
 async def test_a_killed_app_delivers_what_it_had_recorded_and_it_counts_once(
     peers: Peers, connect: Connect, tmp_path: Path
 ) -> None:
@@ -242,6 +243,7 @@ async def test_a_directory_of_another_source_is_refused(
     assert (await other.metrics.open_spool(tmp_path)).source_id == "tablet-7"
 
 
+@pytest.mark.slow
 @given(cut=st.integers(1, 400), flip=st.booleans())
 def test_a_torn_or_damaged_tail_leaves_what_stands_before_it(
     tmp_path_factory: pytest.TempPathFactory, cut: int, flip: bool

@@ -22,6 +22,7 @@ ROOT = Path(__file__).parents[2]
 ENVIRONMENT = {**os.environ, "PYTHONPATH": f"{ROOT}:{ROOT / 'generated'}"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("system", ["windows", "macos"])
 async def test_metrics_spool_and_worker_need_nothing_that_another_system_lacks(
     peers: Peers, connect: Connect, tmp_path: Path, system: str
@@ -48,6 +49,7 @@ async def test_metrics_spool_and_worker_need_nothing_that_another_system_lacks(
     assert sorted(store.metrics()) == list(range(250))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["up", "serve --node-id n1 --listen :1 --data-dir d"])
 def test_commands_that_run_peers_say_which_systems_they_need(command: str, tmp_path: Path) -> None:
     program = (

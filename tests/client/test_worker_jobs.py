@@ -141,6 +141,7 @@ class UnspeakableError(Exception):
     pass
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("outcome", "told"),
     [

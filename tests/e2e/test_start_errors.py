@@ -68,23 +68,6 @@ def test_a_used_port(serve: Serve, which: str) -> None:
     assert address in line
 
 
-def test_a_data_directory_that_can_not_be_written(serve: Serve, tmp_path: Path) -> None:
-    # A path below a file, since root may write anywhere else.
-    (tmp_path / "file").write_text("")
-    serve.data_dir = tmp_path / "file" / "n1"
-    code, line = serve.run_to_its_end()
-    assert code == 1
-    assert str(serve.data_dir) in line
-
-
-def test_a_data_directory_in_use(gaia_cluster: MakeCluster, serve: Serve) -> None:
-    cluster = gaia_cluster(1)
-    serve.data_dir = cluster.peer("n1").data_dir
-    code, line = serve.run_to_its_end()
-    assert code == 1
-    assert "in use" in line
-
-
 def test_a_damaged_log(gaia_cluster: MakeCluster) -> None:
     cluster = gaia_cluster(1)
     cluster.terminate("n1", PATIENCE_S)

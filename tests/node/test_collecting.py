@@ -73,6 +73,7 @@ def test_after_a_short_collection_all_goes_on(collections: ShortCollections, clo
     assert (collections.frozen, gc.get_freeze_count()) == (0, before)
 
 
+@pytest.mark.slow
 def test_a_state_that_grows_never_makes_a_long_standstill(
     collections: ShortCollections, clock: Clock
 ) -> None:

@@ -53,6 +53,7 @@ async def test_any_peer_takes_a_command_and_all_apply_it(cluster: LocalCluster) 
     await cluster.agree()
 
 
+@pytest.mark.slow
 async def test_many_commands_at_once_share_writes(cluster: LocalCluster) -> None:
     leader = cluster.drivers[await cluster.leader()]
     before = engine_of(leader).writer.stats.transactions

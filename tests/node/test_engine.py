@@ -80,6 +80,7 @@ async def test_b17_log_time_is_in_the_log_while_something_waits_for_it(tmp_path:
         assert driver.status().last_log_index <= 6
 
 
+@pytest.mark.slow
 async def test_idle_cluster_writes_once_a_minute(tmp_path: Path) -> None:
     """After a change of leader, windows that expired an hour ago must not appear again."""
     cluster, clock = with_hand_clock(tmp_path)
@@ -256,6 +257,7 @@ async def test_command_larger_than_any_client_can_send_is_refused(tmp_path: Path
         assert not cluster.drivers["n1"].failed.done()
 
 
+@pytest.mark.slow
 async def test_command_larger_than_an_append_is_replicated(tmp_path: Path) -> None:
     cluster = LocalCluster(tmp_path)
     # Peers share one loop here, and 20 MB block it for long.

@@ -25,7 +25,6 @@ from gaia_grpc.node.members.membership import (
 )
 from gaia_grpc.raft.types import Index, NodeId
 from gaia_grpc.transport.api import Hello, IdentifyRequest, IdentifyResponse
-from gaia_grpc.transport.memory import MemoryTransport
 from tests.support.local_cluster import (
     LocalCluster,
     change_setting,
@@ -33,6 +32,7 @@ from tests.support.local_cluster import (
     running,
     until,
 )
+from tests.support.memory_transport import MemoryTransport
 from tests.support.patience import PATIENCE_S
 
 

@@ -61,6 +61,7 @@ def pause(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(snapshots_module, "_FULL_PAUSE_MS", PAUSE_TICKS * FAST.tick_ms)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("pause")
 @pytest.mark.parametrize("spared", [0, 1, 2], ids=["header", "block", "end"])
 async def test_b24_snapshot_on_a_full_disk_is_given_up_and_made_later(

@@ -45,6 +45,7 @@ def pieces_in(driver: NodeDriver) -> int:
     return sum(map(len, engine_of(driver).applier.machine._pieces._pieces.values()))
 
 
+@pytest.mark.slow
 async def test_a_small_command_passes_a_large_one(tmp_path: Path) -> None:
     async with running(LocalCluster(tmp_path)) as cluster:
         engine = engine_of(cluster.drivers[await cluster.leader()])
@@ -61,6 +62,7 @@ async def test_a_small_command_passes_a_large_one(tmp_path: Path) -> None:
             assert await count_tasks(driver) == 2 * TASKS + 1
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("seed", range(6))
 async def test_a_leader_that_dies_between_pieces_leaves_nothing_behind(
@@ -96,6 +98,7 @@ async def test_a_leader_that_dies_between_pieces_leaves_nothing_behind(
             assert pieces_in(driver) == 0
 
 
+@pytest.mark.slow
 async def test_a_large_command_is_finished_although_its_caller_is_gone(tmp_path: Path) -> None:
     async with running(LocalCluster(tmp_path)) as cluster:
         driver = cluster.drivers[await cluster.leader()]

@@ -30,6 +30,7 @@ def enqueue_large(size_bytes: int) -> bytes:
     ).SerializeToString()
 
 
+@pytest.mark.slow
 async def test_follower_catches_up_though_the_log_is_compacted_faster_than_a_transfer(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -67,6 +68,7 @@ async def test_follower_catches_up_though_the_log_is_compacted_faster_than_a_tra
         assert len(opened) <= 3
 
 
+@pytest.mark.slow
 async def test_large_entries_do_not_stay_in_memory_by_their_number(tmp_path: Path) -> None:
     """Ten thousand entries of a megabyte would be ten gigabytes."""
     cluster = LocalCluster(tmp_path)

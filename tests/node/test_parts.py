@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Sequence
 
 import pytest
@@ -13,7 +14,7 @@ from gaia_grpc.node.loop import writer as writer_module
 from gaia_grpc.node.loop.writer import LogWriter
 from gaia_grpc.node.topics import TopicBoard
 from gaia_grpc.raft.types import Entry, Index, WriteBatch
-from gaia_grpc.storage.memory import MemoryLog
+from tests.support.memory_log import MemoryLog
 from tests.support.patience import PATIENCE_S
 
 
@@ -50,10 +51,10 @@ def test_log_time_keeps_what_is_less_than_a_millisecond() -> None:
     assert log_clock.advance_ms() == 1_500
 
 
-def test_system_clock_goes_forward() -> None:
+def test_system_clock_tells_the_time_of_the_system() -> None:
     clock = SystemClock()
-    assert clock.monotonic_ns() <= clock.monotonic_ns()
-    assert clock.wall_ms() > 1_700_000_000_000
+    assert time.monotonic_ns() <= clock.monotonic_ns() <= time.monotonic_ns()
+    assert time.time_ns() // 1_000_000 <= clock.wall_ms() <= time.time_ns() // 1_000_000
 
 
 async def test_topic_wakes_only_its_own_waiters() -> None:

@@ -100,6 +100,7 @@ async def disturb(cluster: LocalCluster, history: History, random: Random, round
                 await cluster.start(name)
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("seed", [1, 2])
 async def test_read_sees_all_that_was_acknowledged_before_it(tmp_path: Path, seed: int) -> None:

@@ -52,6 +52,7 @@ def others(cluster: LocalCluster, *names: str) -> list[str]:
     return [name for name in sorted(cluster.drivers) if name not in names]
 
 
+@pytest.mark.slow
 async def test_peer_is_added_by_a_follower_and_promoted_under_load(tmp_path: Path) -> None:
     cluster = LocalCluster(tmp_path)
     cluster.storage = SMALL
@@ -170,6 +171,7 @@ async def test_b25_no_change_before_the_leader_has_committed_in_its_term(tmp_pat
             assert voters(cluster, name) == ["n1", "n2", "n3"]
 
 
+@pytest.mark.slow
 async def test_b25_partition_kill_and_removal_in_quick_succession(tmp_path: Path) -> None:
     """Whichever comes first, no acknowledged write is lost."""
     async with running(LocalCluster(tmp_path)) as cluster, writing(cluster) as writer:
@@ -225,6 +227,7 @@ async def test_joiner_that_is_killed_in_mid_install_goes_on_after_its_restart(
         assert [member.node_id for member in change.members if member.voter][-1] == "n4"
 
 
+@pytest.mark.slow
 async def test_b25_learner_that_answers_but_lags_is_given_no_vote(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -293,6 +296,7 @@ def names_of_members(cluster: LocalCluster, name: str) -> list[str]:
     return [member.node_id for member in cluster.drivers[name].status().members]
 
 
+@pytest.mark.slow
 async def test_learner_that_does_not_come_up_stays_one_and_costs_no_quorum(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -47,6 +47,7 @@ async def fall_behind(cluster: LocalCluster, name: str, leader: str) -> int:
     return core.last_index
 
 
+@pytest.mark.slow
 async def test_restore_that_ends_while_a_newer_snapshot_is_written_is_not_put_in_place(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -127,6 +128,7 @@ def count_of(kind: type) -> int:
     return sum(type(each) is kind for each in gc.get_objects())
 
 
+@pytest.mark.slow
 def test_replaced_state_goes_in_slices_and_leaves_nothing_for_the_collector() -> None:
     """Its tables refer to each other; a collection of 100,000 tasks stops the loop for 0.2 s."""
     twin, kept = grown(3_000), grown(3_000)

@@ -64,6 +64,7 @@ async def test_b26_peer_that_lags_hears_a_leader_whose_machine_was_replaced(
         assert cluster.drivers[late].status().leader_id == reused
 
 
+@pytest.mark.slow
 async def test_b26_five_peers_lagging_one_follows_a_replaced_leader_while_the_old_machine_lives(
     tmp_path: Path,
 ) -> None:

@@ -30,7 +30,6 @@ from gaia_grpc.transport.api import (
     ForwardFailure,
     ReadIndexGrant,
 )
-from gaia_grpc.transport.memory import MemoryTransport
 from tests.support.local_cluster import (
     FAST,
     LocalCluster,
@@ -41,6 +40,7 @@ from tests.support.local_cluster import (
     running,
     until,
 )
+from tests.support.memory_transport import MemoryTransport
 from tests.support.patience import PATIENCE_S
 
 COMMAND = change_setting("task.max_retries", "4", "r1")

@@ -118,6 +118,7 @@ async def test_b18_peer_restarts_from_its_snapshot_and_the_log_behind_it(tmp_pat
         await cluster.agree()
 
 
+@pytest.mark.slow
 async def test_whole_cluster_restarts_from_snapshots(tmp_path: Path) -> None:
     async with running(snapshotting(tmp_path)) as cluster:
         leader = await cluster.leader()
@@ -135,6 +136,7 @@ async def test_whole_cluster_restarts_from_snapshots(tmp_path: Path) -> None:
         await cluster.agree()
 
 
+@pytest.mark.slow
 async def test_lagging_follower_is_brought_back_by_a_snapshot_while_writes_go_on(
     tmp_path: Path,
 ) -> None:
@@ -152,6 +154,7 @@ async def test_lagging_follower_is_brought_back_by_a_snapshot_while_writes_go_on
         await writer.more(20)
 
 
+@pytest.mark.slow
 async def test_follower_that_was_cut_off_gets_a_snapshot_without_a_restart(tmp_path: Path) -> None:
     """Callers that wait for a topic wake up, although no entry touched it here."""
     async with running(snapshotting(tmp_path)) as cluster:
@@ -242,6 +245,7 @@ CRASH_POINTS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("step", "when"), CRASH_POINTS)
 async def test_b18_crash_between_apply_and_snapshot_skips_and_repeats_nothing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, step: str, when: str

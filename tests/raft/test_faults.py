@@ -19,8 +19,8 @@ from gaia_grpc.raft.messages import (
     VoteResponse,
 )
 from gaia_grpc.raft.types import Entry, HardState, Index, NodeId, Restored, Term
-from gaia_grpc.storage.memory import MemoryLog
 from tests.support.cluster import Cluster, Peer, config, entry, log_of, names, restored
+from tests.support.memory_log import MemoryLog
 
 N1, N2, N3 = names(3)
 

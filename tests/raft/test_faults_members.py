@@ -13,8 +13,8 @@ from gaia_grpc.errors import (
 from gaia_grpc.raft.effects import RoleName
 from gaia_grpc.raft.messages import AppendRequest, AppendResponse, Envelope, TimeoutNow
 from gaia_grpc.raft.types import EntryKind, Index, NodeId, Term
-from gaia_grpc.storage.memory import MemoryLog
 from tests.support.cluster import Cluster, Peer, config, configuration, entry, names, restored
+from tests.support.memory_log import MemoryLog
 
 N1, N2, N3, N4, N5 = names(5)
 

@@ -22,7 +22,6 @@ from gaia_grpc.raft.messages import (
 )
 from gaia_grpc.raft.quorum import majority
 from gaia_grpc.raft.types import Index, NodeId, Term
-from gaia_grpc.storage.memory import MemoryLog
 from tests.support.cluster import (
     Cluster,
     Peer,
@@ -32,6 +31,7 @@ from tests.support.cluster import (
     names,
     restored,
 )
+from tests.support.memory_log import MemoryLog
 
 N1, N2, N3, N4 = names(4)
 

@@ -21,7 +21,6 @@ from gaia_grpc.raft.types import (
     SnapshotMeta,
     Term,
 )
-from gaia_grpc.storage.memory import MemoryLog
 from tests.support.cluster import (
     Cluster,
     Peer,
@@ -33,6 +32,7 @@ from tests.support.cluster import (
     names,
     restored,
 )
+from tests.support.memory_log import MemoryLog
 
 N1, N2, N3 = names(3)
 FOUR = configuration(["n1", "n2", "n3"], ["n4"])

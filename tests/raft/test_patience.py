@@ -8,8 +8,8 @@ import pytest
 
 from gaia_grpc.raft.patience import CALM_TIMEOUTS, MOST, Patience
 from gaia_grpc.raft.types import NodeId
-from gaia_grpc.storage.memory import MemoryLog
 from tests.support.cluster import Cluster, Peer, config
+from tests.support.memory_log import MemoryLog
 
 STALL_TICKS = 25
 """Longer than any election timeout of these clusters."""
@@ -48,6 +48,7 @@ def stall_leader(cluster: Cluster) -> None:
                     peer.settle()
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("seed", range(5))
 def test_a_leader_that_stalls_again_and_again_costs_few_elections(seed: int) -> None:

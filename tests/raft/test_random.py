@@ -15,9 +15,9 @@ from gaia_grpc.errors import ConfigurationRefusedError, InvalidArgumentError, No
 from gaia_grpc.raft.effects import RoleName
 from gaia_grpc.raft.messages import AppendRequest, Envelope, SnapshotRequest
 from gaia_grpc.raft.types import Entry, Index, NodeId
-from gaia_grpc.storage.memory import MemoryLog
 from tests.support.checkers import SafetyChecker
 from tests.support.cluster import Cluster, Peer, configuration, make_config, names
+from tests.support.memory_log import MemoryLog
 
 RUNS = 30
 STEPS = 400
@@ -213,6 +213,7 @@ class Run:
         )
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("seed", range(RUNS))
 def test_a_random_run_is_safe_and_comes_to_rest(seed: int) -> None:

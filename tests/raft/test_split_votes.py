@@ -6,8 +6,8 @@ from collections.abc import Callable
 
 from gaia_grpc.raft.effects import RoleName
 from gaia_grpc.raft.types import Term
-from gaia_grpc.storage.memory import MemoryLog
 from tests.support.cluster import Cluster, Peer, config, names
+from tests.support.memory_log import MemoryLog
 
 ALIKE = 6
 """Number of equal draws of the two candidates: three elections."""

@@ -303,6 +303,7 @@ async def test_a_data_directory_that_can_not_be_written(tmp_path: Path) -> None:
     (config,) = make_configs(tmp_path)
     error = await refused(replace(config, data_dir=str(tmp_path / "file" / "n1")))
     assert isinstance(error, StartupError)
+    assert str(tmp_path / "file" / "n1") in error.message
 
 
 async def test_a_data_directory_in_use(tmp_path: Path) -> None:

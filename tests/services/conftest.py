@@ -29,7 +29,8 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if "log_name" in metafunc.fixturenames:
         only = metafunc.definition.get_closest_marker("twin_only")
         # The services run the same lines over each log, so one of them counts these.
-        others = [pytest.param(name, marks=pytest.mark.uncounted) for name in LOGS[1:]]
+        marks = [pytest.mark.uncounted, pytest.mark.slow]
+        others = [pytest.param(name, marks=marks) for name in LOGS[1:]]
         metafunc.parametrize("log_name", LOGS[:1] if only else [LOGS[0], *others])
 
 

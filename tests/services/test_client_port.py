@@ -57,6 +57,7 @@ async def call_raw(peer: ServedPeer, method: MethodDescriptor, data: bytes) -> F
     return await failure_of(channel.unary_unary(path)(data, timeout=TIMEOUT_S))
 
 
+@pytest.mark.slow
 @pytest.mark.twin_only  # no log is asked
 @pytest.mark.parametrize("method", METHODS, ids=lambda method: method.full_name)
 async def test_malformed_protobuf_is_refused_by_every_method(
@@ -374,6 +375,7 @@ async def test_clients_beyond_the_limit_of_open_files_are_refused(
         assert await check_health(peer) == SERVING
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 async def test_a_crowd_that_comes_at_once_is_served(serve: Serve) -> None:
     """By default gRPC cancels some calls without details if 1,000 arrive at once."""

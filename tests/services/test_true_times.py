@@ -196,6 +196,7 @@ async def test_task_retry_jitter_shortens_each_wait_by_up_to_its_share(serve: Se
     assert len(set(waits_ms)) > count // 2
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("ageing", ["60s", "0ms"])
 async def test_task_of_low_priority_is_overtaken_for_four_minutes_at_most(

@@ -215,6 +215,7 @@ async def test_a_silent_watch_tells_how_far_it_is(peer: ServedPeer) -> None:
     watch.cancel()
 
 
+@pytest.mark.slow
 async def test_a_slow_watcher_is_closed_with_its_cursor_and_slows_nobody(serve: Serve) -> None:
     options = [
         ("grpc.http2.lookahead_bytes", 65_536),
@@ -245,6 +246,7 @@ async def test_a_slow_watcher_is_closed_with_its_cursor_and_slows_nobody(serve: 
         watch.cancel()
 
 
+@pytest.mark.slow
 async def test_a_burst_of_1_000_completions_is_told_whole(peer: ServedPeer) -> None:
     ids = await enqueue(peer, 1_000)
     session = await peer.register(max_concurrent_tasks=1_000)

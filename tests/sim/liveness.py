@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING
 
 from gaia_grpc.errors import NotLeaderError
 from gaia_grpc.raft.types import EntryId
-from gaia_grpc.transport.memory import NetworkFaults
 from tests.sim.clients import propose_noop
 from tests.sim.identity import name_of
 from tests.sim.peer import SimPeer
 from tests.support.checkers import require
+from tests.support.memory_transport import NetworkFaults
 
 if TYPE_CHECKING:
     from tests.sim.simulation import Simulation

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from random import Random
 
-from gaia_grpc.transport.memory import NetworkFaults
+from tests.support.memory_transport import NetworkFaults
 
 
 @dataclass(frozen=True)

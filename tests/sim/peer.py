@@ -28,10 +28,10 @@ from gaia_grpc.raft.types import (
     WriteBatch,
 )
 from gaia_grpc.storage.api import SnapshotWriter
-from gaia_grpc.storage.memory import MemoryLog, MemorySnapshotStore
 from tests.sim.identity import Membership, decoder_for, membership, name_of
 from tests.sim.machine import Machine
 from tests.sim.options import Options
+from tests.support.memory_log import MemoryLog, MemorySnapshotStore
 
 Draw = Callable[[int, int], int]
 

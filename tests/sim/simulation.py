@@ -30,7 +30,6 @@ from gaia_grpc.raft.types import (
     Restored,
     Term,
 )
-from gaia_grpc.transport.memory import MemoryNetwork
 from tests.sim import describing
 from tests.sim.clients import Clients
 from tests.sim.cuts import Cuts
@@ -43,6 +42,7 @@ from tests.sim.operator import Operator
 from tests.sim.options import Options
 from tests.sim.peer import SimPeer
 from tests.sim.transfers import Transfers
+from tests.support.memory_transport import MemoryNetwork
 
 RECENT_EVENTS = 60
 """Number of events of the trace that are shown with a failure."""

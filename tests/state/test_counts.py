@@ -44,6 +44,7 @@ def test_alerts_are_counted_while_they_are_open() -> None:
     assert set(by_kind(counts(lesson).student_alerts).values()) == {0}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_sessions_and_the_longest_wait_are_those_of_the_lists(seed: int) -> None:
     log = busy_log(seed)

@@ -31,6 +31,7 @@ def run(**environment: str) -> str:
     return done.stdout
 
 
+@pytest.mark.slow
 def test_hash_seed_time_zone_and_locale_change_nothing() -> None:
     first = run(PYTHONHASHSEED="0", TZ="UTC", LC_ALL="C")
     second = run(PYTHONHASHSEED="4711", TZ="Asia/Kathmandu", LC_ALL="C.UTF-8", PYTHONUTF8="1")
@@ -47,6 +48,7 @@ def replayed(log: Log) -> StateMachine:
     return twin
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_queries_between_the_entries_leave_no_trace(seed: int) -> None:
     # Only the first machine answers queries meanwhile.

@@ -1,6 +1,6 @@
-"""Defects of an earlier system, by their numbers, checked on one state machine.
+"""Common defects of task queues and session registries, checked on one state machine.
 
-The defects of processes (8-10, and 12, 13 and 24 on real peers) are in tests/e2e/test_defects.py.
+Those that need real peers are in tests/e2e/test_defects.py.
 """
 
 from __future__ import annotations

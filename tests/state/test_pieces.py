@@ -139,6 +139,7 @@ def test_below_its_feature_level_a_piece_is_refused() -> None:
     assert tasks(log) == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(20))
 def test_whatever_happens_each_command_is_applied_once(seed: int) -> None:
     """Leaders change between pieces, callers repeat their requests, and a follower restarts from

@@ -60,6 +60,7 @@ def versions() -> list[str]:
     return [f"protobuf=={version}" for version in dict.fromkeys(newer)]
 
 
+@pytest.mark.slow
 def test_each_version_of_protobuf_gives_the_same_hashes(tmp_path: Path) -> None:
     _, *expected = replay()
     tried = {}

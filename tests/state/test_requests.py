@@ -117,6 +117,7 @@ def test_commands_without_an_id_keep_nothing() -> None:
     assert log.stats().enqueued_total == 5
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize(("level", "keeps_up"), [(FEATURE_LEVEL, True), (6, False)])
 def test_outcomes_are_dropped_as_fast_as_they_come(level: int, keeps_up: bool) -> None:

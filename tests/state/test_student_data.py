@@ -251,6 +251,7 @@ def busy(seed: int) -> Lesson:
     return lesson
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("seed", range(4))
 def test_snapshots_around_deletions(seed: int) -> None:

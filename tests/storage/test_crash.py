@@ -70,6 +70,7 @@ def check(path: Path, at_least: int, at_most: int) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_kill_9_amid_writes_keeps_every_acknowledged_one(tmp_path: Path) -> None:
     """Hard state and entries survive alike, over several lives of one directory."""
     seen = 0
@@ -118,6 +119,7 @@ needs_strace = pytest.mark.skipif(
 )
 
 
+@pytest.mark.slow
 @needs_strace
 @pytest.mark.parametrize(
     ("call", "number"),
@@ -140,6 +142,7 @@ def test_b23_a_failed_fsync_ends_the_process_without_an_acknowledgement(
     check(path, acknowledged(child.stdout), acknowledged(child.stdout) + 1)
 
 
+@pytest.mark.slow
 @needs_strace
 @pytest.mark.parametrize("number", [1, 3, 8, 20, 45, 90])
 def test_a_failed_write_is_never_acknowledged(tmp_path: Path, number: int) -> None:
@@ -149,6 +152,7 @@ def test_a_failed_write_is_never_acknowledged(tmp_path: Path, number: int) -> No
     check(path, acknowledged(child.stdout), acknowledged(child.stdout) + 1)
 
 
+@pytest.mark.slow
 @needs_strace
 @pytest.mark.parametrize("number", [2, 9, 21, 46, 91])
 def test_b24_a_full_disk_loses_nothing_and_needs_no_repair(tmp_path: Path, number: int) -> None:
@@ -162,6 +166,7 @@ def test_b24_a_full_disk_loses_nothing_and_needs_no_repair(tmp_path: Path, numbe
     check(path, 40, 40)
 
 
+@pytest.mark.slow
 def test_b24_a_small_file_system_fills_up_and_serves_again(tmp_path: Path) -> None:
     path = tmp_path / "small"
     path.mkdir()

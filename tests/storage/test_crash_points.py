@@ -17,10 +17,10 @@ import pytest
 from gaia_grpc.raft.types import Restored
 from gaia_grpc.storage.api import LogStorage, SnapshotStore
 from gaia_grpc.storage.directory import DataDirectory
-from gaia_grpc.storage.memory import MemoryLog, MemorySnapshotStore
 from gaia_grpc.storage.memory_files import Draw
 from tests.storage.recording import Operation, Replay, record, replayed, strace_works
 from tests.storage.scenario import N1, batch, content, entry, entry_id, meta, receive, steps
+from tests.support.memory_log import MemoryLog, MemorySnapshotStore
 
 SMALL_BYTES = 500
 LARGE_BYTES = 70_000
@@ -123,6 +123,7 @@ needs_strace = pytest.mark.skipif(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @needs_strace
 def test_b20_a_crash_at_every_system_call_of_a_process(tmp_path: Path, directory: Path) -> None:
@@ -137,6 +138,7 @@ def test_b20_a_crash_at_every_system_call_of_a_process(tmp_path: Path, directory
             die(operations, tmp_path / "n1", cut, draw(cut), directory / "copy", expected)
 
 
+@pytest.mark.slow
 @needs_strace
 def test_b20_a_process_kill_at_every_system_call(tmp_path: Path, directory: Path) -> None:
     """The page cache survives, so all written data is there."""

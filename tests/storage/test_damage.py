@@ -117,6 +117,7 @@ def test_undamaged_images_restore_everything(directory: Path) -> None:
         assert outcome(directory / "copy", image) == image.commits[-1]
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("mark", [True, False])
 def test_flips_in_a_database_at_rest(directory: Path, mark: bool) -> None:
@@ -135,6 +136,7 @@ def test_flips_in_a_database_at_rest(directory: Path, mark: bool) -> None:
     assert kept > 50  # free space, which fills most of a page at rest
 
 
+@pytest.mark.slow
 def test_b21_flips_in_the_journal_after_a_kill(directory: Path) -> None:
     """Acknowledged commits follow each damaged frame, except those of the last commit."""
     image = make_image(directory / "n1", clean=False)
@@ -147,6 +149,7 @@ def test_b21_flips_in_the_journal_after_a_kill(directory: Path) -> None:
     assert refused > 100
 
 
+@pytest.mark.slow
 def test_flips_in_the_journal_after_a_power_loss(directory: Path) -> None:
     """Without the mark only the last commit is in doubt."""
     image = make_image(directory / "n1", clean=False)
@@ -156,6 +159,7 @@ def test_flips_in_the_journal_after_a_power_loss(directory: Path) -> None:
         assert got in (None, *image.commits[-2:]), f"acknowledged commits lost at byte {position}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mark", [True, False])
 def test_journals_cut_short(directory: Path, mark: bool) -> None:
     """A torn end is no damage, unless the mark proves that more was acknowledged.

@@ -21,7 +21,7 @@ from gaia_grpc.raft.types import (
     WriteBatch,
 )
 from gaia_grpc.storage.api import LogStorage
-from gaia_grpc.storage.memory import MemoryLog
+from tests.support.memory_log import MemoryLog
 
 
 def entry(term: int, index: int) -> Entry:

@@ -116,6 +116,7 @@ def test_a_restore_that_fails_leaves_nothing(directory: Path) -> None:
     opened.close()
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not strace_works(), reason="strace is not here (or may not trace)")
 def test_b20_a_restore_is_all_or_nothing_at_every_system_call(
     tmp_path: Path, directory: Path

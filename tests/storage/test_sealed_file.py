@@ -47,6 +47,7 @@ def everything(path: Path) -> bytes:
     return file.read(0, file.size_bytes)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "size", [101, FRAME_BYTES - 1, FRAME_BYTES, FRAME_BYTES + 1, 3 * FRAME_BYTES, 200_000]
 )
@@ -78,6 +79,7 @@ def test_a_sealed_frame_can_not_be_written_again(tmp_path: Path) -> None:
         file.write(FRAME_BYTES, b"other")
 
 
+@pytest.mark.slow
 def test_a_cut_or_reordered_file_is_damaged(tmp_path: Path) -> None:
     path = seal(tmp_path, content(4 * FRAME_BYTES))
     whole = path.read_bytes()
@@ -108,6 +110,7 @@ def test_each_flipped_byte_is_found(tmp_path: Path) -> None:
             everything(path)
 
 
+@pytest.mark.slow
 def test_another_passphrase_is_no_damage(tmp_path: Path) -> None:
     path = seal(tmp_path, content(1_000))
     with pytest.raises(StorageError, match="another passphrase") as caught:

@@ -25,7 +25,6 @@ from gaia_grpc.errors import (
 from gaia_grpc.raft.types import HardState, Index, Restored, Term
 from gaia_grpc.storage.directory import DATABASE_NAME, MARK_NAME, SNAPSHOTS_NAME, DataDirectory
 from gaia_grpc.storage.files import SystemFiles
-from gaia_grpc.storage.memory import MemoryLog, MemorySnapshotStore
 from gaia_grpc.storage.memory_files import Hook, os_error
 from gaia_grpc.storage.snapshot_file import BLOCK_BYTES, CRC_BYTES, pack_block
 from gaia_grpc.storage.snapshots import FileSnapshotStore
@@ -43,6 +42,7 @@ from tests.storage.scenario import (
     save,
     steps,
 )
+from tests.support.memory_log import MemoryLog, MemorySnapshotStore
 from tests.support.patience import PATIENCE_S
 
 JOURNAL = f"{DATABASE_NAME}-wal"
@@ -92,6 +92,7 @@ def flipped(data: bytes, step: int) -> Iterator[bytes]:
         yield bytes(changed)
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("mark", [True, False])
 @pytest.mark.parametrize("name", [DATABASE_NAME, JOURNAL])
@@ -275,6 +276,7 @@ def failures(calls: tuple[tuple[str, int, int], ...]) -> list[tuple[str, int]]:
     return [(call, number) for call, last, step in calls for number in range(1, last + 1, step)]
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not strace_works(), reason="strace is not here (or may not trace)")
 @pytest.mark.parametrize(("call", "number"), failures((("fsync", 16, 1), ("fdatasync", 32, 3))))
 def test_b23_a_failed_fsync_ends_a_process_that_snapshots(

@@ -54,6 +54,7 @@ def test_all_kinds_of_values_come_back(directory: Path) -> None:
     again.close()
 
 
+@pytest.mark.slow
 @settings(max_examples=25, deadline=None)
 @given(
     st.lists(

@@ -18,7 +18,6 @@ from gaia_grpc.errors import (
 from gaia_grpc.raft.types import HardState, Index, Restored, Term
 from gaia_grpc.storage.api import IncomingSnapshot, LogStorage, SnapshotStore
 from gaia_grpc.storage.directory import DataDirectory
-from gaia_grpc.storage.memory import MemoryLog, MemorySnapshotStore
 from tests.storage.scenario import (
     N1,
     batch,
@@ -32,6 +31,7 @@ from tests.storage.scenario import (
     save,
     steps,
 )
+from tests.support.memory_log import MemoryLog, MemorySnapshotStore
 
 STATE = HardState(Term(1), N1, Index(3))
 

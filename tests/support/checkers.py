@@ -29,8 +29,8 @@ from gaia_grpc.raft.types import (
     Restored,
     WriteBatch,
 )
-from gaia_grpc.storage.memory import MemoryLog
 from tests.support.cluster import decode_members
+from tests.support.memory_log import MemoryLog
 
 
 class ViolationError(AssertionError):

@@ -25,7 +25,7 @@ from gaia_grpc.raft.types import (
     Term,
     WriteBatch,
 )
-from gaia_grpc.storage.memory import MemoryLog
+from tests.support.memory_log import MemoryLog
 
 
 def names(count: int) -> tuple[NodeId, ...]:

@@ -27,7 +27,7 @@ from gaia_grpc.node.loop.engine import Engine
 from gaia_grpc.raft.effects import RoleName
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.storage.directory import DataDirectory
-from gaia_grpc.transport.memory import MemoryHub, MemoryNetwork
+from tests.support.memory_transport import MemoryHub, MemoryNetwork
 from tests.support.patience import PATIENCE_S
 
 FAST = ConsensusConfig(

@@ -31,9 +31,9 @@ from gaia_grpc.raft.messages import (
     VoteResponse,
 )
 from gaia_grpc.raft.types import Entry, NodeId, SnapshotMeta, WriteBatch
-from gaia_grpc.storage.memory import MemoryLog
 from tests.support.cluster import Cluster, Peer, make_config, names, restored
 from tests.support.datadriven import Command, TraceError
+from tests.support.memory_log import MemoryLog
 
 
 def show_entries(entries: tuple[Entry, ...]) -> str:

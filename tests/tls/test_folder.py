@@ -219,6 +219,7 @@ def test_files_that_do_not_fit_are_refused_with_their_name(
         opened()
 
 
+@pytest.mark.slow
 def test_only_secure_peers_load_cryptography() -> None:
     code = "import gaia_grpc.server.process, gaia_grpc.client, gaia_grpc.cli.main, sys; "
     code += "sys.exit('cryptography' in sys.modules)"

@@ -265,6 +265,7 @@ asyncio.run(main())
 """
 
 
+@pytest.mark.slow
 async def test_a_killed_leader_is_reported_at_once_and_a_paused_one_is_not(
     cluster: Cluster,
 ) -> None:

@@ -21,7 +21,7 @@ from gaia_grpc.transport.api import (
     InboundHandler,
     PeerTransport,
 )
-from gaia_grpc.transport.memory import MemoryHub, MemoryNetwork, MemoryTransport, NetworkFaults
+from tests.support.memory_transport import MemoryHub, MemoryNetwork, MemoryTransport, NetworkFaults
 from tests.support.patience import PATIENCE_S
 from tests.transport.snapshots import META, Snapshots
 

@@ -14,8 +14,8 @@ from gaia_grpc.errors import SnapshotRefusedError, StorageFullError, Unavailable
 from gaia_grpc.raft.messages import Envelope, SnapshotRequest
 from gaia_grpc.raft.types import NodeId, SnapshotMeta, Term
 from gaia_grpc.transport.api import InboundHandler, PeerTransport
-from gaia_grpc.transport.memory import MemoryHub, MemoryNetwork
 from gaia_grpc.transport.options import TransportOptions
+from tests.support.memory_transport import MemoryHub, MemoryNetwork
 from tests.transport.peers import WAIT_S, Cluster, Recorder
 from tests.transport.snapshots import META, NEWER, Sink
 
@@ -387,6 +387,7 @@ async def test_a_changed_snapshot_is_not_glued_to_the_old_one(trio: Trio) -> Non
     assert trio.b.installed == [(A, Term(4), NEWER, CONTENT[::-1])]
 
 
+@pytest.mark.slow
 async def test_a_file_that_is_shorter_than_it_says_fails(trio: Trio) -> None:
     trio.a.content = CONTENT
 

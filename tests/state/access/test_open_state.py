@@ -5,6 +5,8 @@ from __future__ import annotations
 import hashlib
 import random
 
+import pytest
+
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import whole
 
@@ -46,6 +48,7 @@ def fingerprint(level: int) -> tuple[str, str]:
     return found[1].hex()[:16], hashlib.sha256(whole(machine)).hexdigest()[:16]
 
 
+@pytest.mark.slow
 def test_36_an_open_state_is_the_same_as_before_there_were_principals() -> None:
     # The last version without them gave these.
     assert fingerprint(7) == ("41131a067eb87d0f", "15d21d5ec1c6c701")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from gaia_grpc.state.alerts import app_rates
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.state.metrics.lessons import Lesson
@@ -53,6 +55,7 @@ def test_hints_count_as_errors_do() -> None:
     assert found["a"] < 0.1 < found["b"]
 
 
+@pytest.mark.slow
 def test_a_rate_is_bounded_and_needs_outcomes() -> None:
     lesson = Lesson()
     work(lesson, "only-right", "o", minutes=120)

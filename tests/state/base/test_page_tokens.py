@@ -17,6 +17,7 @@ from gaia_grpc.state.base.refusal import Refused
 LIST = task_pb2.ListTasksRequest(task_type="grade")
 
 
+@pytest.mark.slow
 @given(st.text(min_size=1, max_size=200))
 def test_a_token_brings_its_key_back(key: str) -> None:
     key = key.encode("utf-8", "ignore").decode() or "k"

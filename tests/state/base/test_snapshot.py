@@ -55,6 +55,7 @@ def machine_of(entries: Entries) -> StateMachine:
     return machine
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 def test_the_busy_log_meets_what_snapshots_must_keep() -> None:
     sections: dict[str, int] = {}
@@ -111,6 +112,7 @@ def records(data: bytes) -> list[snapshot_pb2.SnapshotRecord]:
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("name", LOGS)
 @pytest.mark.parametrize("seed", range(3))
@@ -124,6 +126,7 @@ def test_a_snapshot_is_what_it_was_at_its_index_whatever_is_applied(name: str, s
     assert count >= 4
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("name", LOGS)
 @pytest.mark.parametrize("seed", range(3))
@@ -134,6 +137,7 @@ def test_a_snapshot_may_be_taken_as_late_as_one_likes(name: str, seed: int) -> N
         assert check_frozen(entries, begin_at, lambda: 0) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("name", LOGS)
 @pytest.mark.parametrize("seed", range(3))
@@ -143,6 +147,7 @@ def test_a_restored_machine_goes_on_as_the_other_does(name: str, seed: int) -> N
         check_restored(entries, begin_at)
 
 
+@pytest.mark.slow
 def test_a_restored_machine_gives_the_same_snapshot_at_each_index() -> None:
     entries = busy_log(9, 80).entries
     machine = StateMachine()
@@ -217,6 +222,7 @@ def test_an_empty_machine_has_a_snapshot() -> None:
     check_equal(StateMachine(), twin)
 
 
+@pytest.mark.slow
 def test_hash_seeds_change_no_byte_of_a_snapshot() -> None:
     program = (
         "import hashlib, sys\n"

@@ -65,6 +65,7 @@ def test_bytes_may_come_in_any_pieces() -> None:
         assert whole(restored(data, cut)) == data
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 def test_each_cut_is_noticed() -> None:
     data = small()
@@ -75,6 +76,7 @@ def test_each_cut_is_noticed() -> None:
             decoder.finish()
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 def test_each_flipped_bit_is_noticed() -> None:
     data = small()

@@ -63,4 +63,4 @@ SnapshotComparison.TestCase.settings = settings(
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.filter_too_much],
 )
-TestSnapshotComparison = pytest.mark.uncounted(SnapshotComparison.TestCase)
+TestSnapshotComparison = pytest.mark.slow(pytest.mark.uncounted(SnapshotComparison.TestCase))

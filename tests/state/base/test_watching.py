@@ -75,6 +75,7 @@ def without_heartbeat(records: dict[str, Any]) -> dict[str, Any]:
     return bare
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("kept", [5, 10_000])
 @settings(max_examples=15, deadline=None)
@@ -112,6 +113,7 @@ def test_a_watch_replayed_is_the_list(kept: int, seed: int, pace_seed: int) -> N
             assert [at for _, at in watcher.changes] == sorted(at for _, at in watcher.changes)
 
 
+@pytest.mark.slow
 @settings(max_examples=15, deadline=None)
 @given(seed=st.integers(0, 3), at=st.floats(0.2, 0.9), back=st.integers(0, 40))
 def test_a_watch_goes_on_at_another_peer_that_came_out_of_a_snapshot(
@@ -215,6 +217,7 @@ def test_a_session_that_takes_or_ends_a_task_changed() -> None:
     assert watcher.held == {}
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 def test_one_change_among_100_000_tasks_costs_a_few_records(
     monkeypatch: pytest.MonkeyPatch,

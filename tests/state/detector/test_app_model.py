@@ -180,6 +180,7 @@ def test_an_estimate_a_minute_waits_for_its_outcome() -> None:
     assert Level.unpack(level.pack(), level.pack_estimates()) == level
 
 
+@pytest.mark.slow
 def test_sums_that_move_on_equal_those_made_anew() -> None:
     draw = random.Random(5)
     window, known, clock_ms = StudentWindow(), [], 400_000

@@ -48,12 +48,14 @@ def alerts_of(traces: list[list[Sample]], lesson: Lesson) -> list[alert_pb2.Aler
             return found
 
 
+@pytest.mark.slow
 def test_f8_normal_traces_raise_nothing() -> None:
     draw = random.Random(8)
     lesson = Lesson()
     assert alerts_of([normal(draw, lesson.now_ms) for _ in range(TRACES)], lesson) == []
 
 
+@pytest.mark.slow
 def test_f8_false_positives_on_noisy_traces() -> None:
     draw = random.Random(9)
     lesson = Lesson()
@@ -65,6 +67,7 @@ def test_f8_false_positives_on_noisy_traces() -> None:
     assert (len(found), len(pushed)) == (66, 0)
 
 
+@pytest.mark.slow
 def test_every_injected_burst_is_found() -> None:
     """At least 5 errors within a minute, in any order, amid normal work."""
     draw = random.Random(10)

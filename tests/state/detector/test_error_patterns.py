@@ -85,6 +85,7 @@ EVENTS = st.lists(
 )
 
 
+@pytest.mark.slow
 @given(EVENTS)
 def test_a_finding_equals_its_definition(events: list[Event]) -> None:
     with_error = [*events, ("error", 100, MICRO)]

@@ -125,6 +125,7 @@ def test_counting_patterns_equal_their_definition(events: list[Event]) -> None:
         assert (finding.severity, finding.pattern, finding.hold_until_ms) == expected
 
 
+@pytest.mark.slow
 @given(EVENTS, st.randoms())
 def test_the_worst_found_does_not_depend_on_the_order(
     events: list[Event], shuffle: random.Random

@@ -159,6 +159,7 @@ def test_a_packed_machine_goes_on_as_it_would_have(looks: list[tuple[int, Seen]]
         assert state == restored
 
 
+@pytest.mark.slow
 @given(LOOKS)
 def test_it_never_rises_without_need_nor_falls_in_less_than_a_minute(
     looks: list[tuple[int, Seen]],

@@ -41,6 +41,7 @@ def past_window(parts: list[tuple[str, list[tuple[int, int]], bool]]) -> PastWin
     return window
 
 
+@pytest.mark.slow
 @given(st.lists(st.tuples(TYPES, METRICS, st.booleans()), max_size=6), st.integers(0, 300))
 def test_a_window_comes_back_as_it_was(
     parts: list[tuple[str, list[tuple[int, int]], bool]], number: int

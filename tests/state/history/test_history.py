@@ -194,6 +194,7 @@ def test_packing_changes_no_answer() -> None:
     assert len(kept(lesson).packed) >= 3
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 def test_students_are_packed_at_times_of_their_own_and_few_in_one_command() -> None:
     lesson = Lesson()
@@ -216,6 +217,7 @@ def test_students_are_packed_at_times_of_their_own_and_few_in_one_command() -> N
     assert len([each for each in steps if each]) >= 4
 
 
+@pytest.mark.slow
 def test_a_command_packs_little_more_than_it_brings(monkeypatch: pytest.MonkeyPatch) -> None:
     """Students who all return at once after a break are packed over several commands."""
     monkeypatch.setattr(history, "PACKED_A_COMMAND", 1_000)
@@ -391,6 +393,7 @@ def test_a_grid_forgets_the_oldest_of_too_many_changes() -> None:
     assert floors[MAX_CHANGES:] == [1_000, 2_000, 3_000]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lengths", [["1s", "5m", "10s"], ["1h", "1s", "1h"], ["7s", "13m", "2m"]])
 def test_no_metric_is_lost_or_doubled_where_the_length_changes(lengths: list[str]) -> None:
     lesson = Lesson()
@@ -478,6 +481,7 @@ def long_lesson() -> Lesson:
     return lesson
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 def test_a_snapshot_taken_while_windows_are_packed_is_that_of_its_index() -> None:
     lesson = long_lesson()
@@ -485,6 +489,7 @@ def test_a_snapshot_taken_while_windows_are_packed_is_that_of_its_index() -> Non
         assert check_frozen(lesson.entries, begin, lambda: 1) >= 1
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 def test_a_restored_machine_packs_and_forgets_like_the_one_it_is_of() -> None:
     lesson = long_lesson()

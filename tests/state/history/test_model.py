@@ -176,6 +176,7 @@ def pages(lesson: Lesson, ask: dict[str, Any]) -> list[metrics_pb2.HistoryWindow
             return windows
 
 
+@pytest.mark.slow
 @settings(max_examples=120, deadline=None)
 @given(st.lists(STEPS, min_size=1, max_size=30))
 def test_windows_and_history_are_what_an_oracle_says(steps: list[Any]) -> None:
@@ -212,6 +213,7 @@ def test_a_restored_machine_keeps_the_same_past(steps: list[Any], begin: int) ->
         assert twin.next_due_ms() == run.lesson.machine.next_due_ms()
 
 
+@pytest.mark.slow
 def test_the_oracle_meets_packing_late_data_and_restores(monkeypatch: pytest.MonkeyPatch) -> None:
     """A long log with everything in it, so that the test above can't pass by doing nothing."""
     monkeypatch.setattr(history_snapshot, "PIECE_WINDOWS", 2)
@@ -240,6 +242,7 @@ def test_the_oracle_meets_packing_late_data_and_restores(monkeypatch: pytest.Mon
     assert revisions >= 1
 
 
+@pytest.mark.slow
 def test_nothing_is_cut_off_before_it_is_packed() -> None:
     """With real lengths, students are packed up to a quarter of a window after it closes. Until
     then the rolling window must keep their metrics."""

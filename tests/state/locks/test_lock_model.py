@@ -252,4 +252,4 @@ LockComparison.TestCase.settings = settings(
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.filter_too_much],
 )
-TestLockComparison = pytest.mark.uncounted(LockComparison.TestCase)
+TestLockComparison = pytest.mark.slow(pytest.mark.uncounted(LockComparison.TestCase))

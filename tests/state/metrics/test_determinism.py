@@ -7,6 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from gaia_grpc.state.machine import StateMachine
 from tests.state.metrics.scenario import answers, run
 
@@ -14,6 +16,7 @@ ROOT = Path(__file__).resolve().parents[3]
 TIMEOUT_S = 50
 
 
+@pytest.mark.slow
 def test_any_hash_seed_gives_the_same_state_and_answers() -> None:
     printed = []
     for hash_seed in ("0", "1", "4711"):
@@ -47,6 +50,7 @@ def test_replaying_the_log_gives_the_same_state_and_answers() -> None:
     assert answers(lesson) == first_answers
 
 
+@pytest.mark.slow
 def test_the_scenario_reaches_what_it_is_for() -> None:
     changes = [
         name

@@ -44,6 +44,7 @@ EVENTS = st.lists(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @given(
     st.lists(st.tuples(EVENTS, st.integers(0, 120_000)), min_size=1, max_size=8),
@@ -81,6 +82,7 @@ def test_live_windows_hold_exactly_what_is_young_enough(
         assert entry.rate_per_second == len(values) * 1_000 / WINDOW_MS
 
 
+@pytest.mark.slow
 @given(st.lists(EVENTS, min_size=1, max_size=6), st.randoms())
 def test_any_order_of_batches_gives_the_same_timeline_window(
     batches: list[list[Sample]], shuffle: random.Random

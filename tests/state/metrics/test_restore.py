@@ -202,6 +202,7 @@ class Damage:
         return self.with_frames(self.frames[: place + 1] + self.frames[place:])
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 def test_any_flipped_bit_and_any_missing_end_is_refused() -> None:
     snapshot = damaged_log()

@@ -81,6 +81,7 @@ def check_while_applying(name: str, first: int, records: int, expected: list[byt
     return complete + 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "records"), list(zip(LOGS, cycle((1, 4)), strict=False)))
 def test_a_snapshot_taken_while_commands_are_applied_is_that_of_its_index(
     name: str, records: int
@@ -91,6 +92,7 @@ def test_a_snapshot_taken_while_commands_are_applied_is_that_of_its_index(
         assert check_while_applying(name, first, records, expected) >= 1
 
 
+@pytest.mark.slow
 def test_pieces_of_a_window_that_changes_between_them(monkeypatch: pytest.MonkeyPatch) -> None:
     name = "mixed-1"
     usual = sum(len(snapshot) for _, snapshot in history(name))
@@ -105,6 +107,7 @@ def test_pieces_of_a_window_that_changes_between_them(monkeypatch: pytest.Monkey
         check_while_applying(name, first, 2, expected)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", LOGS)
 def test_a_restored_machine_goes_on_as_if_it_never_was(name: str) -> None:
     entries, seen = log(name), history(name)
@@ -138,6 +141,7 @@ def test_all_that_can_be_asked_is_the_same() -> None:
     assert scenario.answers(lesson) == before
 
 
+@pytest.mark.slow
 def test_the_logs_reach_what_they_are_for() -> None:
     """The tests above need pieces, several timelines, evictions and dropped events."""
     for name in ("mixed-0", "mixed-1", "mixed-2"):
@@ -176,6 +180,7 @@ EVENTS = st.tuples(
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(st.lists(EVENTS, min_size=2, max_size=25), st.data())
 def test_any_log_any_index_any_pace(
@@ -206,6 +211,7 @@ def test_any_log_any_index_any_pace(
     assert whole_snapshot(machine) == whole_snapshot(twin)
 
 
+@pytest.mark.slow
 def test_any_hash_seed_gives_the_same_snapshots() -> None:
     printed = []
     for hash_seed in ("0", "4711"):

@@ -389,6 +389,7 @@ def wide(log: Log) -> list[str]:
     return [root, *middle]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cut", [False, True])
 def test_a_great_fall_takes_several_entries_and_loses_nobody(cut: bool) -> None:
     log = Log()
@@ -410,6 +411,7 @@ def after_more(log: Log, *, cut: bool) -> Log:
     return log
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cut", [False, True])
 def test_many_completions_at_one_instant_unblock_in_slices(cut: bool) -> None:
     log = Log()
@@ -439,6 +441,7 @@ def test_a_requeue_before_its_dependents_heard_of_the_failure_is_none_to_them() 
     assert states(log, root, middle[5], leaf) == ["PENDING", "BLOCKED", "BLOCKED"]
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 def test_a_backlog_worked_off_before_its_time_leaves_the_same_timer_everywhere() -> None:
     log = Log()

@@ -141,6 +141,7 @@ def test_the_nearest_sessions_come_first_and_the_page_is_bounded() -> None:
     assert (answer.total_sessions, answer.eligible_sessions) == (3, 2)
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("seed", range(3))
 def test_what_is_said_is_what_happens(seed: int) -> None:

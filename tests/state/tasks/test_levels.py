@@ -107,6 +107,7 @@ def digest(seed: int) -> str:
     return seen.hexdigest()[:16]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("seed", "expected"), PINNED.items())
 def test_the_queue_of_level_two_is_byte_for_byte_what_it_was(seed: int, expected: str) -> None:
     assert digest(seed) == expected

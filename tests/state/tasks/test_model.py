@@ -426,4 +426,4 @@ QueueComparison.TestCase.settings = settings(
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.filter_too_much],
 )
-TestQueueComparison = pytest.mark.uncounted(QueueComparison.TestCase)
+TestQueueComparison = pytest.mark.slow(pytest.mark.uncounted(QueueComparison.TestCase))

@@ -41,6 +41,7 @@ def filled(pending: int) -> Log:
     return log
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("types", [[], ["type 1"], ["nobody has it"]])
 def test_a_claim_looks_at_as_many_tasks_whatever_is_pending(
     monkeypatch: pytest.MonkeyPatch, types: list[str]
@@ -70,6 +71,7 @@ def test_tasks_that_went_leave_nothing_in_the_index() -> None:
     assert len(index) == 0
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 def test_claiming_from_one_end_keeps_the_other_heaps_small() -> None:
     log = Log()

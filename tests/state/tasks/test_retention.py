@@ -72,6 +72,7 @@ def test_many_that_are_due_at_once_go_in_slices() -> None:
     assert log.stats().cancelled == 0
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("policy", [False, True])
 def test_ten_times_the_bound_leaves_as_many_as_the_bound(policy: bool) -> None:
@@ -95,6 +96,7 @@ def test_ten_times_the_bound_leaves_as_many_as_the_bound(policy: bool) -> None:
         assert retained(log) == ids[-most:]
 
 
+@pytest.mark.slow
 def test_a_task_that_finishes_again_and_again_leaves_no_trail() -> None:
     log = Log(("task.max_finished", "10"))
     task_id = log.enqueue()

@@ -38,6 +38,7 @@ def told(window: metrics_pb2.Aggregate) -> dict[str, int]:
 MARK = st.tuples(st.sampled_from(TYPES), st.integers(1, 500), st.integers(-400_000, MAX_FUTURE_MS))
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @given(
     st.lists(
@@ -79,6 +80,7 @@ def test_live_marks_stand_in_the_window_as_long_as_metrics(
         assert part.completeness == part.count / (part.count + part.omitted_count)
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @given(st.lists(st.lists(MARK, min_size=1, max_size=5), min_size=1, max_size=6), st.randoms())
 def test_any_order_and_any_cut_of_marks_give_the_same_window(
@@ -257,6 +259,7 @@ def busy(seed: int) -> Lesson:
     return lesson
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_snapshots_with_marks(seed: int) -> None:
     lesson = busy(seed)

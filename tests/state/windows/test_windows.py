@@ -82,6 +82,7 @@ def twin(kind: str, metrics: list[Metric], end_ms: int) -> Summary | None:
 # --- series ------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @given(BATCHES)
 def test_a_series_is_sorted_whatever_the_order_of_arrival(batches: list[list[Metric]]) -> None:
@@ -98,6 +99,7 @@ def test_a_few_late_metrics_go_into_a_long_series() -> None:
     assert list(series.values) == list(series.times)
 
 
+@pytest.mark.slow
 @given(BATCHES, st.integers(-10, 3_100))
 def test_cutting_keeps_everything_after_the_cut(batches: list[list[Metric]], cut: int) -> None:
     series = series_of(*batches)
@@ -119,6 +121,7 @@ def test_a_long_series_is_cut_in_large_pieces() -> None:
     assert not series.times
 
 
+@pytest.mark.slow
 @given(BATCHES, st.integers(-10, 3_100), st.integers(-10, 3_100))
 def test_a_range_is_half_open(batches: list[list[Metric]], start: int, end: int) -> None:
     series = series_of(*batches)
@@ -130,6 +133,7 @@ def test_a_range_is_half_open(batches: list[list[Metric]], start: int, end: int)
 # --- windows -----------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @given(st.lists(st.tuples(st.sampled_from("abc"), METRICS.filter(bool)), max_size=10), st.data())
 def test_a_window_equals_its_twin_at_every_end(
     batches: list[tuple[str, list[Metric]]], data: st.DataObject
@@ -144,6 +148,7 @@ def test_a_window_equals_its_twin_at_every_end(
         assert list(window.summaries(end_ms, WINDOW_MS)) == expected
 
 
+@pytest.mark.slow
 @given(st.lists(st.tuples(st.sampled_from("ab"), METRICS.filter(bool)), max_size=8), st.randoms())
 def test_the_order_of_arrival_does_not_matter(
     batches: list[tuple[str, list[Metric]]], shuffle: random.Random

@@ -34,9 +34,9 @@ from gaia_grpc.transport.api import (
     PeerStats,
 )
 from gaia_grpc.transport.links import TaskSet, unbroken
-from gaia_grpc.transport.memory_network import MemoryNetwork, NetworkFaults
 from gaia_grpc.transport.snapshot_intake import IncomingTransfer, SnapshotIntake, SnapshotOffer
 from gaia_grpc.transport.snapshot_outbox import SnapshotOutbox
+from tests.support.memory_network import MemoryNetwork, NetworkFaults
 
 __all__ = ["MemoryHub", "MemoryNetwork", "MemoryTransport", "NetworkFaults"]
 
