@@ -1,4 +1,4 @@
-"""One socket: the protocol gaia.v1, which docs/web-pages.md describes.
+"""One socket: the protocol gaia.v1, which docs/websocket.md describes.
 
 Each subscription is a task that sends by itself. If the browser takes nothing more, `send` waits,
 and so do these tasks: no message piles up, and no other socket notices.

@@ -68,10 +68,12 @@ def test_faults_of_commands_are_noticed() -> None:
         "gaia tasks list --json",
         "make sim SEED=7",
         "gaia peers add ID=A:1",
+        "make proto && pytest",
     ):
         assert not fault_of(good), good
     for bad in ("gaia task", "gaia tasks lst", "gaia tasks list --jsn", "make sym SEED=7"):
         assert fault_of(bad), bad
+        assert fault_of(f"make proto && {bad}") == fault_of(f"{bad} && pytest") == fault_of(bad)
 
 
 def anchors(text: str) -> list[str]:
@@ -92,7 +94,12 @@ def commands(text: str) -> Iterator[str]:
 
 def fault_of(command: str) -> str:
     """The first word that does not exist; empty if all do."""
+    first, _, rest = command.partition(" && ")
+    if rest:
+        return fault_of(first) or fault_of(rest)
     program, *words = shlex.split(command, comments=True)
+    if program not in ("gaia", "make"):
+        return ""
     if program == "make":
         return next((w for w in words if "=" not in w and w not in TARGETS), "")
     found = PROGRAM

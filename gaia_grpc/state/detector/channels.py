@@ -4,7 +4,7 @@ Metrics of any other type are stored and summed up, but are no evidence. windows
 which other words mean a type. A metric adds a whole number to its channel, so the sum is the same
 in any order of arrival.
 
-A new type changes results, so it needs a new feature level: see docs/upgrading.md.
+A new type changes results, so it needs a new feature level: see TESTING.md.
 """
 
 from __future__ import annotations
