@@ -19,6 +19,7 @@ from gaia_grpc.state.metrics.table import MetricsTable
 from gaia_grpc.state.requests.pieces import PieceTable
 from gaia_grpc.state.requests.table import Replay, RequestTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
+from gaia_grpc.state.schools.imports import ImportTable
 from gaia_grpc.state.schools.student_data import StudentDataTable
 from gaia_grpc.state.schools.table import SchoolTable
 from gaia_grpc.state.sessions.table import SessionTable
@@ -70,6 +71,7 @@ def build_tables(context: Context, requests: RequestTable) -> Tables:
             alerts,
             locks,
             classrooms,
+            ImportTable(metrics, histories, alerts, classrooms, access),
             student_data,
             pieces,
             access,

@@ -6,7 +6,7 @@ The state knows each token by its SHA-256 only. So no log, snapshot or backup ho
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right, insort
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -166,6 +166,17 @@ class AccessTable:
         bound = [each for each in self._principals.values() if each.student_id == student_id]
         for known in bound:
             self._remove(known)
+
+    def forget_classrooms(self, classroom_ids: Collection[str]) -> int:
+        """Takes classrooms away from their apps, which keep their tokens; returns from how many."""
+        count = 0
+        for principal_id in self._ids:
+            known = self._principals[principal_id]
+            left = tuple([each for each in known.classroom_ids if each not in classroom_ids])
+            if left != known.classroom_ids:
+                self._store(replace(known, classroom_ids=left))
+                count += 1
+        return count
 
     # --- queries
 

@@ -11,7 +11,7 @@ to a teacher of the student's classroom like any new one.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -36,6 +36,7 @@ from gaia_grpc.state.detector.patterns import (
 )
 from gaia_grpc.state.detector.severity import beside_usual
 from gaia_grpc.state.detector.text import MEDIUM_PUSH_CONFIDENCE, is_pushed
+from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline
 
 TIMER: Final = "alert"
@@ -286,6 +287,18 @@ class EpisodeAlerts:
         """Drops a student's episodes; the store drops the alerts."""
         for episode in self.episodes.all():
             if episode.key[1] == student_id:
+                self.forget(episode)
+
+    def forget_classrooms(self, numbers: Collection[int], windows: Sequence[StudentWindow]) -> None:
+        """Drops the episodes of deleted alerts and windows; the store drops the alerts."""
+        places = {(window.timeline_id, *window.key) for window in windows}
+        for episode in self.episodes.all():
+            if episode.number in numbers:
+                self.forget(episode)
+            elif episode.key[:3] in places:
+                if episode.is_open:
+                    # It is from an earlier window in another classroom, and nothing would end it.
+                    self._close(episode, self._store.clock_ms(episode.key[0]))
                 self.forget(episode)
 
     def forget(self, episode: Episode) -> None:

@@ -10,7 +10,7 @@ An intervention that names an alert also acknowledges it, so the alert is muted 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -190,6 +190,13 @@ class Interventions:
         numbers = [
             number for number, record in self._records.items() if record.student_id == student_id
         ]
+        for number in numbers:
+            self._remove(number)
+        return len(numbers)
+
+    def forget_classrooms(self, classroom_ids: Collection[str]) -> int:
+        """Drops the interventions of classrooms; returns how many."""
+        numbers = [at for at, each in self._records.items() if each.classroom_id in classroom_ids]
         for number in numbers:
             self._remove(number)
         return len(numbers)

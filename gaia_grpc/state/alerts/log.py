@@ -11,7 +11,7 @@ from __future__ import annotations
 from array import array
 from bisect import bisect_left, bisect_right
 from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from heapq import merge
 from typing import Final, TypeAlias
@@ -155,6 +155,11 @@ class ScopeIndex:
         """The order of a scope; callers must not change it."""
         return self._numbers.get(scope, _NOTHING)
 
+    def in_classrooms(self, classroom_ids: Collection[str]) -> list[int]:
+        """The numbers of classrooms on every timeline, ascending."""
+        orders = [order for scope, order in self._numbers.items() if scope[1] in classroom_ids]
+        return sorted([number for order in orders for number in order])
+
     def after(self, selection: Selection, number: int) -> Iterator[int]:
         """Numbers above one, ascending."""
         orders = self._orders(selection)
@@ -248,11 +253,14 @@ class AlertLog:
         return dropped
 
     def erase(self, student_id: str, scope: Scope) -> int:
-        """Empties all events of a student in a timeline and classroom; returns how many."""
+        """Empties all events of a student in a timeline and classroom; returns how many.
+
+        An empty id stands for every student.
+        """
         count = 0
         for sequence in self._index.of(scope):
             event = self.get(sequence)
-            if event is None or event.student_id != student_id:
+            if event is None or not event.student_id or student_id not in ("", event.student_id):
                 continue
             if self._frozen_next <= sequence <= self._frozen_through:
                 self._erased.setdefault(sequence, event)

@@ -7,7 +7,7 @@ change, so that notification.py can keep its counts; they depend on the records 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Final, TypeAlias
 
 from gaia.alert.v1 import alert_pb2
@@ -196,6 +196,16 @@ class AlertStore:
         numbers = [
             number for number, record in self.records.items() if record.student_id == student_id
         ]
+        return self._erase(numbers, student_id), len(numbers)
+
+    def forget_classrooms(self, classroom_ids: Collection[str]) -> int:
+        """Drops the alerts of classrooms as those of a deleted student; returns how many."""
+        numbers = self.index.in_classrooms(classroom_ids)
+        self._erase(numbers, "")
+        return len(numbers)
+
+    def _erase(self, numbers: Sequence[int], student_id: str) -> int:
+        """Drops alerts, and empties the student's events in their classrooms; returns how many."""
         alerts = [self.records[number].message() for number in numbers]
         scopes = sorted({(alert.timeline_id, alert.classroom_id) for alert in alerts})
         events = sum([self.log.erase(student_id, scope) for scope in scopes])
@@ -207,7 +217,7 @@ class AlertStore:
         # Only now, because a new event may push out old ones together with their records.
         for number, alert in zip(numbers, alerts, strict=True):
             self._emit_erased(number, alert)
-        return events, len(numbers)
+        return events
 
     def _emit_erased(self, number: int, alert: alert_pb2.Alert) -> None:
         """Adds an event that makes boards drop the alert; to old clients it reads as resolved."""

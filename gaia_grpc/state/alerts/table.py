@@ -7,7 +7,7 @@ machine's timers (live) and from `advance_timeline` (replays).
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2
@@ -191,6 +191,19 @@ class AlertsTable:
         self._model.forget_student(student_id)
         self._interventions.forget_student(student_id)
         return self._store.forget_student(student_id)
+
+    def forget_classrooms(
+        self, classroom_ids: Collection[str], windows: Sequence[StudentWindow]
+    ) -> tuple[int, int]:
+        """Drops the alerts and interventions of classrooms, and the episodes of their deleted
+        windows; returns how many alerts and interventions."""
+        for window in windows:
+            self._model.forget_window(window)
+        self._episode_alerts.forget_classrooms(
+            set(self._store.index.in_classrooms(classroom_ids)), windows
+        )
+        alerts = self._store.forget_classrooms(classroom_ids)
+        return alerts, self._interventions.forget_classrooms(classroom_ids)
 
     # --- snapshots
 

@@ -126,6 +126,7 @@ LEVEL_8_COMMANDS = (
 LEVEL_10_COMMANDS = ("bundle",)
 LEVEL_11_COMMANDS = ("report_certificate",)
 LEVEL_13_COMMANDS = ("put_school", "close_school")
+LEVEL_14_COMMANDS = ("delete_classroom", "import_classrooms")
 LEVELS: Mapping[str, int] = MappingProxyType(
     {
         **dict.fromkeys(LEVEL_1_COMMANDS, FIRST_LEVEL),
@@ -137,6 +138,7 @@ LEVELS: Mapping[str, int] = MappingProxyType(
         **dict.fromkeys(LEVEL_10_COMMANDS, 10),
         **dict.fromkeys(LEVEL_11_COMMANDS, 11),
         **dict.fromkeys(LEVEL_13_COMMANDS, SCHOOLS_LEVEL),
+        **dict.fromkeys(LEVEL_14_COMMANDS, 14),
     }
 )
 """Name of the command's body -> the level that the cluster must have."""
@@ -198,3 +200,8 @@ def _body_name(command: bytes) -> str:
 # Bounds of a classroom. They are checked before the command is proposed, and again by apply.
 MAX_TEACHERS: Final = 1_000
 MAX_STUDENTS: Final = 10_000
+
+# Bounds of an import, which is applied without a pause. They are checked before it is proposed.
+MAX_IMPORT_CLASSROOMS: Final = 20_000
+"""Enough to delete the most classrooms that a cluster can have, and to create as many."""
+MAX_IMPORT_MEMBERS: Final = 200_000

@@ -17,7 +17,7 @@ from __future__ import annotations
 
 from binascii import crc32
 from bisect import bisect_right
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Final
 
 from gaia_grpc.state.base.context import Context
@@ -281,11 +281,18 @@ class Histories:
 
     def forget_student(self, student_id: str) -> int:
         """Drops a student's records on every timeline; returns how many there were."""
+        return self._forget(lambda history: history.key[0] == student_id)
+
+    def forget_classrooms(self, classroom_ids: Collection[str]) -> int:
+        """Drops the records of students who were last in these classrooms; returns how many."""
+        return self._forget(lambda history: history.classroom_id in classroom_ids)
+
+    def _forget(self, selects: Callable[[KeyHistory], bool]) -> int:
         count = 0
         for past in self._timelines.values():
-            for key in [key for key in past.keys if key[0] == student_id]:
+            for history in list(filter(selects, past.keys.values())):
                 before = past.bytes
-                count += past.forget(past.keys[key])
+                count += past.forget(history)
                 self._count(past, before)
         return count
 

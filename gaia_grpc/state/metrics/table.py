@@ -12,7 +12,7 @@ type of metric and a few list operations a metric, however many students there a
 from __future__ import annotations
 
 from array import array
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -297,9 +297,18 @@ class MetricsTable:
         The sources still remember its batches, so none of them is counted again.
         """
         forgotten = self._timelines.forget_student(student_id)
-        for window in forgotten:
-            self._context.touch(topics.classroom_metrics(window.timeline_id, window.classroom_id))
+        self._touch_classrooms(forgotten)
         return len(forgotten)
+
+    def forget_classrooms(self, classroom_ids: Collection[str]) -> list[StudentWindow]:
+        """Removes the windows of classrooms on every timeline; returns them."""
+        forgotten = self._timelines.forget_classrooms(classroom_ids)
+        self._touch_classrooms(forgotten)
+        return forgotten
+
+    def _touch_classrooms(self, windows: Sequence[StudentWindow]) -> None:
+        for window in windows:
+            self._context.touch(topics.classroom_metrics(window.timeline_id, window.classroom_id))
 
 
 def _result_of(batch: command_pb2.PackedBatch) -> metrics_pb2.BatchResult:

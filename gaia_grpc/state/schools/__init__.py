@@ -2,5 +2,6 @@
 
 table.py          schools that live in this cell; the check of each call that names its school
 classrooms.py     rosters of classrooms
+imports.py        changes many rosters at once; deletes classrooms from all tables
 student_data.py   deletes one student's data from all tables
 """

@@ -14,7 +14,7 @@ from gaia.classroom.v1 import classroom_pb2
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
 
 from gaia_grpc.state.base import page_tokens, refusal, topics
-from gaia_grpc.state.base.commands import MAX_STUDENTS, MAX_TEACHERS
+from gaia_grpc.state.base.commands import MAX_STUDENTS, MAX_TEACHERS, ROSTERS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.base.timestamps import timestamp
@@ -108,13 +108,7 @@ class ClassroomTable:
 
     def put(self, body: command_pb2.PutClassroom) -> command_pb2.CommandResult:
         """Creates a classroom, or replaces it as a whole."""
-        if not body.classroom_id:
-            raise refusal.invalid("classroom_id", "classroom_id is empty")
-        teachers = _members("teacher_ids", body.teacher_ids, MAX_TEACHERS)
-        students = _members("student_ids", body.student_ids, MAX_STUDENTS)
-        return self._put(
-            Classroom(body.classroom_id, body.name, teachers, students, self._context.now_ms)
-        )
+        return self._put(_record(body))
 
     def change(self, body: command_pb2.ChangeClassroom) -> command_pb2.CommandResult:
         """Adds and removes members; all others stay."""
@@ -131,16 +125,15 @@ class ClassroomTable:
             known,
             teacher_ids=_members("add_teacher_ids", sorted(teachers), MAX_TEACHERS),
             student_ids=_members("add_student_ids", sorted(students), MAX_STUDENTS),
-            update_ms=self._context.now_ms,
         )
         return self._put(record)
 
     def _put(self, record: Classroom) -> command_pb2.CommandResult:
         """Stores a classroom if it differs and there is room."""
         known = self._records.get(record.classroom_id)
-        record = replace(record, school_id=self._school_of(known))
-        if known is not None and replace(record, update_ms=known.update_ms) == known:
-            return command_pb2.CommandResult(classroom=known.message())
+        record = self._successor(known, record)
+        if record is known:
+            return command_pb2.CommandResult(classroom=record.message())
         settings = self._context.settings
         if known is None and len(self._ids) >= settings.integer("classroom.max_classrooms"):
             raise refusal.full(
@@ -153,11 +146,69 @@ class ClassroomTable:
                 f"all classrooms together would have {grown} members (classroom.max_members)",
             )
         self._replace(known, record)
+        self._touch(record.classroom_id)
+        return command_pb2.CommandResult(classroom=record.message())
+
+    def import_all(self, items: Sequence[classroom_pb2.ClassroomImport]) -> None:
+        """Creates, replaces and deletes rosters. Raises `Refused` before it changes any."""
+        changes: dict[str, Classroom | None] = {}
+        for item in items:
+            record = _record(item)
+            if record.classroom_id in changes:
+                raise refusal.invalid("classrooms", f"{record.classroom_id!r} is there twice")
+            known = self._records.get(record.classroom_id)
+            _check_expected(item, known)
+            record = self._successor(known, record)
+            changes[record.classroom_id] = None if item.delete else record
+        self._check_room(changes)
+        for classroom_id, changed in changes.items():
+            known = self._records.get(classroom_id)
+            if changed is known:
+                continue
+            if changed is None:
+                self._unlist(self._records.pop(classroom_id))
+                del self._ids[bisect_left(self._ids, classroom_id)]
+            else:
+                self._replace(known, changed)
+            self._touch(classroom_id)
+
+    def _check_room(self, changes: Mapping[str, Classroom | None]) -> None:
+        """Raises `Refused` if the changes together exceed a limit. Deletions make room."""
+        old = [self._records[each] for each in changes if each in self._records]
+        new = [each for each in changes.values() if each is not None]
+        members = sum([each.size for each in new]) - sum([each.size for each in old])
+        for noun, before, growth in (
+            ("classrooms", len(self._ids), len(new) - len(old)),
+            ("members", self._members, members),
+        ):
+            most = self._context.settings.integer(f"classroom.max_{noun}")
+            if growth > 0 and before + growth > most:
+                # Without a time for a retry: no room comes by waiting.
+                raise refusal.refused(
+                    refusal.RESOURCE_EXHAUSTED,
+                    f"TOO_MANY_{noun.upper()}",
+                    f"there would be {before + growth} {noun}, at most {most} are allowed "
+                    f"(classroom.max_{noun})",
+                )
+
+    def _successor(self, known: Classroom | None, record: Classroom) -> Classroom:
+        """Returns the record with its school and time, or `known` if nothing differs."""
+        record = replace(record, school_id=self._school_of(known))
+        if known is not None and replace(record, update_ms=known.update_ms) == known:
+            return known
+        return replace(record, update_ms=self._update_ms(known))
+
+    def _update_ms(self, known: Classroom | None) -> int:
+        """Returns the time of a change. It always grows, so that an import notices each change."""
+        if known is None or self._context.feature_level < ROSTERS_LEVEL:
+            return self._context.now_ms
+        return max(self._context.now_ms, known.update_ms + 1)
+
+    def _touch(self, classroom_id: str) -> None:
         self._context.touch(topics.CLASSROOMS)
         if self._context.secure:
             # A teacher who left the roster must see nothing more.
-            self._context.touch(topics.classroom_metrics("", record.classroom_id))
-        return command_pb2.CommandResult(classroom=record.message())
+            self._context.touch(topics.classroom_metrics("", classroom_id))
 
     def _school_of(self, known: Classroom | None) -> str:
         """Returns the school of a changed classroom. Raises `Refused` if it is another's."""
@@ -185,7 +236,7 @@ class ClassroomTable:
             if known.student_ids[place : place + 1] == (student_id,):
                 students = known.student_ids[:place] + known.student_ids[place + 1 :]
                 self._replace(
-                    known, replace(known, student_ids=students, update_ms=self._context.now_ms)
+                    known, replace(known, student_ids=students, update_ms=self._update_ms(known))
                 )
                 left += 1
         return left
@@ -195,15 +246,19 @@ class ClassroomTable:
         if known is None:
             insort(self._ids, record.classroom_id)
         else:
-            self._members -= known.size
-            for teacher_id in known.teacher_ids:
-                ids = self._by_teacher[teacher_id]
-                del ids[bisect_left(ids, record.classroom_id)]
-                if not ids:
-                    del self._by_teacher[teacher_id]
+            self._unlist(known)
         self._members += record.size
         for teacher_id in record.teacher_ids:
             insort(self._by_teacher.setdefault(teacher_id, []), record.classroom_id)
+
+    def _unlist(self, known: Classroom) -> None:
+        """Takes a record out of the count of members and the lists of its teachers."""
+        self._members -= known.size
+        for teacher_id in known.teacher_ids:
+            ids = self._by_teacher[teacher_id]
+            del ids[bisect_left(ids, known.classroom_id)]
+            if not ids:
+                del self._by_teacher[teacher_id]
 
     # --- Replay
 
@@ -218,12 +273,12 @@ class ClassroomTable:
     def from_stored(
         self, outcome: bytes, command: command_pb2.Command
     ) -> command_pb2.CommandResult:
-        """Returns the classroom as it is now."""
+        """Returns the classroom as it is now; the id alone if it was deleted."""
         del command
         result = command_pb2.CommandResult.FromString(outcome)
-        if not result.HasField("classroom"):
+        record = self._records.get(result.classroom.classroom_id)
+        if record is None:
             return result
-        record = self._records[result.classroom.classroom_id]
         return command_pb2.CommandResult(classroom=record.message())
 
     # --- queries
@@ -305,6 +360,28 @@ class ClassroomTable:
 def _holds(members: tuple[str, ...], member: str) -> bool:
     place = bisect_left(members, member)
     return not member or members[place : place + 1] == (member,)
+
+
+def _record(body: command_pb2.PutClassroom | classroom_pb2.ClassroomImport) -> Classroom:
+    if not body.classroom_id:
+        raise refusal.invalid("classroom_id", "classroom_id is empty")
+    teachers = _members("teacher_ids", body.teacher_ids, MAX_TEACHERS)
+    students = _members("student_ids", body.student_ids, MAX_STUDENTS)
+    return Classroom(body.classroom_id, body.name, teachers, students, 0)
+
+
+def _check_expected(item: classroom_pb2.ClassroomImport, known: Classroom | None) -> None:
+    """Raises `Refused` if the classroom is not as the caller has read it."""
+    found = timestamp(0 if known is None else known.update_ms)
+    if item.HasField("expected_update_time") and item.expected_update_time != found:
+        raise refusal.refused(
+            refusal.FAILED_PRECONDITION,
+            "CLASSROOM_CHANGED",
+            f"the classroom {item.classroom_id!r} has changed since it was read",
+            details={"classroom": item.classroom_id},
+        )
+    if item.delete and known is None:
+        raise refusal.not_found("classroom", item.classroom_id)
 
 
 def _members(field: str, ids: Sequence[str], most: int) -> tuple[str, ...]:

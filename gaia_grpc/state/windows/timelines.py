@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import heapq
 from bisect import bisect_left, bisect_right, insort
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from itertools import chain
 from typing import Final, TypeAlias
 
@@ -240,6 +240,16 @@ class Timelines:
         self.window_count -= len(forgotten)
         # A restored peer has its classrooms in another order.
         return sorted(forgotten, key=lambda window: (window.timeline_id, window.key))
+
+    def forget_classrooms(self, classroom_ids: Collection[str]) -> list[StudentWindow]:
+        """Drops the windows of classrooms on every timeline; returns them in a fixed order."""
+        forgotten: list[StudentWindow] = []
+        for timeline in self._timelines.values():
+            for classroom_id in sorted(timeline.classrooms.keys() & classroom_ids):
+                keys = timeline.classrooms.pop(classroom_id)
+                forgotten += [timeline.windows.pop(key) for key in keys]
+        self.window_count -= len(forgotten)
+        return forgotten
 
     # --- snapshots
 

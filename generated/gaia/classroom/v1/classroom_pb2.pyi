@@ -50,7 +50,9 @@ class Classroom(_message.Message):
 
     @_builtins.property
     def update_time(self) -> _timestamp_pb2.Timestamp:
-        """Log time of the last change; a PutClassroom without a difference does not count."""
+        """Log time of the last change; a PutClassroom without a difference does not count. From feature
+        level 14 on, each change makes it grow by at least a millisecond.
+        """
 
     def __init__(
         self,
@@ -225,6 +227,92 @@ class ChangeClassroomResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___ChangeClassroomResponse: _TypeAlias = ChangeClassroomResponse  # noqa: Y015
+
+@_typing.final
+class ClassroomImport(_message.Message):
+    """ClassroomImport is one classroom of an import."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    TEACHER_IDS_FIELD_NUMBER: _builtins.int
+    STUDENT_IDS_FIELD_NUMBER: _builtins.int
+    DELETE_FIELD_NUMBER: _builtins.int
+    EXPECTED_UPDATE_TIME_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """Id; required."""
+    name: _builtins.str
+    """Name for people."""
+    delete: _builtins.bool
+    """Deletes the classroom as DeleteClassroom does. It then has no name and no members here."""
+    @_builtins.property
+    def teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Teachers in any order, at most 1,000; duplicates count once."""
+
+    @_builtins.property
+    def student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Students in any order, at most 10,000; duplicates count once."""
+
+    @_builtins.property
+    def expected_update_time(self) -> _timestamp_pb2.Timestamp:
+        """If set, the classroom must still have this update_time. Zero means that it must not exist."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        name: _builtins.str = ...,
+        teacher_ids: _abc.Iterable[_builtins.str] | None = ...,
+        student_ids: _abc.Iterable[_builtins.str] | None = ...,
+        delete: _builtins.bool = ...,
+        expected_update_time: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["expected_update_time", b"expected_update_time"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "delete", b"delete", "expected_update_time", b"expected_update_time", "name", b"name", "student_ids", b"student_ids", "teacher_ids", b"teacher_ids"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ClassroomImport: _TypeAlias = ClassroomImport  # noqa: Y015
+
+@_typing.final
+class ClassroomData(_message.Message):
+    """ClassroomData counts what was deleted together with classrooms."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    WINDOWS_FIELD_NUMBER: _builtins.int
+    HISTORY_FIELD_NUMBER: _builtins.int
+    ALERTS_FIELD_NUMBER: _builtins.int
+    INTERVENTIONS_FIELD_NUMBER: _builtins.int
+    APPS_FIELD_NUMBER: _builtins.int
+    windows: _builtins.int
+    """Rolling windows, one for each timeline, student and app."""
+    history: _builtins.int
+    """Records of history and detector inputs."""
+    alerts: _builtins.int
+    """Alerts, open or not."""
+    interventions: _builtins.int
+    """Interventions."""
+    apps: _builtins.int
+    """Apps that lost the right to send for one of the classrooms."""
+    def __init__(
+        self,
+        *,
+        windows: _builtins.int = ...,
+        history: _builtins.int = ...,
+        alerts: _builtins.int = ...,
+        interventions: _builtins.int = ...,
+        apps: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alerts", b"alerts", "apps", b"apps", "history", b"history", "interventions", b"interventions", "windows", b"windows"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ClassroomData: _TypeAlias = ClassroomData  # noqa: Y015
 
 @_typing.final
 class GetClassroomRequest(_message.Message):

@@ -135,6 +135,8 @@ class Command(_message.Message):
     PUT_CLASSROOM_FIELD_NUMBER: _builtins.int
     DELETE_STUDENT_DATA_FIELD_NUMBER: _builtins.int
     CHANGE_CLASSROOM_FIELD_NUMBER: _builtins.int
+    DELETE_CLASSROOM_FIELD_NUMBER: _builtins.int
+    IMPORT_CLASSROOMS_FIELD_NUMBER: _builtins.int
     PUT_PRINCIPAL_FIELD_NUMBER: _builtins.int
     DELETE_PRINCIPAL_FIELD_NUMBER: _builtins.int
     ISSUE_CREDENTIAL_FIELD_NUMBER: _builtins.int
@@ -311,6 +313,14 @@ class Command(_message.Message):
         """Adds members to a classroom, or removes some."""
 
     @_builtins.property
+    def delete_classroom(self) -> Global___DeleteClassroom:
+        """Removes a classroom with its records."""
+
+    @_builtins.property
+    def import_classrooms(self) -> Global___ImportClassrooms:
+        """Creates, replaces and removes many classrooms."""
+
+    @_builtins.property
     def put_principal(self) -> Global___PutPrincipal:
         """Creates or changes a principal."""
 
@@ -395,6 +405,8 @@ class Command(_message.Message):
         put_classroom: Global___PutClassroom | None = ...,
         delete_student_data: Global___DeleteStudentData | None = ...,
         change_classroom: Global___ChangeClassroom | None = ...,
+        delete_classroom: Global___DeleteClassroom | None = ...,
+        import_classrooms: Global___ImportClassrooms | None = ...,
         put_principal: Global___PutPrincipal | None = ...,
         delete_principal: Global___DeletePrincipal | None = ...,
         issue_credential: Global___IssueCredential | None = ...,
@@ -405,11 +417,11 @@ class Command(_message.Message):
         put_school: Global___PutSchool | None = ...,
         close_school: Global___CloseSchool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "snooze_alert", b"snooze_alert", "update_settings", b"update_settings"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "snooze_alert", b"snooze_alert", "update_settings", b"update_settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "credential", b"credential", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "snooze_alert", b"snooze_alert", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "credential", b"credential", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "snooze_alert", b"snooze_alert", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "put_school", "close_school"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "put_school", "close_school"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -1778,6 +1790,52 @@ class ChangeClassroom(_message.Message):
 Global___ChangeClassroom: _TypeAlias = ChangeClassroom  # noqa: Y015
 
 @_typing.final
+class DeleteClassroom(_message.Message):
+    """DeleteClassroom removes a classroom with its records."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteClassroom: _TypeAlias = DeleteClassroom  # noqa: Y015
+
+@_typing.final
+class ImportClassrooms(_message.Message):
+    """ImportClassrooms creates, replaces and removes classrooms: all of them, or none."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOMS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def classrooms(self) -> _containers.RepeatedCompositeFieldContainer[_classroom_pb2.ClassroomImport]:
+        """The classrooms, sorted by id, with sorted members."""
+
+    def __init__(
+        self,
+        *,
+        classrooms: _abc.Iterable[_classroom_pb2.ClassroomImport] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classrooms", b"classrooms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ImportClassrooms: _TypeAlias = ImportClassrooms  # noqa: Y015
+
+@_typing.final
 class PutPrincipal(_message.Message):
     """PutPrincipal creates or changes a principal."""
 
@@ -1991,6 +2049,7 @@ class CommandResult(_message.Message):
     CREDENTIAL_FIELD_NUMBER: _builtins.int
     BUNDLE_FIELD_NUMBER: _builtins.int
     SCHOOL_FIELD_NUMBER: _builtins.int
+    CLASSROOM_DATA_FIELD_NUMBER: _builtins.int
     REPEATED_FROM_INDEX_FIELD_NUMBER: _builtins.int
     repeated_from_index: _builtins.int
     """Index of an earlier command with the same request_id, whose outcome this is; 0 if there is
@@ -2076,6 +2135,10 @@ class CommandResult(_message.Message):
     def school(self) -> _school_pb2.School:
         """The school concerned."""
 
+    @_builtins.property
+    def classroom_data(self) -> _classroom_pb2.ClassroomData:
+        """Counts of what was deleted together with classrooms."""
+
     def __init__(
         self,
         *,
@@ -2099,13 +2162,14 @@ class CommandResult(_message.Message):
         credential: _access_pb2.Credential | None = ...,
         bundle: Global___BundleResult | None = ...,
         school: _school_pb2.School | None = ...,
+        classroom_data: _classroom_pb2.ClassroomData | None = ...,
         repeated_from_index: _builtins.int = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lock", b"lock", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lock", b"lock", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lock", b"lock", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lock", b"lock", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school", "classroom_data"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 

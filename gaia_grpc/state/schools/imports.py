@@ -1,0 +1,65 @@
+"""ImportClassrooms and DeleteClassroom: change many rosters at once, and delete classrooms.
+
+A classroom takes along all records that carry its id, on every timeline. Rights follow that id, so
+the teachers of a later classroom with the same id would see whatever stayed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from gaia.classroom.v1 import classroom_pb2
+from gaia.command.v1 import command_pb2
+
+from gaia_grpc.state.access.table import AccessTable
+from gaia_grpc.state.alerts.table import AlertsTable
+from gaia_grpc.state.base.context import CommandHandler, QueryHandler
+from gaia_grpc.state.base.snapshot import Part
+from gaia_grpc.state.history.histories import Histories
+from gaia_grpc.state.metrics.table import MetricsTable
+from gaia_grpc.state.schools.classrooms import ClassroomTable
+
+
+class ImportTable:
+    """Has no records of its own."""
+
+    def __init__(
+        self,
+        metrics: MetricsTable,
+        histories: Histories,
+        alerts: AlertsTable,
+        classrooms: ClassroomTable,
+        access: AccessTable,
+    ) -> None:
+        self._metrics = metrics
+        self._histories = histories
+        self._alerts = alerts
+        self._classrooms = classrooms
+        self._access = access
+        self.commands: Mapping[str, CommandHandler] = {
+            "delete_classroom": self.delete,
+            "import_classrooms": self.import_all,
+        }
+        self.queries: Mapping[str, QueryHandler] = {}
+        self.parts: Sequence[Part] = ()
+
+    def settings_changed(self) -> None:
+        """No state here depends on settings."""
+
+    def delete(self, body: command_pb2.DeleteClassroom) -> command_pb2.CommandResult:
+        """Deletes one classroom."""
+        item = classroom_pb2.ClassroomImport(classroom_id=body.classroom_id, delete=True)
+        return self.import_all(command_pb2.ImportClassrooms(classrooms=[item]))
+
+    def import_all(self, body: command_pb2.ImportClassrooms) -> command_pb2.CommandResult:
+        """Makes all changes, or none."""
+        self._classrooms.import_all(body.classrooms)
+        deleted = {item.classroom_id for item in body.classrooms if item.delete}
+        removed = classroom_pb2.ClassroomData()
+        if deleted:
+            windows = self._metrics.forget_classrooms(deleted)
+            removed.windows = len(windows)
+            removed.alerts, removed.interventions = self._alerts.forget_classrooms(deleted, windows)
+            removed.history = self._histories.forget_classrooms(deleted)
+            removed.apps = self._access.forget_classrooms(deleted)
+        return command_pb2.CommandResult(classroom_data=removed)
