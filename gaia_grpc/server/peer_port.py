@@ -14,6 +14,7 @@ from gaia_grpc.raft.types import NodeId
 from gaia_grpc.services.access.recovery import RecoveryService
 from gaia_grpc.services.client_port import HEALTH_NAME
 from gaia_grpc.services.port.binding import bind
+from gaia_grpc.services.port.calls import Calls
 from gaia_grpc.services.port.drain import Drain
 from gaia_grpc.services.port.health import HealthService
 from gaia_grpc.services.port.interceptor import CallInterceptor
@@ -41,14 +42,14 @@ class PeerPort:
         self.health = HealthService(driver, (RAFT_NAME, HEALTH_NAME))
         self._drain = Drain()
         self._config = config
-        interceptor = CallInterceptor(
+        calls = Calls(
             leader_address=LeaderHint(driver),
             drain=self._drain,
             limits=config.limits,
             consensus=config.consensus,
-            # Its servicer has its own errors and deadlines, and every microsecond counts.
-            bypass_prefix=f"/{RAFT_NAME}/",
         )
+        # Raft's servicer has its own errors and deadlines, and every microsecond counts.
+        interceptor = CallInterceptor(calls, bypass_prefix=f"/{RAFT_NAME}/")
         self._server = grpc.aio.server(
             interceptors=(interceptor,), options=server_arguments(transport_options(config))
         )

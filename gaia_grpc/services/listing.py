@@ -13,8 +13,8 @@ from typing import Any
 from gaia.command.v1 import query_pb2
 from gaia.common.v1 import common_pb2
 
-from gaia_grpc.services.answer_size import MAX_ANSWER_SIZE_BYTES
 from gaia_grpc.services.ingress import Ingress
+from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
 from gaia_grpc.services.port.deadlines import Context
 
 RECORDS_PER_READ: Mapping[str, tuple[str, int]] = {

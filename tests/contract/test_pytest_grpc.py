@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
 
 import grpc
 import pytest
 from gaia.session.v1 import session_pb2, session_pb2_grpc
 from gaia.task.v1 import task_pb2, task_pb2_grpc
 
-from gaia_grpc.services.port.drain import Drain
 from gaia_grpc.services.port.interceptor import CallInterceptor
 from gaia_grpc.services.registry import PublicServices
 from tests.support.fake_node import FakeNode
@@ -19,34 +17,19 @@ from tests.support.served_peer import peer_config
 TIMEOUT_S = 5.0
 
 
-@dataclass(frozen=True)
-class Peer:
-    """The services of one peer, and its interceptor."""
-
-    services: PublicServices
-    interceptor: CallInterceptor
+@pytest.fixture(scope="module")
+def grpc_servicer() -> PublicServices:
+    return PublicServices(FakeNode(), peer_config())
 
 
 @pytest.fixture(scope="module")
-def grpc_servicer() -> Peer:
-    config = peer_config()
-    interceptor = CallInterceptor(
-        leader_address=str,
-        drain=Drain(),
-        limits=config.limits,
-        consensus=config.consensus,
-    )
-    return Peer(PublicServices(FakeNode(), config), interceptor)
+def grpc_interceptors(grpc_servicer: PublicServices) -> tuple[grpc.aio.ServerInterceptor, ...]:
+    return (CallInterceptor(grpc_servicer.calls),)
 
 
 @pytest.fixture(scope="module")
-def grpc_interceptors(grpc_servicer: Peer) -> tuple[grpc.aio.ServerInterceptor, ...]:
-    return (grpc_servicer.interceptor,)
-
-
-@pytest.fixture(scope="module")
-def grpc_add_to_server() -> Callable[[Peer, grpc.aio.Server], None]:
-    return lambda peer, server: peer.services.add_to(server)
+def grpc_add_to_server() -> Callable[[PublicServices, grpc.aio.Server], None]:
+    return PublicServices.add_to
 
 
 @pytest.fixture(scope="module")

@@ -239,6 +239,7 @@ async def test_a_trace_leads_from_the_app_to_the_disk_of_each_peer(
     [call] = [span for span in spans if span.parent.span_id == 0xB7AD6B7169203331]
     assert call.name.endswith("TaskService/EnqueueTask")
     assert call.resource.attributes["service.instance.id"] == follower.server.config.node_id
+    assert call.attributes["net.peer.ip"] == "127.0.0.1"
     writes = [span for span in spans if span is not call]
     assert {span.parent.span_id for span in writes} == {call.context.span_id}
     assert sorted(span.resource.attributes["service.instance.id"] for span in writes) == [

@@ -208,7 +208,7 @@ async def test_health_is_answered_when_all_calls_are_taken(serve: Serve) -> None
     async with serve(max_concurrent_calls=1) as peer:
         peer.node.answers.clear()
         held = peer.tasks.EnqueueTask(task_pb2.EnqueueTaskRequest(task_type="t"), timeout=TIMEOUT_S)
-        await eventually(lambda: peer.port.interceptor.calls == 1)
+        await eventually(lambda: peer.port.calls.running == 1)
         assert await check_health(peer) == SERVING
         status = cluster_pb2.GetStatusRequest()
         failure = await failure_of(peer.cluster.GetStatus(status, timeout=TIMEOUT_S))
@@ -275,9 +275,9 @@ async def test_calls_in_flight_finish_and_new_ones_go_elsewhere(serve: Serve) ->
     async with serve() as peer:
         peer.node.answers.clear()
         held = peer.tasks.EnqueueTask(task_pb2.EnqueueTaskRequest(task_type="t"), timeout=TIMEOUT_S)
-        await eventually(lambda: peer.port.interceptor.calls == 1)
+        await eventually(lambda: peer.port.calls.running == 1)
         stopping = asyncio.ensure_future(peer.port.stop())
-        await eventually(lambda: peer.port.drain.started)
+        await eventually(lambda: peer.port.services.drain.started)
         failure = await failure_of(peer.register())
         assert (failure.code, failure.reason) == (grpc.StatusCode.UNAVAILABLE, "DRAINING")
         peer.node.answers.set()
@@ -292,8 +292,8 @@ async def test_a_heartbeat_that_was_collected_is_sent_before_the_end(serve: Serv
         beat = peer.sessions.Heartbeat(
             session_pb2.HeartbeatRequest(session_id=session.session_id), timeout=TIMEOUT_S
         )
-        await eventually(lambda: peer.port.interceptor.calls == 1)
-        await peer.port._services.close()
+        await eventually(lambda: peer.port.calls.running == 1)
+        await peer.port.services.close(TIMEOUT_S)
         assert (await beat).session.session_id == session.session_id
         late = session_pb2.HeartbeatRequest(session_id=session.session_id)
         failure = await failure_of(peer.sessions.Heartbeat(late, timeout=TIMEOUT_S))
@@ -322,7 +322,7 @@ async def test_a_drain_without_a_quorum_does_not_wait_for_calls(
     async with serve(drain_timeout_ms=HOUR_MS) as peer:
         peer.node.answers.clear()
         held = peer.tasks.EnqueueTask(task_pb2.EnqueueTaskRequest(task_type="t"), timeout=TIMEOUT_S)
-        await eventually(lambda: peer.port.interceptor.calls == 1)
+        await eventually(lambda: peer.port.calls.running == 1)
         peer.node.set_status(writable=False)
         await peer.port.stop()
         assert (await failure_of(held)).code is grpc.StatusCode.UNAVAILABLE

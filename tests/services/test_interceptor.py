@@ -18,6 +18,7 @@ from structlog.testing import capture_logs
 
 from gaia_grpc import errors
 from gaia_grpc.config import ConsensusConfig, LimitsConfig
+from gaia_grpc.services.port.calls import Calls
 from gaia_grpc.services.port.drain import Drain
 from gaia_grpc.services.port.error_table import ERROR_TABLE, find_row, refusal_error
 from gaia_grpc.services.port.interceptor import CallInterceptor
@@ -96,6 +97,7 @@ class Served:
     ) -> None:
         self.probe = probe
         self.interceptor = interceptor
+        self.calls = interceptor._calls
         self.drain = drain
         self.channel = channel
 
@@ -117,13 +119,13 @@ async def serve(
     **limits: int,
 ) -> AsyncIterator[Served]:
     probe, drain = Probe(), Drain()
-    interceptor = CallInterceptor(
+    calls = Calls(
         leader_address=lambda: "10.0.0.1:5000",
         drain=drain,
         limits=replace(LimitsConfig(), **limits),
         consensus=ConsensusConfig(),
-        bypass_prefix=bypass_prefix,
     )
+    interceptor = CallInterceptor(calls, bypass_prefix)
     server = grpc.aio.server(interceptors=(interceptor,))
     probe.add_to(server)
     port = server.add_insecure_port("127.0.0.1:0")
@@ -160,7 +162,7 @@ async def test_every_kind_answers_with_the_leader_in_its_trailers(method: str) -
         assert [answer.through_sequence for answer in answers] == expected
         trailers = dict(await call.trailing_metadata())
         assert trailers["gaia-leader"] == "10.0.0.1:5000"
-        await eventually(lambda: (served.interceptor.calls, served.interceptor.streams) == (0, 0))
+        await eventually(lambda: (served.calls.running, served.calls.streams) == (0, 0))
 
 
 async def test_a_small_call_overtakes_large_ones_that_came_in_the_same_round() -> None:
@@ -177,7 +179,9 @@ async def test_a_small_call_overtakes_large_ones_that_came_in_the_same_round() -
         return grpc.unary_unary_rpc_method_handler(note, Message.FromString)
 
     details = SimpleNamespace(method="/test.Probe/Note", invocation_metadata=())
-    context = SimpleNamespace(time_remaining=lambda: None, set_trailing_metadata=lambda _: None)
+    context = SimpleNamespace(
+        invocation_metadata=tuple, time_remaining=lambda: None, set_trailing_metadata=lambda _: None
+    )
     async with serve() as served:
         handler = await served.interceptor.intercept_service(find, details)
         parsed = map(handler.request_deserializer, requests)
@@ -186,8 +190,8 @@ async def test_a_small_call_overtakes_large_ones_that_came_in_the_same_round() -
 
 
 async def test_a_large_request_that_gets_no_turn_in_time_is_refused_for_overload() -> None:
-    async with serve() as served, served.interceptor._parsing._turn:
-        served.interceptor._consensus = ConsensusConfig(default_timeout_ms=50, max_timeout_ms=50)
+    async with serve() as served, served.calls._parsing._turn:
+        served.calls._consensus = ConsensusConfig(default_timeout_ms=50, max_timeout_ms=50)
         failure = await failure_of(served.call("UnaryUnary", bytes(2 * LARGE_BYTES), timeout=None))
         assert (failure.code, failure.reason) == (grpc.StatusCode.RESOURCE_EXHAUSTED, "OVERLOADED")
 
@@ -240,17 +244,6 @@ async def test_a_bug_says_nothing_but_an_error_id_that_is_logged(method: str) ->
         assert isinstance(line["exc_info"], KeyError)
         assert line["method"] == f"/test.Probe/{method}"
         assert line["log_level"] == "error"
-
-
-@pytest.mark.parametrize("method", METHODS)
-async def test_an_explicit_abort_passes(method: str) -> None:
-    async def behave(context: Any) -> None:
-        await context.abort(grpc.StatusCode.ABORTED, "as asked")
-
-    async with serve() as served:
-        served.probe.behave = behave
-        failure = await failure_of(served.call(method))
-        assert (failure.code, failure.message) == (grpc.StatusCode.ABORTED, "as asked")
 
 
 @pytest.mark.parametrize("kind", list(ERROR_TABLE), ids=lambda kind: kind.__name__)
@@ -408,7 +401,7 @@ async def test_streams_and_calls_are_limited_apart() -> None:
         )
         assert failure.retry_after_ms == 200
         calls = [served.call("UnaryUnary"), served.call("StreamUnary")]
-        await eventually(lambda: served.interceptor.calls == 2)
+        await eventually(lambda: served.calls.running == 2)
         failure = await failure_of(served.call("UnaryUnary"))
         assert (failure.code, failure.reason) == (
             grpc.StatusCode.RESOURCE_EXHAUSTED,
@@ -425,9 +418,9 @@ async def test_a_caller_that_goes_away_gives_its_place_free() -> None:
     async with serve(max_concurrent_calls=1) as served:
         served.probe.behave = blocking(asyncio.Event())
         call = served.call("UnaryUnary")
-        await eventually(lambda: served.interceptor.calls == 1)
+        await eventually(lambda: served.calls.running == 1)
         call.cancel()
-        await eventually(lambda: served.interceptor.calls == 0)
+        await eventually(lambda: served.calls.running == 0)
 
 
 # --- deadlines ---------------------------------------------------------------------------------
@@ -474,7 +467,7 @@ async def test_a_subscriber_that_does_not_read_is_closed_with_its_cursor() -> No
         served.probe.answer_size_bytes = 50_000
         stream = served.call("UnaryStream", timeout=None)
         assert (await stream.read()).through_sequence == 1
-        await eventually(lambda: served.interceptor.streams == 0)
+        await eventually(lambda: served.calls.streams == 0)
         seen, failure = await read_to_the_end(stream)
         assert (failure.code, failure.reason) == (
             grpc.StatusCode.RESOURCE_EXHAUSTED,
@@ -509,7 +502,7 @@ async def test_no_stream_is_left_open_when_the_peer_stops_while_it_writes(method
         async with asyncio.timeout(TIMEOUT_S):
             failures = await asyncio.gather(*(failure_of(stream) for stream in streams))
         assert {failure.reason for failure in failures} == {"DRAINING"}
-        await eventually(lambda: served.interceptor.streams == 0)
+        await eventually(lambda: served.calls.streams == 0)
 
 
 async def test_calls_in_flight_finish_and_new_ones_are_refused_while_draining() -> None:
@@ -517,7 +510,7 @@ async def test_calls_in_flight_finish_and_new_ones_are_refused_while_draining() 
     async with serve() as served:
         served.probe.behave = blocking(gate)
         call = served.call("UnaryUnary")
-        await eventually(lambda: served.interceptor.calls == 1)
+        await eventually(lambda: served.calls.running == 1)
         served.drain.begin()
         refused: list[Failure] = [
             await failure_of(served.call(method)) for method in ("UnaryUnary", "UnaryStream")
@@ -535,7 +528,7 @@ async def test_a_client_that_cancels_a_stream_is_not_told_anything() -> None:
         await stream.read()
         with capture_logs() as logs:
             stream.cancel()
-            await eventually(lambda: served.interceptor.streams == 0)
+            await eventually(lambda: served.calls.streams == 0)
         assert logs == []
 
 

@@ -162,7 +162,7 @@ async def test_a_caller_that_goes_before_its_wait_is_known_cancels_it_too(peer: 
     call = peer.locks.AcquireLock(request, timeout=TIMEOUT_S)
     await eventually(lambda: peer.node.commands[-1].acquire_lock.holder == "ben")
     call.cancel()
-    await eventually(lambda: peer.port.interceptor.calls == 0)
+    await eventually(lambda: peer.port.calls.running == 0)
     peer.node.answers.set()
     await eventually(lambda: peer.node.commands[-1].HasField("cancel_lock_wait"))
     assert (await release(peer, lock)).lock.holder == ""
@@ -189,8 +189,8 @@ async def test_a_wait_that_can_not_be_cancelled_runs_out_by_itself(peer: ServedP
     await eventually(lambda: peer.node.waiting == 1)
     peer.node.error = UnavailableError("no quorum")
     call.cancel()
-    await eventually(lambda: peer.port.interceptor.calls == 0)
-    await peer.port._services.close()
+    await eventually(lambda: peer.port.calls.running == 0)
+    await peer.port.services.close(TIMEOUT_S)
     peer.node.error = None
     await peer.node.let_pass(60_000)
     assert (await get(peer)).waiting == 0

@@ -265,7 +265,7 @@ async def test_a_caller_that_gives_up_before_its_turn_stores_nothing(peer: Serve
     request = metrics_pb2.PublishMetricsRequest(batches=[make_batch(source_id="gone")])
     failure = await failure_of(peer.metrics.PublishMetrics(request, timeout=0.2))
     assert failure.code in (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED)
-    await eventually(lambda: peer.port.interceptor.calls == MAX_COMMANDS_IN_LOG)
+    await eventually(lambda: peer.port.calls.running == MAX_COMMANDS_IN_LOG)
     peer.node.answers.set()
     await asyncio.gather(*calls)
     await eventually(lambda: peer.port.metric_gate.metrics == 0)

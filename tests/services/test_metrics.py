@@ -301,7 +301,7 @@ async def test_a_watch_reads_a_large_classroom_page_by_page(peer: ServedPeer) ->
     watch: Any = peer.metrics.WatchClassroom(request)
     assert len((await watch.read()).aggregates) == 1_001
     watch.cancel()
-    await eventually(lambda: peer.port.interceptor.streams == 0)
+    await eventually(lambda: peer.port.calls.streams == 0)
 
 
 def test_watches_together_read_for_a_quarter_of_the_time() -> None:

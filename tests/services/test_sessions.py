@@ -162,11 +162,11 @@ async def test_the_same_heartbeat_twice_is_sent_once(serve: Serve) -> None:
         session = await peer.register()
         request = session_pb2.HeartbeatRequest(session_id=session.session_id)
         gone = peer.sessions.Heartbeat(request, timeout=TIMEOUT_S)
-        await eventually(lambda: peer.port.interceptor.calls == 1)
+        await eventually(lambda: peer.port.calls.running == 1)
         kept = peer.sessions.Heartbeat(request, timeout=TIMEOUT_S)
-        await eventually(lambda: peer.port.interceptor.calls == 2)
+        await eventually(lambda: peer.port.calls.running == 2)
         gone.cancel()
-        await peer.port._services.close()  # sends what was collected
+        await peer.port.services.close(TIMEOUT_S)  # sends what was collected
         answer = await kept
         assert answer.session.session_id == session.session_id
         assert len(peer.node.commands[-1].record_heartbeats.heartbeats) == 1
@@ -223,7 +223,7 @@ async def test_heartbeats_of_an_outage_are_a_handful_of_entries(serve: Serve) ->
         for session in sessions:
             request = session_pb2.HeartbeatRequest(session_id=session.session_id)
             calls.append(peer.sessions.Heartbeat(request, timeout=TIMEOUT_S))
-            await eventually(lambda: peer.port.interceptor.calls == len(calls))
+            await eventually(lambda: peer.port.calls.running == len(calls))
         peer.node.answers.set()
         answers = await asyncio.gather(*calls)
         assert [answer.session.name for answer in answers] == [f"s{n}" for n in range(30)]

@@ -9,10 +9,7 @@ import grpc
 import pytest
 from gaia.task.v1 import task_pb2, task_pb2_grpc
 
-from gaia_grpc.config import ConsensusConfig, LimitsConfig
-from gaia_grpc.services.port.drain import Drain
 from gaia_grpc.services.port.interceptor import CallInterceptor
-from gaia_grpc.services.port.leader_hint import LeaderHint
 from gaia_grpc.services.registry import PublicServices
 from tests.support.fake_node import FakeNode
 from tests.support.served_peer import TIMEOUT_S, peer_config
@@ -24,14 +21,8 @@ def node() -> FakeNode:
 
 
 @pytest.fixture(scope="module")
-def grpc_interceptors(node: FakeNode) -> tuple[grpc.aio.ServerInterceptor, ...]:
-    interceptor = CallInterceptor(
-        leader_address=LeaderHint(node),
-        drain=Drain(),
-        limits=LimitsConfig(),
-        consensus=ConsensusConfig(),
-    )
-    return (interceptor,)
+def grpc_interceptors(grpc_servicer: PublicServices) -> tuple[grpc.aio.ServerInterceptor, ...]:
+    return (CallInterceptor(grpc_servicer.calls),)
 
 
 @pytest.fixture(scope="module")

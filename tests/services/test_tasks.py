@@ -332,7 +332,7 @@ async def test_a_caller_that_goes_before_its_wait_is_known_cancels_it_too(peer: 
     call = peer.tasks.ClaimTasks(request, timeout=TIMEOUT_S)
     await eventually(lambda: peer.node.commands[-1].HasField("claim_tasks"))
     call.cancel()
-    await eventually(lambda: peer.port.interceptor.calls == 0)
+    await eventually(lambda: peer.port.calls.running == 0)
     peer.node.answers.set()
     await eventually(lambda: peer.node.commands[-1].HasField("cancel_claim_wait"))
     await enqueue(peer)
@@ -349,7 +349,7 @@ async def test_a_wait_is_cancelled_as_soon_as_there_is_a_quorum(
     await eventually(lambda: peer.node.waiting == 1)
     peer.node.error = UnavailableError("no quorum")
     call.cancel()
-    await eventually(lambda: peer.port.interceptor.calls == 0)
+    await eventually(lambda: peer.port.calls.running == 0)
     peer.node.error = None
     async with asyncio.timeout(TIMEOUT_S):
         while (await peer.tasks.GetQueueStats(task_pb2.GetQueueStatsRequest())).waiting_claims:

@@ -238,7 +238,7 @@ async def test_a_slow_watcher_is_closed_with_its_cursor_and_slows_nobody(serve: 
         for _ in range(4):
             ids = await enqueue(served, 1_000, affinity="a" * 128)
         assert (await reading)[-1_000:] == ids
-        await eventually(lambda: served.port.interceptor.streams == 1)
+        await eventually(lambda: served.port.calls.streams == 1)
         failure = await failure_of(slow)
         assert failure.code is grpc.StatusCode.RESOURCE_EXHAUSTED
         assert failure.reason == "SUBSCRIBER_TOO_SLOW"

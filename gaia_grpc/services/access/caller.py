@@ -50,8 +50,7 @@ CALLER: Final[ContextVar[Caller | None]] = ContextVar("caller", default=None)
 
 
 SCHOOL: Final[ContextVar[str]] = ContextVar("school", default="")
-"""The school that the call named; mostly empty. Before `take_school`, it may be any text."""
-NO_ID: Final = "?"
+"""The school that the call named; mostly empty."""
 
 
 class Origin(NamedTuple):
@@ -68,18 +67,19 @@ def origin() -> Origin:
     return Origin(0 if caller is None else caller.credential, SCHOOL.get())
 
 
-def note_school(metadata: Metadata) -> None:
-    """Sets `SCHOOL` for the running task."""
+def clear_origin() -> None:
+    """Begins a call as nobody, for no school. Its task may have served another call before."""
+    if CALLER.get() is not None:
+        CALLER.set(None)
+    if SCHOOL.get():
+        SCHOOL.set("")
+
+
+def take_school(method: str, metadata: Metadata) -> None:
+    """Sets `SCHOOL` for the call. Raises `InvalidArgumentError` if it names no valid id."""
     named = find_text(metadata, SCHOOL_KEY)
-    if named is not None:
-        SCHOOL.set(named or NO_ID)
-
-
-def take_school(method: str) -> None:
-    """Lets the call go on with its school. Raises `InvalidArgumentError` if that is no valid id."""
-    school_id = SCHOOL.get()
-    if school_id:
-        SCHOOL.set("" if method.startswith(OF_THE_CELL) else check_id(SCHOOL_KEY, school_id))
+    if named is not None and not method.startswith(OF_THE_CELL):
+        SCHOOL.set(check_id(SCHOOL_KEY, named))
 
 
 def mark() -> bytes:

@@ -19,8 +19,8 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.access.caller import signed
-from gaia_grpc.services.answer_size import divide
 from gaia_grpc.services.ingress import Ingress, read
+from gaia_grpc.services.port.answer_size import divide
 from gaia_grpc.state.base.topics import classroom_metrics
 
 DEFAULT_INTERVAL_MS = 5_000

@@ -47,7 +47,7 @@ def families(reading: Reading) -> Iterator[Metric]:
     if reading.records is not None:
         yield from _of_records(reading.records)
     yield from _of_calls(reading.calls.ended)
-    yield _gauge("gaia_calls_running", "Calls with one answer that run now", reading.calls.calls)
+    yield _gauge("gaia_calls_running", "Calls with one answer that run now", reading.calls.running)
     yield _gauge("gaia_streams_open", "Subscriptions and watches", reading.calls.streams)
     yield from _of_student_metrics(reading.gate)
 

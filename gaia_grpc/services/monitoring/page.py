@@ -11,11 +11,11 @@ from __future__ import annotations
 
 import asyncio
 import ssl
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from http import HTTPStatus
 from http.client import HTTPException, HTTPMessage, parse_headers
 from io import BytesIO
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import structlog
 from gaia.access.v1 import access_pb2
@@ -176,20 +176,9 @@ class _Found:
         return self._found
 
 
-class _Headers:
-    """Shows the guard the headers of a request as the metadata of a call."""
-
-    def __init__(self, headers: HTTPMessage) -> None:
-        self._headers = headers
-
-    def invocation_metadata(self) -> Iterator[tuple[str, str]]:
-        return ((name.lower(), str(value)) for name, value in self._headers.items())
-
-
 async def _admit(guard: Guard, headers: HTTPMessage) -> None:
     """Raises `UnauthenticatedError`, or another `GaiaError` for a token that is no reader's."""
-    context: Any = _Headers(headers)
-    caller = await guard.identify(context)
+    caller = await guard.identify((name.lower(), str(value)) for name, value in headers.items())
     if caller.role not in READERS:
         raise PermissionDeniedError("the metrics are for readers and operators", reason="ROLE")
 
@@ -214,6 +203,6 @@ def make_page(
     tls: PeerCredentials | None,
 ) -> MetricsPage:
     """Returns the page of a peer, which is not open yet."""
-    reader = Reader(replicated, snapshots.times, port.interceptor, port.metric_gate)
+    reader = Reader(replicated, snapshots.times, port.calls, port.metric_gate)
     certificates = None if tls is None else ServedCertificates(tls.folder)
-    return MetricsPage(config, reader, port.guard, certificates)
+    return MetricsPage(config, reader, port.services.guard, certificates)

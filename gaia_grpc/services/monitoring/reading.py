@@ -12,7 +12,7 @@ from gaia_grpc.errors import GaiaError
 from gaia_grpc.node.api import LogTimes, NodeStatus, ReadConsistency, ReplicatedLog
 from gaia_grpc.services.ingress import read
 from gaia_grpc.services.metrics.gate import MetricGate
-from gaia_grpc.services.port.interceptor import CallInterceptor
+from gaia_grpc.services.port.calls import Calls
 
 TIMEOUT_S = 1.0
 
@@ -22,7 +22,7 @@ class Reading:
     """All numbers of one moment."""
 
     status: NodeStatus
-    calls: CallInterceptor
+    calls: Calls
     gate: MetricGate
     times: LogTimes | None = None
     """None before the peer takes part in its cluster."""
@@ -38,7 +38,7 @@ class Reader:
         self,
         log: ReplicatedLog,
         times: Callable[[], LogTimes | None],
-        calls: CallInterceptor,
+        calls: Calls,
         gate: MetricGate,
     ) -> None:
         self._log = log

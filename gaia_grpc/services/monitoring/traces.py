@@ -4,7 +4,7 @@ The app's context comes in the metadata of the call, as usual (`traceparent`). I
 the command, so it reaches the leader and the followers with the log. Each peer then reports when it
 had the entry on disk. The state machine ignores it.
 
-The three parts wrap what a peer has anyway: its server, its log and its storage. So a peer without
+The three parts wrap what a peer has anyway: its calls, its log and its storage. So a peer without
 traces pays nothing.
 """
 
@@ -14,21 +14,23 @@ import re
 import threading
 from collections.abc import Awaitable, Sequence
 from contextvars import ContextVar
-from functools import partial
 from types import MethodType
 from typing import Any, cast
+from urllib.parse import unquote
 
-import grpc
 from gaia.command.v1 import command_pb2
+from grpc import StatusCode
 
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.node.api import Applied, ReplicatedLog
-from gaia_grpc.services.registry import SERVICES
+from gaia_grpc.services.port.calls import UnaryCall
+from gaia_grpc.services.port.deadlines import Context
+from gaia_grpc.services.port.error_table import CallFailed
+from gaia_grpc.services.port.metadata import find_text
 
 try:
-    from opentelemetry import trace
+    from opentelemetry import propagate, trace
     from opentelemetry.exporter.otlp.proto.grpc.trace_exporter import OTLPSpanExporter
-    from opentelemetry.instrumentation.grpc import aio_server_interceptor
     from opentelemetry.sdk.resources import OTELResourceDetector, Resource
     from opentelemetry.sdk.trace import TracerProvider
     from opentelemetry.sdk.trace.export import BatchSpanProcessor, SpanExporter
@@ -51,9 +53,41 @@ class Traces:
         self._provider.add_span_processor(BatchSpanProcessor(exporter or OTLPSpanExporter()))
         self._tracer = self._provider.get_tracer("gaia")
 
-    def around_calls(self, inner: grpc.aio.ServerInterceptor) -> grpc.aio.ServerInterceptor:
-        """Returns the interceptor with a span for each traced call that has one answer."""
-        return _TracedCalls(inner, aio_server_interceptor(self._provider))  # type: ignore[no-untyped-call]
+    def around_call(self, method: str, call: UnaryCall) -> UnaryCall:
+        """Returns the call with a span, if the app traces it. All calls would cost too much CPU."""
+
+        def maybe_traced(request: Any, context: Context) -> Awaitable[Any]:
+            parent = find_text(context.invocation_metadata(), "traceparent")
+            # The calls of a batch belong to its span.
+            if parent is None or not parent.endswith(_SAMPLED) or _IS_TRACED.get():
+                return call(request, context)
+            return self._traced(method, call, request, context)
+
+        return maybe_traced
+
+    async def _traced(self, method: str, call: UnaryCall, request: Any, context: Context) -> Any:
+        """Runs a call in a span. The span has no text of an error, which may name a student."""
+        metadata = dict(context.invocation_metadata())
+        with self._tracer.start_as_current_span(
+            method,
+            propagate.extract(metadata),
+            trace.SpanKind.SERVER,
+            _attributes(method, context.peer(), metadata.get("user-agent")),
+            record_exception=False,
+            set_status_on_exception=False,
+        ) as span:
+            before = _IS_TRACED.set(True)
+            try:
+                return await call(request, context)
+            except CallFailed as failed:
+                code = failed.wire.code
+                span.set_attribute(_STATUS_CODE, code.value[0])
+                span.set_attribute("gaia.reason", failed.wire.reason)
+                if code in _FAULTS_OF_THE_PEER:
+                    span.set_status(trace.StatusCode.ERROR, f"{code.name}: {failed.wire.reason}")
+                raise
+            finally:
+                _IS_TRACED.reset(before)
 
     def around_log(self, log: ReplicatedLog) -> ReplicatedLog:
         """Returns the log with the context of a traced call added to its commands."""
@@ -70,32 +104,37 @@ class Traces:
         ending.join(CLOSE_TIMEOUT_S)
 
 
-_UNARY = frozenset(
-    f"/{service.full_name}/{method.name}"
-    for service in SERVICES.values()
-    for method in service.methods
-    if not (method.client_streaming or method.server_streaming)
+_STATUS_CODE = "rpc.grpc.status_code"
+_FAULTS_OF_THE_PEER = (
+    StatusCode.UNKNOWN,
+    StatusCode.DEADLINE_EXCEEDED,
+    StatusCode.UNIMPLEMENTED,
+    StatusCode.INTERNAL,
+    StatusCode.UNAVAILABLE,
+    StatusCode.DATA_LOSS,
 )
+"""The codes that make a server's span an error, by OpenTelemetry's conventions for gRPC."""
+_PEER = re.compile(r"(?:ipv[46]:)?(.+):(\d+)")
 _SAMPLED = tuple("13579bdf")
 """Last digits of a `traceparent` whose lowest flag is set. Apps set other flags too."""
 _IS_TRACED = ContextVar("is_traced", default=False)
 """Spares all other calls the search for their span."""
 
 
-class _TracedCalls(grpc.aio.ServerInterceptor):
-    """Gives OpenTelemetry only the calls that the app traces. All calls would cost too much CPU."""
-
-    def __init__(self, inner: Any, spans: Any) -> None:
-        self._inner = inner.intercept_service
-        self._with_span = spans.intercept_service
-
-    def intercept_service(self, continuation: Any, handler_call_details: Any) -> Any:
-        details = handler_call_details
-        for key, value in details.invocation_metadata or ():
-            if key == "traceparent" and value.endswith(_SAMPLED) and details.method in _UNARY:
-                _IS_TRACED.set(True)
-                return self._with_span(partial(self._inner, continuation), details)
-        return self._inner(continuation, details)
+def _attributes(method: str, peer: str, user_agent: str | None) -> dict[str, str | int]:
+    """Returns the attributes that OpenTelemetry's instrumentation of gRPC gives a server's span."""
+    service, _, name = method[1:].partition("/")
+    found: dict[str, str | int] = {
+        "rpc.system": "grpc",
+        "rpc.service": service,
+        "rpc.method": name,
+        _STATUS_CODE: 0,
+    }
+    if user_agent:
+        found["rpc.user_agent"] = user_agent
+    if address := _PEER.fullmatch(unquote(peer)):
+        found["net.peer.ip"], found["net.peer.port"] = address.groups()
+    return found
 
 
 class _Wrapper:

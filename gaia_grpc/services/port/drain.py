@@ -1,6 +1,6 @@
 """Ends open streams when the peer stops, and rejects new calls.
 
-`begin` cancels the streams that wait for something to send. The interceptor turns the cancellation
+`begin` cancels the streams that wait for something to send. `Calls` turns the cancellation
 into UNAVAILABLE (DRAINING) with the stream's cursor; `started` tells it from a cancellation by the
 client. A stream that is writing ends after its message instead. If a write is cancelled, grpc may
 have sent headers without recording it, and such a stream can never be closed. Running calls with
@@ -20,7 +20,7 @@ from gaia_grpc.services.access.caller import Caller
 
 @dataclass(eq=False, slots=True)
 class OpenStream:
-    """A running stream; `writing` is true while grpc takes a message."""
+    """A running stream; `writing` is true while its protocol takes a message."""
 
     task: asyncio.Task[object] | None
     writing: bool = False
@@ -28,6 +28,7 @@ class OpenStream:
     """None in an open cluster."""
     error: GaiaError | None = None
     """The reason why it ends before its client wants it to."""
+    last_sent: object = None
 
     def end(self, error: GaiaError) -> None:
         """Ends the stream with an error; one that is writing ends after its message."""
@@ -46,12 +47,11 @@ class Drain:
         self._streams: dict[OpenStream, None] = {}
 
     @contextmanager
-    def stream(self, caller: Caller | None = None) -> Iterator[OpenStream]:
-        """Registers the current task as one that serves a stream."""
-        stream = OpenStream(asyncio.current_task(), caller=caller)
+    def holding(self, stream: OpenStream) -> Iterator[None]:
+        """Registers a stream while it runs."""
         self._streams[stream] = None
         try:
-            yield stream
+            yield
         finally:
             del self._streams[stream]
 

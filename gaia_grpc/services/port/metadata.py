@@ -7,12 +7,12 @@ from collections.abc import Iterable
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 from gaia_grpc.errors import FieldViolation, InvalidArgumentError
 
-Metadata = Iterable[tuple[str, str | bytes]]
+Metadata = Iterable[tuple[str, str | bytes]] | None
 
 
 def find_text(metadata: Metadata, wanted: str) -> str | None:
     """Returns the value under a key, in whatever form it has; None if there is none."""
-    for key, value in metadata:
+    for key, value in metadata or ():
         if key == wanted:
             return value if isinstance(value, str) else ""
     return None

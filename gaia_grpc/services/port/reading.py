@@ -39,13 +39,11 @@ class Unreadable:
 MALFORMED = Unreadable("MALFORMED_PROTOBUF", "malformed protobuf")
 
 
-def tolerant(parse: Deserializer | None, most_bytes: int) -> Deserializer | None:
+def tolerant(parse: Deserializer, most_bytes: int) -> Deserializer:
     """Returns a deserializer that gives an `Unreadable` for malformed or too large requests.
 
     gRPC's own limit is higher. Beyond it gRPC rejects the request without details.
     """
-    if parse is None:
-        return None
 
     def deserialize(data: bytes) -> Any:
         if len(data) > most_bytes:

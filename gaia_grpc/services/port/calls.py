@@ -1,0 +1,297 @@
+"""The path of every call, whatever protocol brought it: gRPC, a batch, or a gateway.
+
+`Calls` wraps a handler, and
+
+* finds out who calls, in a secure cluster (access/guard.py), and for which school;
+* limits calls and streams separately, so that many watchers can't block calls;
+* parses large requests in turn, and refuses unreadable ones (reading.py);
+* answers before the client's deadline, even if a service hangs;
+* ends a stream whose client does not read, and all streams when the peer stops. The error holds the
+  cursor to go on from;
+* maps errors by `error_table`, and replaces the text of a bug by an error id;
+* counts, logs, audits and traces the call.
+
+A protocol supplies a `Context`, and sends the answer or the `CallFailed` in its own way. Calls may
+follow each other in one task; calls that run at the same time need a task each.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import time
+import uuid
+from collections.abc import Awaitable, Callable, Iterator, Mapping
+from contextlib import aclosing, contextmanager
+from typing import Any, TypeAlias
+
+import grpc
+import structlog
+
+from gaia_grpc import errors
+from gaia_grpc.config import ConsensusConfig, LimitsConfig
+from gaia_grpc.services.access.caller import clear_origin, take_school
+from gaia_grpc.services.access.guard import Guard
+from gaia_grpc.services.port.call_counts import CallCounts
+from gaia_grpc.services.port.cursors import cursor_after, draining_error, with_cursor
+from gaia_grpc.services.port.deadlines import Context, handler_timeout_s
+from gaia_grpc.services.port.drain import Drain, OpenStream
+from gaia_grpc.services.port.error_table import (
+    CallFailed,
+    WireError,
+    find_row,
+    internal_error,
+    to_wire,
+)
+from gaia_grpc.services.port.reading import ParsingQueue, Unparsed, checked
+from gaia_grpc.services.port.refusal_log import OFTEN, RefusalLog
+
+OVERLOAD_RETRY_MS = 200
+OK, CANCELLED = grpc.StatusCode.OK.name, grpc.StatusCode.CANCELLED.name
+
+Behavior: TypeAlias = Callable[[Any, Context], Any]
+"""A handler: returns an awaitable answer, or an async generator of answers."""
+Send: TypeAlias = Callable[[Any], Awaitable[None]]
+"""Hands one message of a stream to the client, and waits while the client does not read."""
+UnaryCall: TypeAlias = Callable[[Any, Context], Awaitable[Any]]
+StreamCall: TypeAlias = Callable[[Any, Context, Send], Awaitable[None]]
+
+_LEVELS: Mapping[grpc.StatusCode, str] = {
+    grpc.StatusCode.INTERNAL: "error",
+    grpc.StatusCode.UNAVAILABLE: "warning",
+    grpc.StatusCode.UNKNOWN: "warning",
+    grpc.StatusCode.RESOURCE_EXHAUSTED: "warning",
+}
+
+
+class Calls:
+    """The calls of one port. `running` and `streams` count those that have not ended."""
+
+    def __init__(
+        self,
+        *,
+        leader_address: Callable[[], str],
+        drain: Drain,
+        limits: LimitsConfig,
+        consensus: ConsensusConfig,
+        guard: Guard | None = None,
+        explain: Callable[[Exception], Awaitable[None]] | None = None,
+        trace: Callable[[str, UnaryCall], UnaryCall] | None = None,
+    ) -> None:
+        """`guard` wants a credential for every call; without one the peer is open.
+
+        `explain` adds metadata to the errors of services. `trace` adds a span to a call.
+        """
+        self.running = 0
+        self.streams = 0
+        self.ended = CallCounts()
+        self.idle = asyncio.Event()
+        """Set once a drain has begun and no call or stream is running."""
+        self.leader_address = leader_address
+        self.limits = limits
+        self._drain = drain
+        self._consensus = consensus
+        self._guard = guard
+        self._explain = explain
+        self._trace = trace
+        self._refusals = RefusalLog()
+        self._parsing = ParsingQueue()
+        self._log: structlog.typing.FilteringBoundLogger = structlog.get_logger("services").bind()
+
+    def unary(self, method: str, behavior: Behavior) -> UnaryCall:
+        """Wraps a handler with one answer. The call raises `CallFailed`.
+
+        Health checks are answered under any load.
+        """
+        limited = not method.startswith("/grpc.")
+        consensus, guard = self._consensus, self._guard
+        ended = self.ended[method].ended
+
+        async def call(request: Any, context: Context) -> Any:
+            started_s = time.monotonic()
+            clear_origin()
+            try:
+                if limited:
+                    self._admit(
+                        self.running, self.limits.max_concurrent_calls, "calls are in flight"
+                    )
+                self.running += 1
+                try:
+                    async with asyncio.timeout(handler_timeout_s(context, consensus)) as scope:
+                        if guard is not None:
+                            await guard.admit(method, context)
+                        if isinstance(request, Unparsed):
+                            request = await self._parsing.parse(request)
+                        take_school(method, context.invocation_metadata())
+                        response = await behavior(checked(request), context)
+                except TimeoutError as error:
+                    if not scope.expired():
+                        raise
+                    raise _too_late(request) from error
+                finally:
+                    self.running -= 1
+                    self._note_idle()
+            except asyncio.CancelledError:
+                ended(CANCELLED, started_s)
+                raise
+            except Exception as error:
+                raise await self._failure(method, context, error, started_s, request) from None
+            if guard is not None:
+                guard.answered(method, request, context, getattr(response, "applied_index", 0))
+            ended(OK, started_s)
+            self._log.debug("call", method=method, duration_ms=_since_ms(started_s))
+            return response
+
+        return self._trace(method, call) if limited and self._trace is not None else call
+
+    def stream(self, method: str, behavior: Behavior) -> StreamCall:
+        """Wraps a handler with many answers. The call returns at their end, or raises `CallFailed`.
+
+        It takes a `Send` and is no generator, which could not tell how long a write takes.
+        """
+        guard = self._guard
+
+        async def call(request: Any, context: Context, send: Send) -> None:
+            started_s = time.monotonic()
+            clear_origin()
+            stream = OpenStream(asyncio.current_task())
+            try:
+                if guard is not None:
+                    stream.caller = await guard.admit(method, context)
+                    guard.answered(method, request, context)
+                take_school(method, context.invocation_metadata())
+                with self._counted(stream):
+                    await self._pump(behavior(checked(request), context), send, stream)
+            except asyncio.CancelledError:
+                if stream.task is None or not (self._drain.started or stream.error):
+                    self.ended[method].ended(CANCELLED, started_s)
+                    raise
+                stream.task.uncancel()
+                lost, sent = stream.error, stream.last_sent
+                cause = with_cursor(lost, sent) if lost else draining_error(sent)
+                raise await self._failure(method, context, cause, started_s) from None
+            except errors.UnauthenticatedError as error:
+                cause = with_cursor(error, stream.last_sent)
+                raise await self._failure(method, context, cause, started_s) from None
+            except Exception as error:
+                raise await self._failure(method, context, error, started_s) from None
+            self.ended[method].ended(OK, started_s)
+            self._log.debug("stream", method=method, duration_ms=_since_ms(started_s))
+
+        return call
+
+    async def unknown(self, method: str, context: Context) -> CallFailed:
+        """Returns the refusal of a method that does not exist. Only known callers learn that."""
+        clear_origin()
+        error: errors.GaiaError = errors.UnimplementedError(f"no such method: {method[:200]}")
+        try:
+            if self._guard is not None:
+                await self._guard.identify(context.invocation_metadata())
+        except errors.GaiaError as denied:
+            error = denied
+        return await self._failure("unknown", context, error, time.monotonic())
+
+    async def _pump(self, answers: Any, send: Send, stream: OpenStream) -> None:
+        """Sends the answers of a service."""
+        write_timeout_s = self.limits.subscriber_write_timeout_ms / 1000
+        async with aclosing(answers):
+            async for answer in answers:
+                stream.writing = True
+                try:
+                    async with asyncio.timeout(write_timeout_s):
+                        await send(answer)
+                except TimeoutError as error:
+                    raise errors.ResourceExhaustedError(
+                        "the client does not read its stream; continue after the last message",
+                        metadata=cursor_after(stream.last_sent),
+                        reason="SUBSCRIBER_TOO_SLOW",
+                    ) from error
+                finally:
+                    stream.writing = False
+                stream.last_sent = answer
+                if stream.error is not None:
+                    raise stream.error
+                if self._drain.started:
+                    raise draining_error(answer)
+
+    # --- limits ------------------------------------------------------------------------------
+
+    def _admit(self, count: int, limit: int, what: str) -> None:
+        """Raises if no further call or stream may start."""
+        if self._drain.started:
+            raise errors.DrainingError("the peer is stopping; call another one")
+        if count >= limit:
+            raise errors.OverloadedError(
+                f"{limit} {what} at this peer", retry_after_ms=OVERLOAD_RETRY_MS
+            )
+
+    @contextmanager
+    def _counted(self, stream: OpenStream) -> Iterator[None]:
+        self._admit(self.streams, self.limits.max_concurrent_streams, "streams are open")
+        self.streams += 1
+        try:
+            with self._drain.holding(stream):
+                yield
+        finally:
+            self.streams -= 1
+            self._note_idle()
+
+    def _note_idle(self) -> None:
+        if self._drain.started and not self.running and not self.streams:
+            self.idle.set()
+
+    # --- errors ------------------------------------------------------------------------------
+
+    async def _failure(
+        self,
+        method: str,
+        context: Context,
+        error: Exception,
+        started_s: float,
+        request: object = None,
+    ) -> CallFailed:
+        """Logs, counts and audits an error; returns what the client gets."""
+        if self._explain is not None:
+            await self._explain(error)
+        wire = self._describe(method, context, error, started_s, request)
+        self.ended[method].ended(wire.code.name, started_s)
+        if self._guard is not None:
+            if isinstance(request, Unparsed):  # the audit names what the call was about
+                request = request.parse()
+            self._guard.failed(method, request, context, wire.code, wire.reason)
+        return CallFailed(wire)
+
+    def _describe(
+        self, method: str, context: Context, error: Exception, started_s: float, request: object
+    ) -> WireError:
+        """Returns the error for the client, and logs it in one line."""
+        row = find_row(error, request)
+        fields = {"method": method, "peer": context.peer(), "duration_ms": _since_ms(started_s)}
+        if row is None or not isinstance(error, errors.GaiaError):
+            error_id = uuid.uuid4().hex[:12]
+            self._log.error("call failed", error_id=error_id, **fields, exc_info=error)
+            return internal_error(error_id)
+        wire = to_wire(error, row, self.leader_address())
+        # A peer that stops ends every stream with this error, so it is not worth a line each.
+        name = (
+            "debug" if isinstance(error, errors.DrainingError) else _LEVELS.get(wire.code, "info")
+        )
+        if wire.code in OFTEN:
+            not_logged = self._refusals.take(method, wire.reason)
+            if not_logged is None:
+                return wire
+            fields["not_logged"] = not_logged
+        level = getattr(self._log, name)
+        level("call failed", code=wire.code.name, reason=wire.reason, error=wire.message, **fields)
+        return wire
+
+
+def _too_late(request: object) -> errors.GaiaError:
+    if isinstance(request, Unparsed):
+        return errors.OverloadedError(
+            "too many large requests are waiting at this peer", retry_after_ms=OVERLOAD_RETRY_MS
+        )
+    return errors.OutcomeUnknownError("no answer in time; repeat the call with the same request_id")
+
+
+def _since_ms(started_s: float) -> float:
+    return round((time.monotonic() - started_s) * 1000, 1)
