@@ -20,6 +20,7 @@ from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, Li
 from gaia_grpc.cli.output import (
     LOG_TIME,
     ListByDefault,
+    counted,
     enum_word,
     print_cut_off,
     print_json,
@@ -76,7 +77,7 @@ StudentOption = Annotated[
     str, typer.Option("--student", metavar="ID", help="The only student of an app.")
 ]
 ExpiresOption = Annotated[
-    str | None, typer.Option("--expires", metavar="TIME", help="End the token after 12h or 30d.")
+    str | None, typer.Option("--expires", metavar="TIME", help="Token lifetime, e.g. 12h or 30d.")
 ]
 
 
@@ -100,11 +101,11 @@ def add(
     pages: PagesOption = PAGES,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
-    """Add a person or a program, and print its file: `gaia access add kim ... > kim.json`."""
+    """Add a person or program; print its credentials: `gaia access add kim ... > kim.json`."""
     from gaia.access.v1 import access_pb2
 
     if role not in ROLES:
-        raise ConfigError(f"--role: {role!r} is none of {', '.join(ROLES)}")
+        raise ConfigError(f"--role: {role!r} is not one of {', '.join(ROLES)}")
     if count and folder is None:
         raise ConfigError("--count needs --to DIR for the files")
     width = max(2, len(str(count)))
@@ -122,7 +123,7 @@ def add(
         for each in names:
             if await _find(client, each) is not None:
                 raise AlreadyExistsError(
-                    f"{each} is there already: `gaia access renew {each}` makes another token"
+                    f"{each} already exists: `gaia access renew {each}` makes another token"
                 )
         for each in names:
             wanted.principal_id, wanted.request_id = each, ""
@@ -137,12 +138,14 @@ def add(
 
 @app.command("list")
 def list_principals(
-    name: Annotated[str, typer.Argument(metavar="[NAME]", help="Show the tokens of one.")] = "",
+    name: Annotated[
+        str, typer.Argument(metavar="[NAME]", help="Show this principal's tokens.")
+    ] = "",
     limit: LimitOption = 1_000,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """List people and programs, or the tokens of one."""
+    """List people and programs, or the access tokens of one."""
     from gaia.access.v1 import access_pb2
 
     from gaia_grpc.cli.ask import ask_all
@@ -175,12 +178,10 @@ def list_principals(
 
 @app.command("show")
 def show(
-    file: Annotated[Path, typer.Argument(metavar="FILE", help="A file of `gaia access add`.")],
-    token: Annotated[bool, typer.Option("--token", help="Print the token and nothing else.")] = (
-        False
-    ),
+    file: Annotated[Path, typer.Argument(metavar="FILE", help="A credentials file.")],
+    token: Annotated[bool, typer.Option("--token", help="Print only the access token.")] = (False),
 ) -> None:
-    """Show how other tools use a file. Writes `ca.pem` beside it."""
+    """Show how other tools use a credentials file. Writes `ca.pem` beside it."""
     found = read_credentials(file)
     if token:
         print(found.token)
@@ -221,7 +222,7 @@ def renew(
     created_by: Annotated[
         str, typer.Option("--created-by", metavar="NAME", help="All whose tokens this one made.")
     ] = "",
-    now: Annotated[bool, typer.Option("--now", help=f"End old tokens now, not in {RETIRE}.")] = (
+    now: Annotated[bool, typer.Option("--now", help=f"Revoke old tokens now, not in {RETIRE}.")] = (
         False
     ),
     label: Annotated[str, typer.Option("--label", help="Name of the token's device.")] = "",
@@ -231,7 +232,7 @@ def renew(
     pages: PagesOption = PAGES,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
-    """Make another token, and let the old ones end."""
+    """Rotate access tokens: make a new one, and let the old ones expire."""
     from gaia.access.v1 import access_pb2
 
     if bool(name) == bool(created_by):
@@ -262,7 +263,7 @@ def revoke(
     token: Annotated[str, typer.Argument(metavar="TOKEN", help="Its label or its id.")],
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
-    """End one token at once, as that of a lost device. `gaia access list NAME` shows them."""
+    """Revoke one access token, e.g. of a lost device. `gaia access list NAME` shows them."""
     from gaia.access.v1 import access_pb2
 
     async def run(client: Client) -> None:
@@ -279,7 +280,7 @@ def revoke(
                 principal_id=name, credential_id=credential_id
             )
             await client.call(lambda peer: peer.access.RevokeCredential, request)
-        print(f"{name}: {len(found)} of {len(known.credentials)} tokens revoked")
+        print(f"{name}: {len(found)} of {counted(len(known.credentials), 'token')} revoked")
 
     _with_client(cluster, run)
 

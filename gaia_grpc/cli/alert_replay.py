@@ -8,7 +8,14 @@ import typer
 
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
-from gaia_grpc.cli.output import LOG_TIME, enum_word, moment_text, print_plain_json, print_table
+from gaia_grpc.cli.output import (
+    LOG_TIME,
+    counted,
+    enum_word,
+    moment_text,
+    print_plain_json,
+    print_table,
+)
 from gaia_grpc.errors import ConfigError
 
 if TYPE_CHECKING:
@@ -70,7 +77,7 @@ def replay_alerts(
             }
         )
         return
-    print(f"{before} alerts with the current settings, {after} with the new ones")
+    print(f"{counted(before, 'alert')} with the current settings, {after} with the new ones")
     clock = "time of the timeline" if timeline else LOG_TIME
     print_table(
         ("CHANGE", f"BEGAN ({clock}, UTC)", "STUDENT", "APP", "CURRENT", "NEW"),

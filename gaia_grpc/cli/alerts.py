@@ -34,27 +34,27 @@ if TYPE_CHECKING:
 NOTICE_INTERVAL_S = 0.5
 FIRST_INTERVAL_S = 0.05
 COLUMNS = (
-    "ALERT", "STUDENT", "APP", "PATTERN", "SEVERITY", "STATE", "CONFIDENCE", "USUAL", "WHY",
+    "ALERT", "STUDENT", "APP", "PATTERN", "SEVERITY", "STATE", "RISK", "USUAL", "WHY",
 )  # fmt: skip
 
 app = typer.Typer(help="Alerts of students who need help.", cls=ListByDefault,
                   rich_markup_mode=None)  # fmt: skip
 app.command("replay")(replay_alerts)
 
-ClassroomOption = Annotated[str, typer.Option("--classroom", help="Only of this classroom.")]
-StudentOption = Annotated[str, typer.Option("--student", help="Only of this student.")]
+ClassroomOption = Annotated[str, typer.Option("--classroom", help="Only for this classroom.")]
+StudentOption = Annotated[str, typer.Option("--student", help="Only for this student.")]
 TimelineOption = Annotated[
     str, typer.Option("--timeline", help="Timeline of a demo or replay, instead of live.")
 ]
 AlertArgument = Annotated[str, typer.Argument(metavar="ALERT_ID")]
 TeacherOption = Annotated[str, typer.Option("--teacher", help="The teacher who does it.")]
 OfTeacherOption = Annotated[
-    str, typer.Option("--teacher", help="Only of this teacher's classrooms.")
+    str, typer.Option("--teacher", help="Only for this teacher's classrooms.")
 ]
 OperationalOption = Annotated[
     bool,
     typer.Option("--operational", help="Alerts about the cluster, not students: failed sessions,"
-                 " tasks that failed for good, lost peers."),
+                 " tasks that failed permanently, lost peers."),
 ]  # fmt: skip
 
 
@@ -69,7 +69,11 @@ def list_alerts(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """List alerts, newest first."""
+    """List alerts, newest first.
+
+    RISK is the chance that the student stays stuck for the next 5 minutes (`confidence` in JSON).
+    USUAL is that chance for any student of the app.
+    """
     from gaia.alert.v1 import alert_pb2
 
     from gaia_grpc.cli.ask import ask_all
@@ -123,7 +127,7 @@ def watch_alerts(
         typer.Option("--after", min=0, help="Begin after this SEQUENCE; 0 shows all stored ones."),
     ] = None,
     count: Annotated[
-        int | None, typer.Option("--count", min=1, help="Stop after so many events.")
+        int | None, typer.Option("--count", min=1, help="Stop after this many events.")
     ] = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
@@ -243,8 +247,8 @@ def intervene(
 @app.command("interventions")
 def list_interventions(
     student: StudentOption = "",
-    alert_id: Annotated[str, typer.Option("--alert", help="Only of this alert.")] = "",
-    teacher: Annotated[str, typer.Option("--teacher", help="Only of this teacher.")] = "",
+    alert_id: Annotated[str, typer.Option("--alert", help="Only for this alert.")] = "",
+    teacher: Annotated[str, typer.Option("--teacher", help="Only for this teacher.")] = "",
     classroom: ClassroomOption = "",
     limit: LimitOption = 100,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -291,7 +295,7 @@ def list_interventions(
 def resolve_alert(
     alert_id: AlertArgument,
     teacher: TeacherOption,
-    note: Annotated[str, typer.Option("--note", help="The reason, in any words.")] = "",
+    note: Annotated[str, typer.Option("--note", help="The reason, as free text.")] = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
@@ -359,7 +363,7 @@ async def _with_notes(
             print_note(
                 "connection lost; trying all peers ..."
                 if lost
-                else f"connected again, to {listener.address}; nothing was missed"
+                else f"reconnected to {listener.address}; nothing was missed"
             )
         if event is not None:
             yield event

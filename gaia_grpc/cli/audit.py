@@ -22,19 +22,22 @@ TIMEOUT_S = 10.0
 
 def audit(
     since: Annotated[
-        str, typer.Option("--since", metavar="TIME", help="Begin so long ago, like 12h or 7d.")
+        str, typer.Option("--since", metavar="TIME", help="Begin this long ago, e.g. 12h or 7d.")
     ] = "1d",
     principal: Annotated[
-        str, typer.Option("--principal", metavar="NAME", help="Only calls of this one.")
+        str, typer.Option("--principal", metavar="NAME", help="Only this principal's calls.")
     ] = "",
     target: Annotated[
-        str, typer.Option("--target", metavar="KIND:ID", help="Only about this: student:pupil-17.")
+        str, typer.Option("--target", metavar="KIND:ID", help="Only about this, e.g. student:ana.")
     ] = "",
     limit: LimitOption = 1_000,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Show who read or changed what, oldest first. Each peer knows the calls that it served."""
+    """Show the audit log: who read or changed what, oldest first.
+
+    Each peer logs the calls that it served.
+    """
     from gaia.access.v1 import access_pb2
 
     try:
@@ -118,5 +121,5 @@ def _print(answer: access_pb2.ListAuditEventsResponse) -> None:
             )
             for event in answer.events
         ),
-        "nothing was written down",
+        "no audit records",
     )

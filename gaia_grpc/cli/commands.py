@@ -25,7 +25,7 @@ COMMANDS = {
     "classrooms": ("schools.classrooms", "Teachers and students of a classroom."),
     "schools": ("schools.commands", "Schools and their cells."),
     "access": ("access", "People and programs that may use a secure cluster."),
-    "audit": ("audit", "Show who read or changed what, oldest first."),
+    "audit": ("audit", "Show the audit log: who read or changed what, oldest first."),
     "web": ("web", "Serve web pages for teachers and operators until Ctrl-C."),
     "backup": ("upkeep.backup", "Write all data of the running cluster to one file."),
     "restore": ("upkeep.backup", "Create a new cluster of one peer with the data of a backup."),

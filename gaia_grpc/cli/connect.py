@@ -114,12 +114,12 @@ async def tls_mismatch(failures: Mapping[str, BaseException | None]) -> str:
             raise shown
         if shown is not None and not file:
             return (
-                f"{address} speaks TLS: name the file with your credentials, by --credentials FILE "
+                f"{address} uses TLS: name the file with your credentials, by --credentials FILE "
                 "or GAIA_CREDENTIALS"
             )
         if shown is None and file:
             return (
-                f"{address} speaks no TLS, so {file} is for another cluster: this one is open and "
+                f"{address} uses no TLS, so {file} is for another cluster: this one is open and "
                 "needs neither --credentials nor GAIA_CREDENTIALS"
             )
     return ""

@@ -1,4 +1,4 @@
-"""`gaia tasks dead` lists tasks that failed for good; `gaia tasks requeue` tries them again."""
+"""`gaia tasks dead` lists tasks that failed permanently; `gaia tasks requeue` tries them again."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from gaia_grpc.cli.options import (
 )
 from gaia_grpc.cli.output import (
     LOG_TIME,
+    counted,
     error_line,
     print_json,
     print_note,
@@ -44,7 +45,7 @@ def list_dead(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """List dead letters: tasks that failed for good.
+    """List dead letters: tasks that failed permanently.
 
     `gaia tasks get ID` shows the history of one, `gaia tasks requeue --failed` tries them again.
     """
@@ -77,7 +78,7 @@ def list_dead(
 def requeue_tasks(
     task_ids: Annotated[list[str] | None, typer.Argument(metavar="TASK_ID")] = None,
     failed: Annotated[
-        bool, typer.Option("--failed", help="All dead letters that fit --type and --error-type.")
+        bool, typer.Option("--failed", help="All dead letters that match --type and --error-type.")
     ] = False,
     task_type: TypeOption = "",
     error_type: ErrorTypeOption = "",
@@ -89,7 +90,7 @@ def requeue_tasks(
 ) -> None:
     """Put failed or cancelled tasks back in the queue.
 
-    If a task can't be requeued, the command says why, goes on with the others and exits with 1.
+    If a task can't be requeued, the command says why, continues with the others and exits with 1.
     """
     if bool(task_ids) == failed:
         raise ConfigError("name the tasks, or all dead letters with --failed (not both)")
@@ -105,7 +106,7 @@ def requeue_tasks(
         answer = ask(cluster, lambda peer: peer.tasks.RequeueTask, request)
         show_task(answer.task, json_output)
         if answer.requeued_dependents and not json_output:
-            print(f"\nand {answer.requeued_dependents:,} tasks that failed because it did")
+            print(f"\nand {counted(answer.requeued_dependents, 'task')} that failed because it did")
         return
     refused = run_async(
         _requeue(cluster, named, task_type, error_type, with_dependents, json_output)
@@ -172,6 +173,6 @@ async def _requeue(
         return len(refused)
     for message in refused.values():
         print_note(f"refused: {message}")
-    with_them = f" and {dependents:,} dependents" if dependents else ""
-    print(f"requeued {len(done):,} of {len(task_ids):,} tasks{with_them}")
+    with_them = f" and {counted(dependents, 'dependent')}" if dependents else ""
+    print(f"requeued {len(done):,} of {counted(len(task_ids), 'task')}{with_them}")
     return len(refused)

@@ -25,9 +25,9 @@ def demo(
     speed: Annotated[
         float, typer.Option("--speed", min=0.1, help="Times faster than a real class.")
     ] = 60.0,
-    seed: Annotated[int, typer.Option("--seed", help="Chooses what the students do.")] = 1,
+    seed: Annotated[int, typer.Option("--seed", help="Random seed of the class.")] = 1,
     web: Annotated[
-        bool, typer.Option("--web", help="Hold a class in your browser until Ctrl-C instead.")
+        bool, typer.Option("--web", help="Run a class in your browser until Ctrl-C instead.")
     ] = False,
     secure: Annotated[
         bool, typer.Option("--secure", help="Use TLS, and a credential for each teacher and app.")
@@ -183,7 +183,10 @@ def _print_report(report: ClassReport, *, lasting: bool) -> None:
     out.print(figures)
     wrong = sum(not row.ok for row in report.rows)
     if wrong:
-        out.print(f"{wrong} of {len(report.rows)} rows are wrong", style="bold red")
+        out.print(
+            f"{wrong} of {len(report.rows)} rows {'is' if wrong == 1 else 'are'} wrong",
+            style="bold red",
+        )
     else:
         out.print(f"every number is right ({len(report.rows)} rows)", style="green")
     print("see a class in your browser: gaia demo --web")

@@ -46,7 +46,7 @@ def follow(
                     print_note(
                         "connection lost; trying all peers ..."
                         if lost
-                        else f"connected again, to {watch.address}; nothing was missed"
+                        else f"reconnected to {watch.address}; nothing was missed"
                     )
                 if message is None:
                     continue

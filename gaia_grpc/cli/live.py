@@ -8,6 +8,8 @@ import sys
 import time
 from typing import TYPE_CHECKING
 
+from gaia_grpc.cli.output import counted
+
 if TYPE_CHECKING:
     from rich.console import RenderableType
 
@@ -94,7 +96,7 @@ class LiveView:
         leader = progress.leader or "none"
         facts.add_row("cluster", "", Text(
             f"leader {leader}, term {progress.term}, {progress.peers_up} of {progress.peers} "
-            f"peers, {progress.failovers} failovers",
+            f"peers, {counted(progress.failovers, 'failover')}",
             style="" if progress.leader else "bold red",
         ))  # fmt: skip
         lines = progress.events[-EVENT_LINES:]

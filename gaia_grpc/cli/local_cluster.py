@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import BinaryIO
 
+from gaia_grpc.cli.output import counted
 from gaia_grpc.common.addresses import split_address
 from gaia_grpc.common.credentials import VARIABLE as CREDENTIALS
 from gaia_grpc.errors import ConfigError, StartupError
@@ -214,13 +215,13 @@ def _check_voters(data_dir: Path, peer_count: int, found: int) -> None:
         )
     if found and found % 2 == 0:
         raise ConfigError(
-            f"{data_dir} holds {found} peers, which is not a whole cluster: choose another "
-            "--data-dir. If a peer's directory was lost, start the others with `gaia serve`, then "
-            "replace the peer (`gaia peers remove`, `gaia peers add`)"
+            f"{data_dir} holds {counted(found, 'peer')}, which is not a whole cluster: "
+            "choose another --data-dir. If a peer's directory was lost, start the others with "
+            "`gaia serve`, then replace the peer (`gaia peers remove`, `gaia peers add`)"
         )
     if found not in (0, peer_count):
         raise ConfigError(
-            f"{data_dir} holds a cluster of {found} peers: use --peers {found}, "
+            f"{data_dir} holds a cluster of {counted(found, 'peer')}: use --peers {found}, "
             "or another --data-dir"
         )
 

@@ -21,7 +21,7 @@ app = typer.Typer(help="Locks and their holders.", cls=ListByDefault, rich_marku
 
 @app.command("list")
 def list_locks(
-    holder: Annotated[str, typer.Option("--holder", help="Only of this holder.")] = "",
+    holder: Annotated[str, typer.Option("--holder", help="Only this holder's locks.")] = "",
     limit: LimitOption = 1_000,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
@@ -92,7 +92,9 @@ def get_lock(
 def release_lock(
     name: Annotated[str, typer.Argument(metavar="LOCK")],
     holder: Annotated[str, typer.Option("--holder", help="Its current holder, as listed.")],
-    token: Annotated[int, typer.Option("--token", min=1, help="Its current token, as listed.")],
+    token: Annotated[
+        int, typer.Option("--token", min=1, help="Its current fencing token, as listed.")
+    ],
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:

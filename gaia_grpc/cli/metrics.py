@@ -125,7 +125,7 @@ def watch_classroom(
     classroom_id: ClassroomArgument,
     timeline: TimelineOption = "",
     count: Annotated[
-        int | None, typer.Option("--count", min=1, help="Stop after so many updates.")
+        int | None, typer.Option("--count", min=1, help="Stop after this many updates.")
     ] = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,

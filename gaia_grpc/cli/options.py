@@ -36,13 +36,13 @@ OwnClusterOption = Annotated[
 CellsOption = Annotated[
     Path | None,
     typer.Option(
-        "--cells", metavar="FILE", help="A file of cells, which names your credentials for each."
+        "--cells", metavar="FILE", help="A cells file that names your credentials for each."
     ),
 ]
 JsonOption = Annotated[bool, typer.Option("--json", help="Print JSON instead of a table.")]
 TimeoutOption = Annotated[float, typer.Option("--timeout", min=0.1, help="Seconds to wait.")]
-LimitOption = Annotated[int, typer.Option("--limit", min=1, help="Print at most so many.")]
-CountOption = Annotated[int | None, typer.Option("--count", min=1, help="Stop after so many.")]
+LimitOption = Annotated[int, typer.Option("--limit", min=1, help="Print at most this many.")]
+CountOption = Annotated[int | None, typer.Option("--count", min=1, help="Stop after this many.")]
 
 
 def add_beside_cluster(command: Any, pattern: Callable[..., None]) -> None:

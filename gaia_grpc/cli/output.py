@@ -96,6 +96,11 @@ def print_cut_off(response: Any, shown: int, narrower: str) -> None:
         print_note(f"showing {shown:,}, more exist: --limit N{narrower}")
 
 
+def counted(count: int, noun: str) -> str:
+    """Returns `1 peer` or `3 peers`, for a noun whose plural ends in s."""
+    return f"{count:,} {noun}{'' if count == 1 else 's'}"
+
+
 def printable(text: str) -> str:
     """Replaces characters that could control the terminal: apps and workers choose the texts."""
     return "".join(each if each.isprintable() else " " for each in text)

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from gaia_grpc.cli.options import JsonOption, OwnClusterOption, parse_cluster, run_async
-from gaia_grpc.cli.output import moment_text, print_note
+from gaia_grpc.cli.output import counted, moment_text, print_note
 from gaia_grpc.cli.secure.credentials import use_none
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
 
@@ -31,7 +31,7 @@ FORMATS = ("assistments", "cognitive-tutor", "csv", "datashop", "xapi")
 
 def replay(
     file: Annotated[
-        Path, typer.Argument(metavar="FILE", help="The log; may be packed or a workbook.")
+        Path, typer.Argument(metavar="FILE", help="The log; may be compressed or a workbook.")
     ],
     log_format: Annotated[str, typer.Option("--format", help=f"One of {', '.join(FORMATS)}.")],
     speed: Annotated[
@@ -39,7 +39,7 @@ def replay(
         typer.Option("--speed", min=0.0, help="Times faster than recorded; 0 does not wait."),
     ] = 60.0,
     limit: Annotated[
-        int | None, typer.Option("--limit", min=1, help="Read only so many rows.")
+        int | None, typer.Option("--limit", min=1, help="Read only this many rows.")
     ] = None,
     cluster: OwnClusterOption = "",
     json_output: JsonOption = False,
@@ -69,7 +69,8 @@ def replay(
         print_note(f"note: {note}")
     if not json_output:
         print(
-            f"{len(recording.metrics):,} metrics of {len(recording.students):,} students, from "
+            f"{counted(len(recording.metrics), 'metric')} of "
+            f"{counted(len(recording.students), 'student')}, from "
             f"{moment_text(recording.first_ms)} to {moment_text(recording.last_ms)} UTC"
         )
     if cluster:
@@ -251,8 +252,10 @@ def _print_summary(
     print()
     calls = quantiles(counts.call_seconds)
     print(
-        f"{len(recording.students)} students, {counts.sent:,} metrics in {outcome.wall_s:.1f} s "
-        f"({counts.sent / max(outcome.wall_s, 0.001):,.0f} a second), {counts.calls} calls, "
+        f"{counted(len(recording.students), 'student')}, {counted(counts.sent, 'metric')} "
+        f"in {outcome.wall_s:.1f} s "
+        f"({counts.sent / max(outcome.wall_s, 0.001):,.0f} a second), "
+        f"{counted(counts.calls, 'call')}, "
         f"{calls.text()}"
     )
     if lasting:

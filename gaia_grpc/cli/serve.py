@@ -31,7 +31,7 @@ MetricsListen = Annotated[
     typer.Option(
         "--metrics-listen",
         metavar="[HOST:]PORT",
-        help="Address of the page /metrics, for Prometheus; by default on 127.0.0.1.",
+        help="Address of the Prometheus metrics endpoint; by default on 127.0.0.1.",
     ),
 ]
 Cell = Annotated[
@@ -39,7 +39,7 @@ Cell = Annotated[
 ]
 Cells = Annotated[
     str | None,
-    typer.Option("--cells", metavar=FILE, help="TOML file with the addresses of all clusters."),
+    typer.Option("--cells", metavar=FILE, help="Cells file (TOML): the addresses of all cells."),
 ]
 Engine = Annotated[
     str | None,

@@ -41,9 +41,11 @@ def list_sessions(
     health: Annotated[
         str, typer.Option("--health", help="Only healthy, degraded or failed ones.")
     ] = "",
-    provider: Annotated[str, typer.Option("--provider", help="Only of this provider.")] = "",
-    tier: Annotated[str, typer.Option("--tier", help="Only of this tier: manager or worker.")] = "",
-    specialty: Annotated[str, typer.Option("--specialty", help="Only of this specialty.")] = "",
+    provider: Annotated[str, typer.Option("--provider", help="Only with this provider.")] = "",
+    tier: Annotated[
+        str, typer.Option("--tier", help="Only with this tier: manager or worker.")
+    ] = "",
+    specialty: Annotated[str, typer.Option("--specialty", help="Only with this specialty.")] = "",
     label: LabelOption = None,
     limit: LimitOption = 1_000,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -102,9 +104,11 @@ def watch_sessions(
     health: Annotated[
         str, typer.Option("--health", help="Only healthy, degraded or failed ones.")
     ] = "",
-    provider: Annotated[str, typer.Option("--provider", help="Only of this provider.")] = "",
-    tier: Annotated[str, typer.Option("--tier", help="Only of this tier: manager or worker.")] = "",
-    specialty: Annotated[str, typer.Option("--specialty", help="Only of this specialty.")] = "",
+    provider: Annotated[str, typer.Option("--provider", help="Only with this provider.")] = "",
+    tier: Annotated[
+        str, typer.Option("--tier", help="Only with this tier: manager or worker.")
+    ] = "",
+    specialty: Annotated[str, typer.Option("--specialty", help="Only with this specialty.")] = "",
     label: LabelOption = None,
     count: CountOption = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,

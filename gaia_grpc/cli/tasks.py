@@ -51,7 +51,7 @@ def list_tasks(
             help=f"Only {STATES} ones.",
         ),
     ] = "",
-    task_type: Annotated[str, typer.Option("--type", help="Only of this type.")] = "",
+    task_type: Annotated[str, typer.Option("--type", help="Only with this type.")] = "",
     limit: LimitOption = 100,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
@@ -89,8 +89,8 @@ def list_tasks(
 @app.command("watch")
 def watch_tasks(
     task_id: Annotated[str, typer.Option("--task", help="Only this task.")] = "",
-    task_type: Annotated[str, typer.Option("--type", help="Only of this type.")] = "",
-    affinity: Annotated[str, typer.Option("--affinity", help="Only of this affinity.")] = "",
+    task_type: Annotated[str, typer.Option("--type", help="Only with this type.")] = "",
+    affinity: Annotated[str, typer.Option("--affinity", help="Only with this affinity.")] = "",
     state: Annotated[str, typer.Option("--state", help="Only in this state.")] = "",
     count: CountOption = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -194,7 +194,7 @@ def enqueue_task(
         typer.Option("--after", metavar="TASK_ID", help="Wait for this task; repeatable."),
     ] = None,
     max_retries: Annotated[
-        int | None, typer.Option("--max-retries", help="Retries before it fails for good.")
+        int | None, typer.Option("--max-retries", help="Retries before it fails permanently.")
     ] = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
@@ -225,7 +225,7 @@ def enqueue_task(
 @app.command("cancel")
 def cancel_task(
     task_id: TaskArgument,
-    reason: Annotated[str, typer.Option("--reason", help="The reason, in any words.")] = "",
+    reason: Annotated[str, typer.Option("--reason", help="The reason, as free text.")] = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Literal
 import typer
 
 from gaia_grpc.cli.options import parse_pairs
+from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.secure.credentials import use_none
 
 if TYPE_CHECKING:
@@ -30,12 +31,12 @@ Settings = Annotated[
     typer.Option("--set", metavar="KEY=VALUE", help="Setting of a new cluster; repeatable."),
 ]
 MetricsPort = Annotated[
-    int, typer.Option("--metrics-port", help="Port of n1's page /metrics; n2 has the next one.")
+    int, typer.Option("--metrics-port", help="Port of n1's metrics endpoint; n2 has the next one.")
 ]
 Secure = Annotated[
     bool, typer.Option("--secure", help="Create the cluster with TLS and credentials.")
 ]
-Restart = Annotated[bool, typer.Option("--restart", help="Start peers again if they end.")]
+Restart = Annotated[bool, typer.Option("--restart", help="Restart peers that exit.")]
 RESTART_HINT = "to start it again, stop with Ctrl-C and run `gaia up` (or `gaia up --restart`)"
 
 
@@ -79,7 +80,7 @@ def up(
     code = 0
     try:
         cluster.claim()
-        print(f"starting {len(cluster.peers)} peers ...", flush=True)
+        print(f"starting {counted(len(cluster.peers), 'peer')} ...", flush=True)
         cluster.start()
         if pages is not None:
             pages.start()
@@ -142,7 +143,8 @@ def _watch_peers(cluster: LocalCluster, stopping: threading.Event, restart: bool
         living = sum(peer.running for peer in cluster.peers)
         if living < cluster.majority and not warned:
             print(
-                f"{living} of {len(cluster.peers)} peers left, {cluster.majority} are needed: "
+                f"{living} of {counted(len(cluster.peers), 'peer')} left, "
+                f"{cluster.majority} {'is' if cluster.majority == 1 else 'are'} needed: "
                 "reads and writes have stopped, unless peers run elsewhere too; nothing is lost",
                 flush=True,
             )

@@ -16,7 +16,7 @@ Listen = Annotated[str, typer.Option("--listen", metavar="HOST:PORT", help="Addr
 Also = Annotated[
     str,
     typer.Option(
-        "--also", metavar="URL,...", help="Other web processes, where pages go on if this ends."
+        "--also", metavar="URL,...", help="Other web processes, to which open pages fail over."
     ),
 ]
 WithCells = Annotated[
@@ -33,9 +33,7 @@ TlsCert = Annotated[
     typer.Option("--tls-cert", metavar="FILE", help="Certificate of the pages, for https."),
 ]
 TlsKey = Annotated[Path | None, typer.Option("--tls-key", metavar="FILE", help="Its private key.")]
-Insecure = Annotated[
-    bool, typer.Option("--insecure", help="A proxy in front of the pages adds TLS.")
-]
+Insecure = Annotated[bool, typer.Option("--insecure", help="A reverse proxy terminates TLS.")]
 
 
 def web(
@@ -46,7 +44,7 @@ def web(
         typer.Option(
             "--secret-file",
             metavar="FILE",
-            help="Tokens of the links; all web processes need the same. Made if it is missing.",
+            help="Link tokens; all web processes need the same. Made if it is missing.",
         ),
     ] = Path(".gaia/web-tokens.json"),
     also: Also = "",

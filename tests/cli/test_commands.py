@@ -321,7 +321,7 @@ def test_the_past_is_computed_again_with_other_settings(gaia: Gaia) -> None:
     publish_errors(gaia, "cli-class-4", "cli-hal")
     replay = ("alerts", "replay", "--classroom", "cli-class-4", "--since", "1h")
     told = gaia(*replay)[1]
-    assert told == "1 alerts with the current settings, 1 with the new ones\nno differences\n"
+    assert told == "1 alert with the current settings, 1 with the new ones\nno differences\n"
     changes = ("--set", "alert.repeated_errors=9", "--set", "alert.excessive_errors=10")
     table = gaia(*replay, *changes)[1]
     assert re.search(r"^gone +.* cli-hal +math +excessive_errors high +-$", table, re.M)
@@ -440,7 +440,7 @@ def test_a_task_with_a_deadline_and_a_dependency(gaia: Gaia) -> None:
     assert code == 1
     assert first in err
     shown = gaia("tasks", "requeue", first, "--with-dependents")[1]
-    assert shown.endswith("and 1 tasks that failed because it did\n")
+    assert shown.endswith("and 1 task that failed because it did\n")
     assert re.search(r"^state +blocked$", gaia("tasks", "get", then)[1], re.M)
 
 
@@ -596,7 +596,7 @@ def test_a_watch_tells_when_its_connection_is_lost_and_back(gaia: Gaia, cluster3
         for part in ("waiting for alerts", "SEQUENCE", "connection lost"):
             assert part in watching.stderr.readline()
         cluster3.heal(PATIENCE_S)
-        assert re.match("connected again, to .*; nothing was missed", watching.stderr.readline())
+        assert re.match("reconnected to .*; nothing was missed", watching.stderr.readline())
         alert_id = answer(gaia, "alerts", "--student", "cli-lost", "--json")["alerts"][0]["alertId"]
         assert gaia("alerts", "acknowledge", alert_id, "--teacher", "ms-frizzle")[0] == 0
         assert "acknowledged" in watching.stdout.readline()

@@ -46,7 +46,7 @@ async def test_5_commands_use_a_secure_cluster_with_the_credentials_file(
         address = peer.server.config.listen
         code, _, error = await gaia("status", "--cluster", address)
         assert code == 1
-        assert f"{address} speaks TLS" in error
+        assert f"{address} uses TLS" in error
         assert "GAIA_CREDENTIALS" in error
         tokens = ("--secret-file", str(tmp_path / "tokens.json"))
         assert await gaia("web", "--cluster", address, *tokens) == (1, "", error)
@@ -71,4 +71,4 @@ async def test_credentials_for_an_open_cluster_are_refused_with_the_reason(
     code, _, error = await gaia("status", "--credentials", file)
     await plain.stop()
     assert code == 1
-    assert f"{plain.address} speaks no TLS" in error
+    assert f"{plain.address} uses no TLS" in error

@@ -56,7 +56,7 @@ async def test_a_terminal_gets_a_panel(monkeypatch: pytest.MonkeyPatch) -> None:
         "1:30 of 5:00",
         "1,500 of 6,000",
         "30 of 100 graded",
-        "leader n2, term 7, 2 of 3 peers, 1 failovers",
+        "leader n2, term 7, 2 of 3 peers, 1 failover",
         "1:30  n2 leads now, term 7",
     ):
         assert part in text

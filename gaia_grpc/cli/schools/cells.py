@@ -50,7 +50,9 @@ async def check_target(client: Client, cell_id: str) -> None:
     others = [cell.cell_id for cell in await client.schools.cells() if cell.cell_id != own]
     if cell_id not in others:
         known = ", ".join(others) or "none"
-        raise ConfigError(f"--to: {cell_id!r} is none of the other cells; the peers know {known}")
+        raise ConfigError(
+            f"--to: {cell_id!r} is not one of the other cells; the peers know {known}"
+        )
 
 
 def door_to(doors: Mapping[str, Door], cell_id: str) -> Door:

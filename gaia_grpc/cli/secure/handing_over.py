@@ -23,7 +23,7 @@ FolderOption = Annotated[
     Path | None, typer.Option("--to", metavar="DIR", help="Write one file for each name there.")
 ]
 LinkOption = Annotated[
-    bool, typer.Option("--link", help="Print the link to the own web page instead of the file.")
+    bool, typer.Option("--link", help="Print a personal link to the web pages instead of the file.")
 ]
 PagesOption = Annotated[
     str,

@@ -97,7 +97,7 @@ async def _appoint(
     except OSError as error:
         raise UnavailableError(f"no peer answers at {address}: start it first") from error
     if shown is None:
-        raise UnavailableError(f"{address} speaks no TLS: it is no secure peer")
+        raise UnavailableError(f"{address} does not use TLS: it is not a secure peer")
     pair = own_pair(folder, shown)
     credentials = grpc.ssl_channel_credentials(
         (folder / "ca.pem").read_bytes(), pair.key, pair.certificate

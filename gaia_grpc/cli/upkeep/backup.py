@@ -90,7 +90,7 @@ def backup(
 
 
 BackupFile = Annotated[
-    Path, typer.Argument(metavar="FILE", help="A file of `gaia backup`, or a folder of --keep.")
+    Path, typer.Argument(metavar="FILE", help="A backup file, or a folder of backups.")
 ]
 NewDirectory = Annotated[
     Path | None, typer.Option("--data-dir", metavar="DIR", help="Data directory of the new peer.")
@@ -182,7 +182,7 @@ def _restore_cell(
         words += ["--engine-credentials", target.credentials]
     if found.secure:
         words += ["--secure", "--data-dir", str(data_dir)]
-    print(f"start each peer anew:  gaia serve --node-id ID --listen HOST:PORT {shlex.join(words)}")
+    print(f"restart each peer:  gaia serve --node-id ID --listen HOST:PORT {shlex.join(words)}")
     if found.secure:
         print(f"each credentials file needs the text of {data_dir}/tls/ca.pem as `ca`")
 

@@ -6,6 +6,7 @@ import re
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
+from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.errors import ConfigError
 
@@ -57,4 +58,6 @@ def check_backups(folder: Path | None, now: datetime) -> Finding:
     hours = (now - made) / timedelta(hours=1)
     if now - made > TOO_OLD:
         return Finding("backups", False, f"the newest is {hours:.0f} hours old: {command}")
-    return Finding("backups", True, f"{len(found)}, the newest is {max(hours, 0):.0f} hours old")
+    return Finding(
+        "backups", True, f"{len(found)}, the newest is {counted(round(max(hours, 0)), 'hour')} old"
+    )

@@ -19,7 +19,7 @@ from gaia_grpc.cli.options import (
     parse_cluster,
     run_async,
 )
-from gaia_grpc.cli.output import print_plain_json, printable
+from gaia_grpc.cli.output import counted, print_plain_json, printable
 from gaia_grpc.cli.upkeep.backups import check_backups
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.machine import check_directory, check_open_files, check_ports
@@ -45,7 +45,7 @@ def doctor(
     timeout: TimeoutOption = 2.0,
     json_output: JsonOption = False,
 ) -> int:
-    """Check a cluster and this machine, and say what to do. Exits with 1 if there is something."""
+    """Check a cluster and this machine, and say what to do. Exits with 1 on a problem."""
     found: list[Finding] = []
     for finding in _check_all(parse_cluster(cluster), data_dir, backups, timeout):
         found.append(finding)
@@ -88,7 +88,7 @@ def _check_certificates(addresses: list[str]) -> Iterator[Finding]:
 
     days = run_async(days_left(addresses, credentials))
     if days is not None:
-        text = f"{days} days left"
+        text = f"{counted(days, 'day')} left"
         if days < LEAST_DAYS:
             text += ": renew what the peers do not renew themselves, see `gaia alerts`"
         yield Finding("certificates", days >= LEAST_DAYS, text)

@@ -34,7 +34,7 @@ def run_drill(file: Path, passphrase: bytes) -> float:
             took_s = time.monotonic() - began_s
             peer.send(signal.SIGTERM)
             if peer.wait(STOP_TIMEOUT_S):
-                raise StartupError(f"the restored peer did not stop well: {_last_line(peer)}")
+                raise StartupError(f"the restored peer did not stop cleanly: {_last_line(peer)}")
         finally:
             peer.kill()
     return took_s

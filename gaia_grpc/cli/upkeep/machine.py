@@ -39,7 +39,7 @@ def check_ports(addresses: Iterable[str], folder: Path = PORTS) -> Finding:
         low, high = map(int, (folder / "ip_local_port_range").read_text("ascii").split())
         reserved = _ranges((folder / "ip_local_reserved_ports").read_text("ascii"))
     except OSError:
-        return Finding("ports", True, "this system tells nothing about its ports")
+        return Finding("ports", True, "this system does not report its port range")
     taken = [
         port for port in ports if low <= port <= high and not any(port in each for each in reserved)
     ]
