@@ -170,6 +170,8 @@ class BlockingClassrooms(Facade[ClassroomsApi]):
 
     put = blocking(ClassroomsApi.put)
     change = blocking(ClassroomsApi.change)
+    delete = blocking(ClassroomsApi.delete)
+    import_all = blocking(ClassroomsApi.import_all)
     get = blocking(ClassroomsApi.get)
     list = listing(ClassroomsApi.list)
     delete_student_data = blocking(ClassroomsApi.delete_student_data)

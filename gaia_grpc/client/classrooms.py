@@ -68,6 +68,33 @@ class ClassroomsApi:
             timeout=timeout,
         )
 
+    async def delete(
+        self, classroom_id: str, *, request_id: str = "", timeout: float | None = None
+    ) -> classroom_pb2.DeleteClassroomResponse:
+        """Deletes a classroom with its metrics, alerts and interventions. It can't be undone."""
+        return await self._connection.call(
+            lambda peer: peer.classrooms.DeleteClassroom,
+            classroom_pb2.DeleteClassroomRequest(classroom_id=classroom_id, request_id=request_id),
+            timeout=timeout,
+        )
+
+    async def import_all(
+        self,
+        classrooms: Sequence[classroom_pb2.ClassroomImport],
+        *,
+        request_id: str = "",
+        timeout: float | None = None,
+    ) -> classroom_pb2.ImportClassroomsResponse:
+        """Creates, replaces and deletes many classrooms: all or none. Others stay.
+
+        Raises `FailedPreconditionError` (CLASSROOM_CHANGED) for an outdated `expected_update_time`.
+        """
+        return await self._connection.call(
+            lambda peer: peer.classrooms.ImportClassrooms,
+            classroom_pb2.ImportClassroomsRequest(classrooms=classrooms, request_id=request_id),
+            timeout=timeout,
+        )
+
     async def get(
         self,
         classroom_id: str,

@@ -10,6 +10,7 @@ ids.py              the characters that ids may have
 open_files.py       the file descriptors of a peer
 peer_names.py       names in certificates
 private_files.py    files that only their owner may read
+roster_limits.py    how many members a classroom and an import may have
 service_manager.py  tells systemd how this process is
 tls_look.py         tells whether a port speaks TLS
 """

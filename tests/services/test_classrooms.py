@@ -12,6 +12,7 @@ from gaia.alert.v1 import alert_pb2
 from gaia.classroom.v1 import classroom_pb2
 from gaia.metrics.v1 import metrics_pb2
 
+from gaia_grpc.common.roster_limits import MAX_IMPORT_MEMBERS, MAX_STUDENTS
 from gaia_grpc.state.base.commands import SCHOOL_IDS_LEVEL
 from tests.support.served_peer import TIMEOUT_S, Serve, ServedPeer, failure_of
 
@@ -184,3 +185,42 @@ async def test_a_deletion_reaches_watchers_of_windows_and_alerts(peer: ServedPee
         assert (opened.event.sequence, opened.event.alert.alert_id) == (4, "alert-3")
     watch.cancel()
     alerts.cancel()
+
+
+def importing(peer, *items):
+    request = classroom_pb2.ImportClassroomsRequest(classrooms=items)
+    return peer.classrooms.ImportClassrooms(request, timeout=TIMEOUT_S)
+
+
+async def test_classrooms_are_imported_and_deleted_with_their_data(peer: ServedPeer) -> None:
+    await importing(peer, {"classroom_id": "5b"}, {"classroom_id": "cafe\u0301"})
+    await publish(peer, "ana", 5)
+    request = classroom_pb2.DeleteClassroomRequest(classroom_id="5b")
+    removed = (await peer.classrooms.DeleteClassroom(request, timeout=TIMEOUT_S)).removed
+    assert (removed.windows, removed.alerts) == (1, 1)
+    assert [room.classroom_id for room in (await listed(peer)).classrooms] == ["caf\u00e9"]
+    again = await failure_of(peer.classrooms.DeleteClassroom(request, timeout=TIMEOUT_S))
+    assert again.code == grpc.StatusCode.NOT_FOUND
+
+
+@pytest.mark.parametrize(
+    ("items", "cause"),
+    [
+        ([], "classrooms is required"),
+        ([{"classroom_id": "caf\u00e9"}, {"classroom_id": "cafe\u0301"}], "is a duplicate"),
+        ([{"classroom_id": "a", "name": "two\nlines"}], "classrooms[0].name"),
+        ([{"classroom_id": "a", "delete": True, "student_ids": ["ana"]}], "classrooms[0].delete"),
+        (
+            [
+                {"classroom_id": f"c{number}", "student_ids": ["s"] * MAX_STUDENTS}
+                for number in range(MAX_IMPORT_MEMBERS // MAX_STUDENTS + 1)
+            ],
+            f"at most {MAX_IMPORT_MEMBERS}",
+        ),
+    ],
+    ids=["empty", "twice", "name", "delete", "members"],
+)
+async def test_a_malformed_import_is_refused(peer: ServedPeer, items, cause) -> None:
+    failure = await failure_of(importing(peer, *items))
+    assert failure.code == grpc.StatusCode.INVALID_ARGUMENT
+    assert cause in failure.message

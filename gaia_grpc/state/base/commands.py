@@ -195,13 +195,3 @@ def _body_name(command: bytes) -> str:
     if body is None:
         raise InvalidArgumentError("the command has no body that this version knows")
     return str(body)
-
-
-# Bounds of a classroom. They are checked before the command is proposed, and again by apply.
-MAX_TEACHERS: Final = 1_000
-MAX_STUDENTS: Final = 10_000
-
-# Bounds of an import, which is applied without a pause. They are checked before it is proposed.
-MAX_IMPORT_CLASSROOMS: Final = 20_000
-"""Enough to delete the most classrooms that a cluster can have, and to create as many."""
-MAX_IMPORT_MEMBERS: Final = 200_000

@@ -13,8 +13,9 @@ from typing import Final
 from gaia.classroom.v1 import classroom_pb2
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
 
+from gaia_grpc.common.roster_limits import MAX_STUDENTS, MAX_TEACHERS
 from gaia_grpc.state.base import page_tokens, refusal, topics
-from gaia_grpc.state.base.commands import MAX_STUDENTS, MAX_TEACHERS, ROSTERS_LEVEL
+from gaia_grpc.state.base.commands import ROSTERS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.base.timestamps import timestamp

@@ -229,6 +229,124 @@ class ChangeClassroomResponse(_message.Message):
 Global___ChangeClassroomResponse: _TypeAlias = ChangeClassroomResponse  # noqa: Y015
 
 @_typing.final
+class DeleteClassroomRequest(_message.Message):
+    """DeleteClassroomRequest names one classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteClassroomRequest: _TypeAlias = DeleteClassroomRequest  # noqa: Y015
+
+@_typing.final
+class DeleteClassroomResponse(_message.Message):
+    """DeleteClassroomResponse counts the removed data."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REMOVED_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def removed(self) -> Global___ClassroomData:
+        """Records that went with the classroom."""
+
+    def __init__(
+        self,
+        *,
+        removed: Global___ClassroomData | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["removed", b"removed"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "removed", b"removed", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteClassroomResponse: _TypeAlias = DeleteClassroomResponse  # noqa: Y015
+
+@_typing.final
+class ImportClassroomsRequest(_message.Message):
+    """ImportClassroomsRequest gives all classrooms that change."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOMS_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def classrooms(self) -> _containers.RepeatedCompositeFieldContainer[Global___ClassroomImport]:
+        """1 to 20,000 classrooms, each once, with at most 200,000 teachers and students together."""
+
+    def __init__(
+        self,
+        *,
+        classrooms: _abc.Iterable[Global___ClassroomImport] | None = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classrooms", b"classrooms", "request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ImportClassroomsRequest: _TypeAlias = ImportClassroomsRequest  # noqa: Y015
+
+@_typing.final
+class ImportClassroomsResponse(_message.Message):
+    """ImportClassroomsResponse counts the removed data."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REMOVED_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def removed(self) -> Global___ClassroomData:
+        """Records that went with the deleted classrooms."""
+
+    def __init__(
+        self,
+        *,
+        removed: Global___ClassroomData | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["removed", b"removed"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "removed", b"removed", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ImportClassroomsResponse: _TypeAlias = ImportClassroomsResponse  # noqa: Y015
+
+@_typing.final
 class ClassroomImport(_message.Message):
     """ClassroomImport is one classroom of an import."""
 

@@ -55,6 +55,16 @@ class ClassroomServiceStub(object):
                 request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ChangeClassroomRequest.SerializeToString,
                 response_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ChangeClassroomResponse.FromString,
                 _registered_method=True)
+        self.DeleteClassroom = channel.unary_unary(
+                '/gaia.classroom.v1.ClassroomService/DeleteClassroom',
+                request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.DeleteClassroomRequest.SerializeToString,
+                response_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.DeleteClassroomResponse.FromString,
+                _registered_method=True)
+        self.ImportClassrooms = channel.unary_unary(
+                '/gaia.classroom.v1.ClassroomService/ImportClassrooms',
+                request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ImportClassroomsRequest.SerializeToString,
+                response_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ImportClassroomsResponse.FromString,
+                _registered_method=True)
         self.GetClassroom = channel.unary_unary(
                 '/gaia.classroom.v1.ClassroomService/GetClassroom',
                 request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetClassroomRequest.SerializeToString,
@@ -100,6 +110,26 @@ class ClassroomServiceServicer(object):
         """ChangeClassroom adds members to a classroom and removes others; all the rest stay. So two
         changes at once lose nothing. An unknown classroom is created if members are added. Members that
         are there already, or are gone, are no error.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def DeleteClassroom(self, request, context):
+        """DeleteClassroom removes a classroom with all records that have its id, on every timeline:
+        windows, history, alerts and interventions. So a later classroom with the same id inherits
+        nothing. Each alert gets the event ALERT_CHANGE_ERASED, and watches see an empty classroom. Apps
+        keep their tokens, but lose this classroom. It needs feature level 14.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ImportClassrooms(self, request, context):
+        """ImportClassrooms creates, replaces and deletes many classrooms in one step: all or none. Others
+        stay. FAILED_PRECONDITION with the reason CLASSROOM_CHANGED means that an expected_update_time
+        is outdated. RESOURCE_EXHAUSTED is as for PutClassroom; deletions make room. It needs feature
+        level 14.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -155,6 +185,16 @@ def add_ClassroomServiceServicer_to_server(servicer, server):
                     servicer.ChangeClassroom,
                     request_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ChangeClassroomRequest.FromString,
                     response_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ChangeClassroomResponse.SerializeToString,
+            ),
+            'DeleteClassroom': grpc.unary_unary_rpc_method_handler(
+                    servicer.DeleteClassroom,
+                    request_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.DeleteClassroomRequest.FromString,
+                    response_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.DeleteClassroomResponse.SerializeToString,
+            ),
+            'ImportClassrooms': grpc.unary_unary_rpc_method_handler(
+                    servicer.ImportClassrooms,
+                    request_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ImportClassroomsRequest.FromString,
+                    response_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ImportClassroomsResponse.SerializeToString,
             ),
             'GetClassroom': grpc.unary_unary_rpc_method_handler(
                     servicer.GetClassroom,
@@ -237,6 +277,60 @@ class ClassroomService(object):
             '/gaia.classroom.v1.ClassroomService/ChangeClassroom',
             gaia_dot_classroom_dot_v1_dot_classroom__pb2.ChangeClassroomRequest.SerializeToString,
             gaia_dot_classroom_dot_v1_dot_classroom__pb2.ChangeClassroomResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def DeleteClassroom(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.classroom.v1.ClassroomService/DeleteClassroom',
+            gaia_dot_classroom_dot_v1_dot_classroom__pb2.DeleteClassroomRequest.SerializeToString,
+            gaia_dot_classroom_dot_v1_dot_classroom__pb2.DeleteClassroomResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ImportClassrooms(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.classroom.v1.ClassroomService/ImportClassrooms',
+            gaia_dot_classroom_dot_v1_dot_classroom__pb2.ImportClassroomsRequest.SerializeToString,
+            gaia_dot_classroom_dot_v1_dot_classroom__pb2.ImportClassroomsResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -55,6 +55,18 @@ class ClassroomServiceStub:
     changes at once lose nothing. An unknown classroom is created if members are added. Members that
     are there already, or are gone, are no error.
     """
+    DeleteClassroom: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.DeleteClassroomRequest, _classroom_pb2.DeleteClassroomResponse]
+    """DeleteClassroom removes a classroom with all records that have its id, on every timeline:
+    windows, history, alerts and interventions. So a later classroom with the same id inherits
+    nothing. Each alert gets the event ALERT_CHANGE_ERASED, and watches see an empty classroom. Apps
+    keep their tokens, but lose this classroom. It needs feature level 14.
+    """
+    ImportClassrooms: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.ImportClassroomsRequest, _classroom_pb2.ImportClassroomsResponse]
+    """ImportClassrooms creates, replaces and deletes many classrooms in one step: all or none. Others
+    stay. FAILED_PRECONDITION with the reason CLASSROOM_CHANGED means that an expected_update_time
+    is outdated. RESOURCE_EXHAUSTED is as for PutClassroom; deletions make room. It needs feature
+    level 14.
+    """
     GetClassroom: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.GetClassroomRequest, _classroom_pb2.GetClassroomResponse]
     """GetClassroom reads one classroom."""
     ListClassrooms: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.ListClassroomsRequest, _classroom_pb2.ListClassroomsResponse]
@@ -106,6 +118,18 @@ class ClassroomServiceAsyncStub(ClassroomServiceStub):
     """ChangeClassroom adds members to a classroom and removes others; all the rest stay. So two
     changes at once lose nothing. An unknown classroom is created if members are added. Members that
     are there already, or are gone, are no error.
+    """
+    DeleteClassroom: _aio.UnaryUnaryMultiCallable[_classroom_pb2.DeleteClassroomRequest, _classroom_pb2.DeleteClassroomResponse]  # type: ignore[assignment]
+    """DeleteClassroom removes a classroom with all records that have its id, on every timeline:
+    windows, history, alerts and interventions. So a later classroom with the same id inherits
+    nothing. Each alert gets the event ALERT_CHANGE_ERASED, and watches see an empty classroom. Apps
+    keep their tokens, but lose this classroom. It needs feature level 14.
+    """
+    ImportClassrooms: _aio.UnaryUnaryMultiCallable[_classroom_pb2.ImportClassroomsRequest, _classroom_pb2.ImportClassroomsResponse]  # type: ignore[assignment]
+    """ImportClassrooms creates, replaces and deletes many classrooms in one step: all or none. Others
+    stay. FAILED_PRECONDITION with the reason CLASSROOM_CHANGED means that an expected_update_time
+    is outdated. RESOURCE_EXHAUSTED is as for PutClassroom; deletions make room. It needs feature
+    level 14.
     """
     GetClassroom: _aio.UnaryUnaryMultiCallable[_classroom_pb2.GetClassroomRequest, _classroom_pb2.GetClassroomResponse]  # type: ignore[assignment]
     """GetClassroom reads one classroom."""
@@ -165,6 +189,28 @@ class ClassroomServiceServicer:
         """ChangeClassroom adds members to a classroom and removes others; all the rest stay. So two
         changes at once lose nothing. An unknown classroom is created if members are added. Members that
         are there already, or are gone, are no error.
+        """
+
+    def DeleteClassroom(
+        self,
+        request: _classroom_pb2.DeleteClassroomRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_classroom_pb2.DeleteClassroomResponse, _abc.Awaitable[_classroom_pb2.DeleteClassroomResponse]]:
+        """DeleteClassroom removes a classroom with all records that have its id, on every timeline:
+        windows, history, alerts and interventions. So a later classroom with the same id inherits
+        nothing. Each alert gets the event ALERT_CHANGE_ERASED, and watches see an empty classroom. Apps
+        keep their tokens, but lose this classroom. It needs feature level 14.
+        """
+
+    def ImportClassrooms(
+        self,
+        request: _classroom_pb2.ImportClassroomsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_classroom_pb2.ImportClassroomsResponse, _abc.Awaitable[_classroom_pb2.ImportClassroomsResponse]]:
+        """ImportClassrooms creates, replaces and deletes many classrooms in one step: all or none. Others
+        stay. FAILED_PRECONDITION with the reason CLASSROOM_CHANGED means that an expected_update_time
+        is outdated. RESOURCE_EXHAUSTED is as for PutClassroom; deletions make room. It needs feature
+        level 14.
         """
 
     def GetClassroom(

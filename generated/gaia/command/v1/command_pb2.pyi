@@ -1820,7 +1820,7 @@ class ImportClassrooms(_message.Message):
     CLASSROOMS_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def classrooms(self) -> _containers.RepeatedCompositeFieldContainer[_classroom_pb2.ClassroomImport]:
-        """The classrooms, sorted by id, with sorted members."""
+        """The classrooms, each once."""
 
     def __init__(
         self,

@@ -179,6 +179,8 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """
     ERROR_REASON_TOO_MANY_SCHOOLS: _ErrorReason.ValueType  # 60
     """RESOURCE_EXHAUSTED: the cell has too many schools."""
+    ERROR_REASON_CLASSROOM_CHANGED: _ErrorReason.ValueType  # 61
+    """FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the `google.rpc.ErrorInfo` with the domain
@@ -316,4 +318,6 @@ ERROR_REASON_WRONG_CELL: ErrorReason.ValueType  # 59
 """
 ERROR_REASON_TOO_MANY_SCHOOLS: ErrorReason.ValueType  # 60
 """RESOURCE_EXHAUSTED: the cell has too many schools."""
+ERROR_REASON_CLASSROOM_CHANGED: ErrorReason.ValueType  # 61
+"""FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015

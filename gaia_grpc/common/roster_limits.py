@@ -1,0 +1,13 @@
+"""Bounds of a classroom and of an import. The import, the services and apply all check them."""
+
+from __future__ import annotations
+
+from typing import Final
+
+MAX_TEACHERS: Final = 1_000
+MAX_STUDENTS: Final = 10_000
+
+# An import is applied without a pause.
+MAX_IMPORT_CLASSROOMS: Final = 20_000
+"""Enough to delete the most classrooms that a cluster can have, and to create as many."""
+MAX_IMPORT_MEMBERS: Final = 200_000
