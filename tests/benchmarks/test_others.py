@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import io
 import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -12,6 +13,7 @@ import pytest
 
 from gaia_grpc.benchmarks.load import repeat
 from gaia_grpc.benchmarks.others import compare as comparison
+from gaia_grpc.benchmarks.others import install
 from gaia_grpc.benchmarks.others.compare import CYCLES, ETCD, GAIA, IDLE_WRITE, WRITES, compare
 from gaia_grpc.benchmarks.others.etcd import encode_put
 from gaia_grpc.benchmarks.others.install import MissingError, find_program
@@ -76,6 +78,45 @@ def test_without_debian_the_user_is_told_what_to_install(
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     with pytest.raises(MissingError, match="install etcd"):
         find_program("etcd", "etcd-server")
+
+
+class Terminal(io.StringIO):
+    def isatty(self):
+        return True
+
+
+@pytest.mark.parametrize(
+    ("stream", "typed", "fetches"),
+    [
+        (Terminal, "y\n", True),
+        (Terminal, "\n", False),
+        (Terminal, "", False),
+        (io.StringIO, "", True),
+    ],
+)
+def test_in_a_terminal_the_user_is_asked_once_before_downloads(
+    tmp_path, monkeypatch, request, stream, typed, fetches
+):
+    programs = []
+
+    def run(command):
+        programs.append("pip" if "pip" in command else command[0])
+        raise MissingError("no network")
+
+    install._may_fetch.cache_clear()
+    request.addfinalizer(install._may_fetch.cache_clear)
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(install.shutil, "which", {"apt-get": "apt-get"}.get)
+    monkeypatch.setattr(install, "_run", run)
+    monkeypatch.setattr(sys, "stdin", stream(typed))
+    monkeypatch.setattr(sys, "stderr", shown := stream())
+    cause = "no network" if fetches else "declined"
+    with pytest.raises(MissingError, match=cause):
+        find_program("etcd", "etcd-server")
+    with pytest.raises(MissingError, match=cause):
+        install.add_library("celery")
+    assert programs == (["apt-get", "pip"] if fetches else [])
+    assert shown.getvalue().count("[y/N]") == (stream is Terminal)
 
 
 async def test_a_server_that_ends_at_once_says_why(tmp_path: Path) -> None:

@@ -1,10 +1,10 @@
 """Compares GAIA with what users could take instead, on this machine and in one run.
 
 compare.py      the rounds, and the table of medians and ratios
-load.py         calls a function many times, and measures it
+system.py       one running system that is measured
 install.py      fetches the programs and libraries that are missing, without changing the system
 
-gaia.py         GAIA through its SDK and through stubs, and a bare gRPC server
+own.py          GAIA through its SDK and through stubs, and a bare gRPC server
 etcd.py         three members of etcd
 jetstream.py    three NATS servers with a replicated stream
 celery.py       Celery with one Redis server, which is not replicated

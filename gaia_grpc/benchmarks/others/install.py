@@ -1,16 +1,19 @@
 """Finds the other systems' programs and libraries, or fetches them into a directory of their own.
 
 Nothing is installed in the system or in this environment, so no service starts and no version
-changes. Delete the directory (`~/.cache/gaia/bench`) to remove everything.
+changes. Delete the directory (`~/.cache/gaia/bench`) to remove everything. In a terminal, the user
+is asked before the first download.
 """
 
 from __future__ import annotations
 
 import os
 import shutil
+import signal
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
+from functools import cache
 from pathlib import Path
 
 FETCH_TIMEOUT_S = 300.0
@@ -42,6 +45,7 @@ def _unpack_debian_package(program: str, package: str, root: Path) -> None:
     """Unpacks a package, and those that it needs and the system lacks, below `root`."""
     if not shutil.which("apt-get"):
         raise MissingError(f"install {program}; only Debian's packages are fetched by themselves")
+    _require_consent(package)
     archives = root / "archives"
     (archives / "partial").mkdir(parents=True, exist_ok=True)
     if os.geteuid() == 0:
@@ -64,11 +68,35 @@ def add_library(package: str) -> Path:
     """Makes a package of PyPI importable, after those of this environment; returns its folder."""
     root = cache_directory() / f"python{sys.version_info[0]}.{sys.version_info[1]}" / package
     if not (root / "complete").exists():
+        _require_consent(package)
         _run([sys.executable, "-m", "pip", "install", "--quiet", "--target", str(root), package])
         (root / "complete").touch()
     if str(root) not in sys.path:
         sys.path.append(str(root))
     return root
+
+
+def _require_consent(package: str) -> None:
+    if not _may_fetch():
+        raise MissingError(f"{package} is missing, and its download was declined")
+
+
+@cache
+def _may_fetch() -> bool:
+    """Asks once. Without a terminal nobody could answer, and scripts rely on the download."""
+    if not (sys.stdin and sys.stdin.isatty() and sys.stderr.isatty()):
+        return True
+    question = (
+        "Some of the other systems are missing. Download them with apt-get and pip into "
+        f"{cache_directory()}? [y/N] "
+    )
+    # The event loop's handler of Ctrl-C would take effect only after the answer.
+    handler = signal.signal(signal.SIGINT, signal.default_int_handler)
+    try:
+        print(question, end="", file=sys.stderr, flush=True)
+        return sys.stdin.readline().strip().lower() in ("y", "yes")
+    finally:
+        signal.signal(signal.SIGINT, handler)
 
 
 def _run(command: Sequence[str], environment: Mapping[str, str] | None = None) -> None:
