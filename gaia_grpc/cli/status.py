@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -18,6 +18,7 @@ from gaia_grpc.cli.options import (
     run_async,
 )
 from gaia_grpc.cli.output import enum_word, print_plain_json, print_table
+from gaia_grpc.cli.status_view import are_replicas, find_writer, peers_as_json, who_writes
 from gaia_grpc.common.addresses import is_loopback
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import ConfigError, UnavailableError
@@ -25,7 +26,7 @@ from gaia_grpc.errors import ConfigError, UnavailableError
 if TYPE_CHECKING:
     from gaia.cluster.v1 import cluster_pb2 as cluster_messages
 
-    Answers = Mapping[str, cluster_messages.GetStatusResponse | None]
+    from gaia_grpc.cli.status_view import Answers
 
 
 LOOK_S = 0.5
@@ -69,7 +70,7 @@ def status(
     writer = find_writer(living)
     exposed = run_async(_find_exposed(answers))
     if json_output:
-        leader = "" if _are_replicas(living) else writer
+        leader = "" if are_replicas(living) else writer
         state = {"leaderId": leader, "writable": bool(writer), "open": bool(exposed)}
         print_plain_json({**state, "peers": peers_as_json(answers)})
     else:
@@ -96,33 +97,6 @@ def _is_complete(answers: Answers, wanted_index: int) -> bool:
     level = {each.node_id for each in living if each.writable}
     level -= {each.node_id for each in living if each.applied_index < wanted_index}
     return bool(members) and members <= level
-
-
-def _are_replicas(living: Sequence[cluster_messages.GetStatusResponse]) -> bool:
-    from gaia.cluster.v1.cluster_pb2 import PEER_ROLE_REPLICA
-
-    return any(answer.role == PEER_ROLE_REPLICA for answer in living)
-
-
-def who_writes(living: Sequence[cluster_messages.GetStatusResponse]) -> str:
-    """Returns in a few words who accepts writes."""
-    if not _are_replicas(living):
-        leader = find_writer(living)
-        return f"leader {leader}" if leader else "no leader"
-    writers = ", ".join(sorted(answer.node_id for answer in living if answer.writable))
-    if writers:
-        return f"writes go through {writers} to {living[0].engine}"
-    return f"no replica can write to {living[0].engine}; their logs say why"
-
-
-def find_writer(living: Sequence[cluster_messages.GetStatusResponse]) -> str:
-    """Returns the leader or a replica that accepts writes; empty if there is none.
-
-    A leader that can't be reached from here accepts them through the other peers.
-    """
-    by_name = {answer.node_id: answer for answer in living}
-    best = (by_name.get(answer.leader_id, answer) for answer in living)
-    return next((answer.leader_id for answer in best if answer.writable), "")
 
 
 async def _find_exposed(answers: Answers) -> str:
@@ -171,7 +145,7 @@ def _print_table(answers: Answers) -> None:
     from gaia.cluster.v1 import cluster_pb2
 
     columns = ["PEER", "CLIENTS", "ROLE", "TERM", "LEADER", "COMMIT", "APPLIED", "STATE HASH"]
-    if _are_replicas([answer for answer in answers.values() if answer]):
+    if are_replicas([answer for answer in answers.values() if answer]):
         columns[3:5] = ["WRITES"]  # they hold no elections
 
     def row(address: str, answer: cluster_messages.GetStatusResponse | None) -> list[object]:
@@ -203,14 +177,3 @@ def _print_refused(living: Sequence[cluster_messages.GetStatusResponse]) -> None
                 f"{metrics.refused_total:,} rejected (apps send them again), "
                 f"{metrics.sampled_total:,} left out"
             )
-
-
-def peers_as_json(answers: Answers) -> list[dict[str, object]]:
-    """Returns the peers as `--json` prints them."""
-    from google.protobuf import json_format
-
-    return [
-        {"address": address, "reachable": answer is not None}
-        | (json_format.MessageToDict(answer) if answer else {})
-        for address, answer in answers.items()
-    ]

@@ -10,7 +10,7 @@ from typing import Any
 from gaia_grpc.cli.connect import ask_statuses, connect
 from gaia_grpc.cli.output import print_plain_json, print_table
 from gaia_grpc.cli.schools.cells import Door, doors_in, doors_known_to
-from gaia_grpc.cli.status import find_writer, peers_as_json, who_writes
+from gaia_grpc.cli.status_view import find_writer, peers_as_json, who_writes
 from gaia_grpc.client import LOCAL
 from gaia_grpc.errors import GaiaError
 
