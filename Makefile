@@ -8,7 +8,14 @@ SHELL := bash
 MAKEFLAGS += --no-print-directory --no-builtin-rules
 .SUFFIXES:
 
-PYTHON ?= $(shell command -v python3.11 || command -v python3 || echo python3.11)
+# A name in PATH may be too old, lack venv's pip (Debian), or be a shim of an inactive version (pyenv).
+USABLE := -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null
+FIND_PYTHON := for name in python3.11 python3 python3.12 python3.13 python3.14 python /usr/bin/python3; \
+  do $$name $(USABLE) && command -v $$name && exit; done; echo python3
+# Searches once, and only for a target that needs it.
+PYTHON ?= $(eval PYTHON := $$(shell $$(FIND_PYTHON)))$(PYTHON)
+NEED_PYTHON = "$(PYTHON)" $(USABLE) || { echo "error: Python 3.11 or newer with venv is needed \
+  (Debian: apt install python3-venv; elsewhere: make PYTHON=/path/to/python3.11)" >&2; exit 2; }
 VENV := $(or $(VIRTUAL_ENV),.venv)
 PY := "$(VENV)/bin/python"
 RUN := PATH="$(VENV)/bin:$$PATH"
@@ -23,14 +30,15 @@ MINUTES ?= 5
 # Tests of one file run in one process, because they share clusters. WORKERS=1 uses one process.
 # Tests often wait for timers, so three processes keep two cores busy.
 WORKERS ?= 3
-PARALLEL = $(if $(filter-out 1,$(WORKERS)),-n $(WORKERS) --dist loadfile --no-loadscope-reorder)
+PARALLEL = $(if $(filter-out 1,$(WORKERS)),-n $(WORKERS) --dist loadfile --no-loadscope-reorder,-n 0)
+ALL_TESTS = -m pytest --all $(PARALLEL)
 
 export PIP_DISABLE_PIP_VERSION_CHECK := 1
 # gRPC's C core prints a line for each broken connection. Tests break many on purpose.
 export GRPC_VERBOSITY ?= NONE
 
 .PHONY: help setup proto proto-check proto-image demo up test check format suite gates race \
-        coverage bench sim chaos mutants fit evaluate evaluation-tools report screenshots clean
+        coverage long bench sim chaos mutants fit evaluate evaluation-tools report screenshots clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
@@ -38,8 +46,7 @@ help: ## show this list
 setup: ## install `gaia` and all tools into .venv, or into the active environment
 	@[ -e "$(STAMP)" ] || { \
 	  if [ ! -x "$(VENV)/bin/python" ]; then \
-	    "$(PYTHON)" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null \
-	      || { echo "error: Python 3.11 or newer is needed (make PYTHON=/path/to/python3.11)" >&2; exit 2; }; \
+	    $(NEED_PYTHON); \
 	    echo "creating $(VENV) ..."; "$(PYTHON)" -m venv "$(VENV)"; \
 	  fi; \
 	  echo "installing GAIA and its tools into $(VENV) (once; takes a minute or more) ..."; \
@@ -70,7 +77,7 @@ up: setup ## start a cluster on this machine; Ctrl-C stops it (ARGS=...)
 
 # --- checks ----------------------------------------------------------------------------------------
 
-test: ## run all checks and tests, as CI does
+test: ## run all checks and tests, as CI does (`pytest` runs the quick tests)
 	@rm -f $(CACHE)/pytest.log
 	@$(MAKE) check
 	@$(MAKE) suite
@@ -94,7 +101,7 @@ format: setup ## format code and protos
 
 suite: setup # only the tests, with branch coverage
 	@mkdir -p $(CACHE) .cache/coverage && rm -f .cache/coverage/*
-	@set -o pipefail; $(PY) -m coverage run -m pytest $(PARALLEL) $(ARGS) | tee $(CACHE)/pytest.log
+	@set -o pipefail; $(PY) -m coverage run $(ALL_TESTS) $(ARGS) | tee $(CACHE)/pytest.log
 
 gates: # coverage must reach 90 % of all code, and 95 % of raft/ and state/
 	@$(PY) -m coverage combine --quiet
@@ -111,7 +118,10 @@ coverage: ## run the tests and show covered lines in htmlcov/
 
 race: setup ## run the tests in Python's debug mode, with very frequent thread switches (RACE_SEED=n)
 	@PYTHONDEVMODE=1 PYTHONWARNINGS=error PYTHONASYNCIODEBUG=1 GAIA_RACE_SEED=$(or $(RACE_SEED),1) \
-	  PYTHONPATH="$(CURDIR)/tests/support/race" $(PY) -X dev -W error -m pytest $(PARALLEL) $(ARGS)
+	  PYTHONPATH="$(CURDIR)/tests/support/race" $(PY) -X dev -W error $(ALL_TESTS) $(ARGS)
+
+long: setup ## run the long versions of tests, which do not fit into CI
+	@GAIA_LONG=1 $(PY) $(ALL_TESTS) $$(grep -rl --include='test_*.py' GAIA_LONG tests | sort) $(ARGS)
 
 sim: setup ## simulate clusters in memory with random faults (SEEDS=how many, SEED=n for one)
 	@$(PY) -m tests.sim $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(ARGS)

@@ -15,22 +15,19 @@ import threading
 from collections.abc import Callable, Generator, Iterator, Mapping
 from typing import Any
 
+import coverage
+import grpc
+import hypothesis
 import pytest
-
-try:
-    import coverage
-    import grpc
-    import hypothesis
-except ModuleNotFoundError as missing:
-    raise SystemExit(
-        f"error: {missing.name} is missing: run `make setup`, then `source .venv/bin/activate`"
-    ) from None
-
 from hypothesis.internal.conjecture import providers
 
 from tests.support.patience import PATIENCE_S
 
-pytest_plugins = ["gaia_grpc.testing.plugin", "tests.support.forked_peers"]
+pytest_plugins = [
+    "gaia_grpc.testing.plugin",
+    "tests.support.forked_peers",
+    "tests.support.quick_run",
+]
 
 # Examples have no deadline, because a slow machine is no failure. Each run draws the same ones;
 # `GAIA_LONG=1` draws new ones.

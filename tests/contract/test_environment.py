@@ -1,8 +1,9 @@
-"""Tools that run outside the environment of `make setup` say what to do."""
+"""Any pytest finds its way into `.venv`, and runs the tests that its arguments ask for."""
 
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -10,25 +11,133 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
-WITHOUT_GRPC = (
-    "import sys; sys.modules['grpc'] = None; import pytest; pytest.main(['--collect-only'])"
-)
+PROJECT = """
+[project]
+dependencies = ["{needed}"]
+optional-dependencies = {{ dev = [], nats = [], traces = [], web = [] }}
+[tool.pytest.ini_options]
+addopts = ["--import-mode=importlib"]
+markers = ["slow", "alerts"]
+"""
+TESTS = """
+import pytest
+def test_quick(): pass
+@pytest.mark.slow
+@pytest.mark.alerts
+def test_marked(): pass
+"""
 
 
-def test_pytest_without_the_packages_prints_one_line() -> None:
-    done = subprocess.run(
-        [sys.executable, "-c", WITHOUT_GRPC],
-        cwd=ROOT,
-        env={**os.environ, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"},
+def write(folder, files):
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+
+
+def run_pytest(folder, *arguments, **variables):
+    environment = {k: v for k, v in os.environ.items() if not k.startswith(("PYTEST_", "MAKE"))}
+    return subprocess.run(
+        [sys.executable, "-m", "pytest", *arguments],
+        cwd=folder,
+        env=environment | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"} | variables,
+        input="typed\n",
         capture_output=True,
         text=True,
         check=False,
     )
-    assert done.returncode == 1
-    assert done.stdout == ""
-    assert done.stderr == (
-        "error: grpc is missing: run `make setup`, then `source .venv/bin/activate`\n"
+
+
+def make_clone(folder, needed, setup, venv_python=""):
+    """Writes a project with our conftest.py. `setup` and `venv_python` are commands of a shell."""
+    shutil.copy(ROOT / "conftest.py", folder)
+    files = {
+        "pyproject.toml": PROJECT.format(needed=needed),
+        "Makefile": f"setup:\n\t@echo run >> setups; {setup}\n",
+        ".venv/bin/python": f"#!/bin/sh\n{venv_python}\n",
+        "tests/test_some.py": TESTS,
+    }
+    write(folder, files)
+    (folder / ".venv/bin/python").chmod(0o755)
+
+
+@pytest.mark.parametrize("needed", ["not-installed-here", "pytest>=1000"])
+def test_pytest_goes_on_in_the_venv_with_its_arguments_streams_and_exit_code(tmp_path, needed):
+    python = 'read line; printf "%s|" "$@" "$line" "$PWD" "$VIRTUAL_ENV"; exit 7'
+    make_clone(tmp_path, needed, 'echo "installs into [$$VIRTUAL_ENV]"', python)
+    done = run_pytest(tmp_path / "tests", "-k", "a or b", "--unknown", VIRTUAL_ENV="/another")
+    assert done.returncode == 7
+    assert done.stdout.endswith(
+        f"pytest|-k|a or b|--unknown|typed|{tmp_path}/tests|{tmp_path}/.venv|"
     )
+    assert needed in done.stderr
+    assert "installs into []" in done.stderr
+
+
+@pytest.mark.parametrize("needed", ["pytest>=6", "pytest==1.0", "absent; sys_platform == 'none'"])
+def test_an_environment_with_all_packages_is_used_as_it_is(tmp_path, needed):
+    make_clone(tmp_path, needed, "true")
+    assert run_pytest(tmp_path).returncode == 0
+    assert not (tmp_path / "setups").exists()
+
+
+@pytest.mark.parametrize(("setup", "cause"), [("false", "make setup"), ("true", "lacks absent")])
+def test_a_set_up_that_does_not_help_is_tried_once(tmp_path, setup, cause):
+    make_clone(tmp_path, "absent", setup, f'exec "{sys.executable}" "$@"')
+    done = run_pytest(tmp_path)
+    assert done.returncode == pytest.ExitCode.USAGE_ERROR
+    assert cause in done.stderr.strip().splitlines()[-1]
+    assert (tmp_path / "setups").read_text() == "run\n"
+
+
+def test_without_make_pytest_says_so(tmp_path):
+    make_clone(tmp_path, "absent", "true")
+    done = run_pytest(tmp_path, PATH=str(tmp_path))
+    assert done.returncode == pytest.ExitCode.USAGE_ERROR
+    assert "make setup" in done.stderr.strip().splitlines()[-1]
+
+
+@pytest.fixture
+def suite(tmp_path):
+    """A project with a quick test, a marked one, and one in a slow folder."""
+    files = {
+        "pyproject.toml": PROJECT.format(needed="pytest"),
+        "tests/conftest.py": (ROOT / "tests/support/quick_run.py")
+        .read_text()
+        .replace("parents[1]", "parent"),
+        "tests/test_some.py": TESTS,
+        "tests/e2e/test_new.py": "def test_in_folder(): pass",
+    }
+    write(tmp_path, files)
+    return tmp_path
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("folder", "arguments", "expected"),
+    [
+        ("", [], {"quick"}),
+        ("tests", [], {"quick"}),
+        ("", ["--all"], {"quick", "marked", "in_folder"}),
+        ("", ["tests"], {"quick", "marked", "in_folder"}),
+        ("", ["tests/test_some.py"], {"quick", "marked"}),
+        ("tests/e2e", [], {"in_folder"}),
+        ("", ["-m", "alerts"], {"marked"}),
+        ("", ["-m", "slow"], {"marked", "in_folder"}),
+        ("", ["-k", "in_folder"], {"in_folder"}),
+    ],
+)
+def test_slow_tests_run_if_they_are_named(suite, folder, arguments, expected):
+    lines = run_pytest(suite / folder, "-rp", *arguments).stdout.splitlines()
+    assert {line.partition("::test_")[2] for line in lines if "PASSED" in line} == expected
+    assert ("pytest --all" in lines[-1]) == (expected == {"quick"})
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("arguments", ["", "-s", "--pdb", "-n0", "tests/test_some.py"])
+def test_only_a_plain_run_starts_workers(suite, arguments):
+    done = run_pytest(suite, "-p", "xdist.plugin", *arguments.split())
+    assert done.returncode == 0
+    assert ("3 workers" in done.stdout) == (not arguments)
 
 
 @pytest.mark.parametrize("when", [pytest.param("during", marks=pytest.mark.uncounted), "after"])

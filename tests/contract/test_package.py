@@ -12,6 +12,8 @@ from zipfile import ZipFile
 import pytest
 from packaging.requirements import Requirement
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parents[2]
 
 
@@ -53,6 +55,10 @@ def test_the_wheel_has_what_servers_need_and_nothing_of_the_workshop(wheel: ZipF
     files = [path for path in (ROOT / "deploy").rglob("*") if path.is_file()]
     assert len(deployed) == len(files) > 10
     assert not [name for name in names if name.startswith(("tests/", "gaia_grpc/evaluation"))]
+    # `stopped.py` needs this fake; the others are in tests/support.
+    assert [name for name in names if re.search("(storage|transport)/memory", name)] == [
+        "gaia_grpc/storage/memory_files.py"
+    ]
 
 
 def test_the_fixed_versions_fit_what_the_package_needs(wheel: ZipFile) -> None:

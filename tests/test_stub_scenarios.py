@@ -1,0 +1,273 @@
+"""One scenario of each subject, and a whole class, on three real peers through generated stubs.
+
+No test here uses the SDK, so they show what a client in any language gets. tests/e2e has the
+variants of each scenario.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
+from itertools import islice
+
+import grpc
+import pytest
+from gaia.alert.v1 import alert_pb2, alert_pb2_grpc
+from gaia.metrics.v1 import metrics_pb2, metrics_pb2_grpc
+from gaia.session.v1 import session_pb2, session_pb2_grpc
+from gaia.task.v1 import task_pb2, task_pb2_grpc
+
+from tests.support.patience import PATIENCE_S
+from tests.support.patient_clusters import _shared_clusters
+
+__all__ = ["_shared_clusters"]
+
+pytestmark = [pytest.mark.e2e, pytest.mark.uncounted]
+
+APPS = ("math", "reading", "typing")
+
+
+class Stubs:
+    """The stubs of one peer."""
+
+    def __init__(self, channel):
+        self.sessions = session_pb2_grpc.SessionServiceStub(channel)
+        self.tasks = task_pb2_grpc.TaskServiceStub(channel)
+        self.metrics = metrics_pb2_grpc.MetricsServiceStub(channel)
+        self.alerts = alert_pb2_grpc.AlertServiceStub(channel)
+
+
+@pytest.fixture
+def peers(cluster3):
+    """The stubs of each peer, by node id."""
+    with ExitStack() as stack:
+        yield {
+            node: Stubs(stack.enter_context(grpc.insecure_channel(cluster3.address(node))))
+            for node in cluster3.node_ids
+        }
+
+
+def call(method, request):
+    """Repeats a call that meets an election. Each write here is safe to repeat."""
+    for _ in range(5):
+        try:
+            return method(request, timeout=PATIENCE_S)
+        except grpc.RpcError as error:
+            if error.code() != grpc.StatusCode.UNAVAILABLE:
+                raise
+    return method(request, timeout=PATIENCE_S)
+
+
+def register(peer, name, tier=session_pb2.TIER_WORKER, provider=""):
+    request = session_pb2.RegisterSessionRequest(
+        name=name, tier=tier, provider=provider, max_concurrent_tasks=1, request_id=name
+    )
+    return call(peer.sessions.RegisterSession, request).session
+
+
+def enqueue(peer, task_type, number):
+    request = task_pb2.EnqueueTaskRequest(
+        task_type=task_type, payload=b"%d" % number, idempotency_key=f"{task_type}-{number}"
+    )
+    return call(peer.tasks.EnqueueTask, request)
+
+
+def claim(peer, session, task_type, number):
+    """Returns a list with the next task, or an empty one."""
+    request = task_pb2.ClaimTasksRequest(
+        session_id=session.session_id,
+        max_tasks=1,
+        task_types=[task_type],
+        request_id=f"{session.name}-{number}",
+    )
+    return call(peer.tasks.ClaimTasks, request).tasks
+
+
+def complete(peer, task):
+    request = task_pb2.CompleteTaskRequest(
+        task_id=task.task_id,
+        claim_token=task.claim_token,
+        session_id=task.claimed_by,
+        result=b"graded " + task.payload,
+    )
+    call(peer.tasks.CompleteTask, request)
+
+
+def work(peer, session, task_type):
+    """Completes tasks until none is left; returns their ids."""
+    done = []
+    while tasks := claim(peer, session, task_type, len(done)):
+        complete(peer, tasks[0])
+        done.append(tasks[0].task_id)
+    return done
+
+
+def check_results(peer, task_ids):
+    for number, task_id in enumerate(task_ids):
+        task = call(peer.tasks.GetTask, task_pb2.GetTaskRequest(task_id=task_id)).task
+        assert (task.state, task.result) == (task_pb2.TASK_STATE_COMPLETED, b"graded %d" % number)
+
+
+def publish(peer, classroom, student, app, metric_type, values, sequence=1):
+    """Returns the status of the batch."""
+    batch = metrics_pb2.MetricBatch(
+        source_id=f"{student}-{app}",
+        source_epoch=1,
+        sequence=sequence,
+        classroom_id=classroom,
+        student_id=student,
+        app_name=app,
+        metrics=[metrics_pb2.Metric(metric_type=metric_type, value=value) for value in values],
+    )
+    request = metrics_pb2.PublishMetricsRequest(batches=[batch])
+    return call(peer.metrics.PublishMetrics, request).results[0].status
+
+
+def windows(peer, classroom):
+    """Returns (count, sum) by student, app and metric type."""
+    request = metrics_pb2.ListAggregatesRequest(classroom_id=classroom, page_size=200)
+    return {
+        (window.student_id, window.app_name, metric.metric_type): (metric.count, metric.sum)
+        for window in call(peer.metrics.ListAggregates, request).aggregates
+        for metric in window.metrics
+    }
+
+
+@contextmanager
+def opened_alerts(peer, classroom, after_sequence=0):
+    """Yields the events that open an alert, as they come."""
+    request = alert_pb2.SubscribeAlertsRequest(
+        filter=alert_pb2.AlertFilter(classroom_id=classroom), after_sequence=after_sequence
+    )
+    stream = peer.alerts.SubscribeAlerts(request, timeout=PATIENCE_S)
+    try:
+        yield (each.event for each in stream if each.event.change == alert_pb2.ALERT_CHANGE_OPENED)
+    finally:
+        stream.cancel()
+
+
+@pytest.mark.coordination
+def test_stubs_sessions_outlive_a_killed_leader(cluster3, peers):
+    leader = cluster3.leader(PATIENCE_S)
+    term = cluster3.status(leader).term
+    tiers = [session_pb2.TIER_MANAGER] * 2 + [session_pb2.TIER_WORKER] * 3
+    sessions = [
+        register(peers[leader], f"session-{number}", tier, "coordination")
+        for number, tier in enumerate(tiers)
+    ]
+
+    cluster3.kill(leader)
+    cluster3.wait_ready(PATIENCE_S)
+
+    survivors = [peers[node] for node in cluster3.answering]
+    assert cluster3.status(cluster3.leader(PATIENCE_S)).term > term
+    for peer in survivors:
+        request = session_pb2.ListSessionsRequest(provider="coordination")
+        listed = call(peer.sessions.ListSessions, request).sessions
+        assert {(each.session_id, each.tier) for each in listed} == {
+            (each.session_id, tier) for each, tier in zip(sessions, tiers, strict=True)
+        }
+    for session in sessions:
+        request = session_pb2.HeartbeatRequest(
+            session_id=session.session_id, incarnation=session.incarnation
+        )
+        answer = call(survivors[0].sessions.Heartbeat, request)
+        assert answer.session.health == session_pb2.HEALTH_HEALTHY
+    cluster3.heal(PATIENCE_S)
+    cluster3.assert_equal_logs_and_hashes(PATIENCE_S)
+
+
+@pytest.mark.task_queue
+def test_stubs_ten_workers_complete_each_of_fifty_tasks_once(peers):
+    stubs = list(peers.values())
+    ids = [enqueue(stubs[0], "quiz", number).task.task_id for number in range(50)]
+    again = enqueue(stubs[1], "quiz", 0)
+    assert (again.existing, again.task.task_id) == (True, ids[0])
+    workers = [register(stubs[0], f"quiz-{number}") for number in range(10)]
+
+    with ThreadPoolExecutor(10) as pool:
+        done = list(pool.map(lambda n: work(stubs[n % 3], workers[n], "quiz"), range(10)))
+
+    assert Counter(task for tasks in done for task in tasks) == dict.fromkeys(ids, 1)
+    check_results(stubs[2], ids)
+
+
+@pytest.mark.metrics
+def test_stubs_metrics_count_once_for_their_student_and_app_on_every_peer(peers):
+    stubs = list(peers.values())
+    expected = {}
+    for number, (student, app) in enumerate((s, a) for s in ("ada", "bob") for a in APPS):
+        values = [100 * number + each for each in range(1, 21)]
+        batch = ("metrics", student, app, "response_time", values)
+        assert publish(stubs[number % 3], *batch) == metrics_pb2.BATCH_STATUS_ACCEPTED
+        assert publish(stubs[(number + 1) % 3], *batch) == metrics_pb2.BATCH_STATUS_DUPLICATE
+        expected[student, app, "response_time"] = (20, sum(values))
+
+    for peer in stubs:
+        assert windows(peer, "metrics") == expected
+
+
+@pytest.mark.alerts
+def test_stubs_a_teacher_gets_each_alert_once_also_after_being_away(peers):
+    first, second, third = peers.values()
+    with opened_alerts(first, "alerts") as events:
+        publish(second, "alerts", "calm", "math", "error", [1])
+        publish(second, "alerts", "cleo", "math", "error", [1] * 5)
+        seen = next(events)
+    assert (seen.alert.student_id, seen.alert.pattern) == ("cleo", "excessive_errors")
+    assert seen.alert.explanation
+
+    publish(second, "alerts", "dan", "math", "error", [1] * 5)
+    with opened_alerts(third, "alerts", seen.sequence) as events:
+        assert next(events).alert.student_id == "dan"
+
+    request = alert_pb2.AcknowledgeAlertRequest(
+        alert_id=seen.alert.alert_id, teacher_id="teacher", request_id="seen"
+    )
+    assert call(third.alerts.AcknowledgeAlert, request).alert.acknowledged_by == "teacher"
+
+
+@pytest.mark.full_system
+def test_stubs_a_whole_class_loses_nothing_when_its_leader_is_killed(cluster3, peers):
+    """30 students send 6,000 metrics, 5 get into trouble, and 5 of 10 sessions grade 100 papers."""
+    apps = {f"student-{number}": APPS[number % 3] for number in range(30)}
+    troubled = list(apps)[:5]
+    leader = peers[cluster3.leader(PATIENCE_S)]
+    for number in range(5):
+        register(leader, f"manager-{number}", session_pb2.TIER_MANAGER)
+    graders = [register(leader, f"grader-{number}") for number in range(5)]
+    papers = [enqueue(leader, "paper", number).task.task_id for number in range(100)]
+
+    def half_a_lesson(peer, half, failing):
+        for student, app in apps.items():
+            publish(peer, "class", student, app, "keystroke", [1] * 100, 2 * half - 1)
+            if student in failing:
+                publish(peer, "class", student, app, "error", [1] * 5, 2 * half)
+
+    with ExitStack() as stack:
+        followers = [peer for peer in peers.values() if peer is not leader]
+        teachers = [stack.enter_context(opened_alerts(peer, "class")) for peer in followers]
+        half_a_lesson(leader, 1, troubled[:2])
+        [held] = claim(leader, graders[0], "paper", "held")
+        cluster3.kill(next(node for node, peer in peers.items() if peer is leader))
+        cluster3.wait_ready(PATIENCE_S)
+        complete(followers[0], held)
+        with ThreadPoolExecutor(5) as pool:
+            done = pool.map(lambda n: work(followers[n % 2], graders[n], "paper"), range(5))
+            half_a_lesson(followers[0], 2, troubled[2:])
+            graded = [held.task_id, *(task for tasks in done for task in tasks)]
+        for events in teachers:
+            assert [event.alert.student_id for event in islice(events, 5)] == troubled
+
+    assert Counter(graded) == dict.fromkeys(papers, 1)
+    expected = {(student, app, "keystroke"): (200, 200) for student, app in apps.items()}
+    expected |= {(student, apps[student], "error"): (5, 5) for student in troubled}
+    for peer in followers:
+        assert windows(peer, "class") == expected
+        check_results(peer, papers)
+        request = alert_pb2.ListAlertsRequest(filter=alert_pb2.AlertFilter(classroom_id="class"))
+        alerts = call(peer.alerts.ListAlerts, request).alerts
+        assert sorted(alert.student_id for alert in alerts) == troubled
+    cluster3.heal(PATIENCE_S)
+    cluster3.assert_equal_logs_and_hashes(PATIENCE_S)
