@@ -66,11 +66,14 @@ class StreamConfig:
     """A peer that starts waits so long for the servers."""
     copies: int = 3
     """Servers that hold a new stream."""
+    max_size_bytes: int = 0
+    """Limit of each new stream, for accounts that demand one; 0 is none."""
 
     def __post_init__(self) -> None:
         for limit in fields(self):
-            if getattr(self, limit.name) < 1:
-                raise ConfigError(f"stream.{limit.name} must be at least 1")
+            least = 0 if limit.name == "max_size_bytes" else 1
+            if getattr(self, limit.name) < least:
+                raise ConfigError(f"stream.{limit.name} must be at least {least}")
         if self.silence_ms >= self.ahead_ms:
             raise ConfigError("stream.ahead_ms must exceed stream.silence_ms")
 

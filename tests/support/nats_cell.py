@@ -8,10 +8,14 @@ from contextlib import suppress
 
 import nats
 
+from gaia_grpc.config import StreamConfig
 from gaia_grpc.testing import JetStreamCluster, free_ports
 from gaia_grpc.testing.nats_servers import NatsServers
 from gaia_grpc.testing.network import Network
 from tests.support.patience import PATIENCE_S
+
+ALONE = StreamConfig(copies=1, start_ms=int(1000 * PATIENCE_S))
+"""For streams on one server."""
 
 
 def ask_nats(servers, call):

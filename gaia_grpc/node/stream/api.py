@@ -12,12 +12,17 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
+from gaia_grpc.errors import UnavailableError
 from gaia_grpc.node.api import SnapshotSummary
 
 LOST_DATA = (
     "its servers lost data; keep the peers running, back up from one of them, and restore into a "
     "new stream (gaia backup, gaia restore --engine)"
 )
+
+
+class RefusedError(UnavailableError):
+    """Healthy servers refuse a call for a limit or a setting, so a repetition won't help."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +52,7 @@ class LogStream(Protocol):
 
     @property
     def max_entry_size_bytes(self) -> int:
-        """The largest entry that the servers take; known after `open`."""
+        """The largest entry that the servers take; known after `open`. It may change."""
         ...
 
     async def exists(self) -> bool:
@@ -84,7 +89,7 @@ class LogStream(Protocol):
 
         `identity` is `ORIGIN.NUMBER`: 32 hexadecimal digits that each start of a process draws, and
         a number that grows. A repetition with the same one is dropped within some minutes, mostly.
-        Raises `UnavailableError` if nothing left this process.
+        Raises `UnavailableError` if nothing left this process; `RefusedError` if nothing will.
         """
         ...
 
@@ -134,6 +139,7 @@ class LogStream(Protocol):
     async def replace(self, summary: SnapshotSummary, path: Path, entry: bytes) -> None:
         """Gives the cell a new stream, which holds a snapshot file and the entry after it.
 
-        The old stream refuses entries from then on. Needs no `open` before it.
+        The old stream refuses entries from then on. Needs no `open` before it. Raises
+        `StartupError` if the servers can't make that stream; the old one then stays in force.
         """
         ...

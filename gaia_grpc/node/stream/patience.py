@@ -9,7 +9,8 @@ from typing import TypeVar
 import structlog
 
 from gaia_grpc.config import StreamConfig
-from gaia_grpc.errors import NotFoundError, UnavailableError
+from gaia_grpc.errors import NotFoundError, StartupError, UnavailableError
+from gaia_grpc.node.stream.api import RefusedError
 
 _AGAIN_S = 0.2
 Result = TypeVar("Result")
@@ -20,7 +21,7 @@ log = structlog.get_logger("gaia.node")
 async def insist(config: StreamConfig, call: Callable[[], Awaitable[Result]]) -> Result:
     """Repeats a call that raises `UnavailableError` or `NotFoundError`, for `stream.start_ms`.
 
-    Servers list a new stream before they can find it.
+    Servers list a new stream before they can find it. A refusal becomes `StartupError` at once.
     """
     loop = asyncio.get_running_loop()
     until_s = loop.time() + config.start_ms / 1000
@@ -28,6 +29,8 @@ async def insist(config: StreamConfig, call: Callable[[], Awaitable[Result]]) ->
     while True:
         try:
             return await call()
+        except RefusedError as error:
+            raise StartupError(error.message) from error
         except (UnavailableError, NotFoundError) as error:
             if loop.time() >= until_s:
                 raise

@@ -9,9 +9,9 @@ from dataclasses import dataclass
 
 from gaia_grpc.common.histogram import DISK_BOUNDS_S, Histogram
 from gaia_grpc.config import StreamConfig
-from gaia_grpc.errors import OutcomeUnknownError, UnavailableError
+from gaia_grpc.errors import GaiaError, InvalidArgumentError, OutcomeUnknownError, UnavailableError
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, Waiting
-from gaia_grpc.node.stream.api import LogStream
+from gaia_grpc.node.stream.api import LogStream, RefusedError
 from gaia_grpc.node.stream.repetitions import WINDOW
 
 _LOOK_EVERY_S = 0.05
@@ -87,8 +87,7 @@ class Sender:
         self.stalled = self.stalled or self._silent_s(now_s) >= self._stalled_s
         for number, entry in list(self._under_way.items()):
             if not entry.left and now_s - entry.first_s >= self._stalled_s:
-                del self._under_way[number]
-                self._give_up(entry)
+                self._give_up(self._under_way.pop(number))
             elif now_s - entry.sent_s >= self._resend_s:
                 entry.sent_s = now_s
                 self._to_send.put_nowait(number)
@@ -98,11 +97,12 @@ class Sender:
             self._give_up(self._for_later.popleft())
         self._begin_some()
 
-    def _give_up(self, entry: _Entry) -> None:
+    def _give_up(self, entry: _Entry, error: GaiaError | None = None) -> None:
         self.waiting_size_bytes -= len(entry.data)
         if not entry.waiting.done():
             entry.waiting.set_exception(
-                UnavailableError(
+                error
+                or UnavailableError(
                     "the servers of the log can't be reached; nothing was applied",
                     retry_after_ms=RETRY_AFTER_MS,
                 )
@@ -127,6 +127,12 @@ class Sender:
             had_left, entry.left = entry.left, True
             try:
                 await self._stream.append(entry.data, f"{self._origin}.{number}")
+            except RefusedError as error:
+                if self._under_way.pop(number, None) is not None:
+                    refused = InvalidArgumentError(error.message, reason="COMMAND_TOO_LARGE")
+                    self._give_up(
+                        entry, OutcomeUnknownError(error.message) if had_left else refused
+                    )
             except UnavailableError:
                 entry.left = had_left
 

@@ -8,7 +8,6 @@ from dataclasses import replace
 
 import pytest
 
-from gaia_grpc.config import StreamConfig
 from gaia_grpc.config.peer import parse_engine
 from gaia_grpc.errors import (
     ConfigError,
@@ -25,10 +24,7 @@ from gaia_grpc.testing import free_ports
 from gaia_grpc.testing.nats_servers import NatsServers
 from gaia_grpc.testing.network import Network
 from tests.support.local_cluster import until
-from tests.support.nats_cell import ask_nats
-from tests.support.patience import PATIENCE_S
-
-ALONE = StreamConfig(copies=1, start_ms=int(1000 * PATIENCE_S))
+from tests.support.nats_cell import ALONE, ask_nats
 
 
 @pytest.fixture

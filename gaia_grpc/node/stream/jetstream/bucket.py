@@ -21,7 +21,7 @@ from gaia_grpc.node.stream.jetstream.entries import read_next
 from gaia_grpc.node.stream.jetstream.streams import Names
 from gaia_grpc.storage.files import translate_os_error
 
-_PIECE_BYTES = 512 << 10
+_MAX_CHUNK_BYTES = 512 << 10
 
 
 class Bucket:
@@ -54,7 +54,7 @@ class Bucket:
         )
         try:
             with path.open("rb") as file:
-                while piece := await asyncio.to_thread(file.read, _PIECE_BYTES):
+                while piece := await asyncio.to_thread(file.read, self._chunk_bytes()):
                     await self._publish(f"{upload}.data", piece)
         except OSError as error:
             raise translate_os_error(error, str(path), "reading the snapshot") from error
@@ -81,6 +81,9 @@ class Bucket:
         """Deletes the messages of one subject, or all."""
         with self._connection.jetstream() as jetstream:
             await jetstream.purge_stream(self._name, subject=subject)
+
+    def _chunk_bytes(self) -> int:
+        return min(_MAX_CHUNK_BYTES, self._connection.max_payload_bytes)
 
     async def _download(self, subject: str, path: Path) -> None:
         position = 0

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import asyncio
 import random
+import re
+import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -21,18 +23,36 @@ from nats.js import JetStreamContext
 from nats.js.errors import APIError
 
 from gaia_grpc.errors import ConfigError, StartupError, StorageFullError, UnavailableError
+from gaia_grpc.node.stream.api import RefusedError
 from gaia_grpc.node.stream.jetstream.credentials import read_login
 from gaia_grpc.node.stream.patience import end_task
 
 CALL_TIMEOUT_S = 5.0
 NO_ROOM = frozenset({10002, 10023, 10047, 10077})
 """JetStream's error codes for a full account, server or stream."""
+_REFUSALS = frozenset({10003, 10027, 10039, 10052, 10054, 10113, 10120, 10122})
+"""JetStream's error codes that healthy servers repeat until an operator changes something."""
+WANTED_VERSION = (2, 15)
 _LOOK_S = 0.1
+_MAX_PAUSE_S = 1.0
+_STEADY_S = 2.0
+"""A connection that ends sooner counts as a failed attempt."""
+_TELL_EVERY_S = 30.0
 _CLOSE_S = 0.3
 
 log = structlog.get_logger("gaia.node")
 
 Receiver = Callable[[Msg], Awaitable[None]]
+
+
+class _Client(Client):
+    """Follows the limit on messages. That of an account comes only after the login, and nats-py
+    keeps the first one."""
+
+    async def _process_info(self, info: dict[str, Any], initial_connection: bool = False) -> None:
+        if info.get("max_payload", 0) > 0:
+            self._max_payload = info["max_payload"]
+        await super()._process_info(info, initial_connection)
 
 
 class Connection:
@@ -41,14 +61,23 @@ class Connection:
     def __init__(self, servers: Sequence[str], credentials: str) -> None:
         self.number = 0
         """Grows with each new connection."""
-        self.max_payload_bytes = 0
+        self.version: tuple[int, ...] = WANTED_VERSION
+        """Major and minor version of the server."""
+        self._quiet_until_s: dict[str, float] = {}
         self._names = ", ".join(servers)
         self._servers = deque(random.sample(servers, len(servers)))
         self._credentials = credentials
         self._client: Client | None = None
+        self._ready: Client | None = None
+        """The last client whose limits are known."""
         self._receivers: dict[str, Receiver] = {}
         self._keeping: asyncio.Task[None] | None = None
         self._leaves = False
+
+    @property
+    def max_payload_bytes(self) -> int:
+        """The largest message with its headers. The server drops a client that sends more."""
+        return 0 if self._ready is None else self._ready.max_payload
 
     async def open(self) -> None:
         """Connects unless it has done so; raises like `_connect`."""
@@ -70,16 +99,24 @@ class Connection:
         with suppress(UnavailableError), self.use() as client:
             await client.subscribe(subject, cb=receiver)
 
+    def tell(self, event: str, reason: str) -> None:
+        """Logs an error that comes again with each attempt, but not each time."""
+        if time.monotonic() >= self._quiet_until_s.get(event, 0.0):
+            self._quiet_until_s[event] = time.monotonic() + _TELL_EVERY_S
+            log.error(event, reason=reason)
+
     @contextmanager
     def use(self) -> Iterator[Client]:
         """Lends the client; its errors become `StorageFullError` or `UnavailableError`."""
-        if self._client is None or not self._client.is_connected:
+        if self._ready is None or not self._ready.is_connected:
             raise UnavailableError(f"no NATS server answers at {self._names}")
         try:
-            yield self._client
+            yield self._ready
         except (NatsError, OSError) as error:
             if isinstance(error, APIError) and error.err_code in NO_ROOM:
                 raise no_room(error.description) from error
+            if isinstance(error, APIError) and error.err_code in _REFUSALS:
+                raise refusal(error.description) from error
             cause = error.description if isinstance(error, APIError) else str(error)
             raise UnavailableError(
                 f"JetStream at {self._names} does not answer ({cause or 'it is off'}): most of its "
@@ -98,10 +135,10 @@ class Connection:
         Raises `UnavailableError`; `ConfigError` or `StartupError` for a wrong credential.
         """
         login: dict[str, Any] = read_login(self._credentials)
-        cause = ""
+        cause = limited = ""
         for _ in range(len(self._servers)):
             self._servers.rotate()
-            self._client = client = Client()
+            self._client = client = _Client()
             try:
                 await client.connect(
                     self._servers[0],
@@ -116,24 +153,42 @@ class Connection:
                     pending_size=0,  # `publish` never waits
                     **login,
                 )
+                await client.flush(1)  # the account's limits come before the answer
                 self.number += 1
+                self._ready = client
                 for subject, receiver in list(self._receivers.items()):
                     await client.subscribe(subject, cb=receiver)
             except (NatsError, OSError) as error:
                 await self._disconnect()
-                cause = str(error) or "no answer in time"
+                cause = str(client.last_error or error) or "no answer in time"
+                if "maximum" in cause.lower():
+                    limited = _limit_reached(self._servers[0], cause)
                 if "authorization" in cause.lower():
                     raise StartupError(
                         f"{self._servers[0]} refuses the credential: --engine-credentials FILE "
                         "must hold one that this server knows"
                     ) from error
             else:
-                self.max_payload_bytes, self._leaves = client.max_payload, False
+                self._leaves = False
                 log.info("engine_connected", server=self._servers[0])
+                self._note_version(str(client.connected_server_version))
                 return
         raise UnavailableError(
-            f"no NATS server answers at {self._names} ({cause}): start them, or correct --engine"
+            limited
+            or f"no NATS server answers at {self._names} ({cause}): start them, or correct --engine"
         )
+
+    def _note_version(self, text: str) -> None:
+        found = re.search(r"(\d+)\.(\d+)", text)
+        version = WANTED_VERSION if found is None else (int(found[1]), int(found[2]))
+        if version < WANTED_VERSION and version != self.version:
+            log.warning(
+                "engine_too_old",
+                server=self._servers[0],
+                reason=f"NATS {dotted(version)} may lose acknowledged writes, and keep deleted "
+                f"data: upgrade the servers to {dotted(WANTED_VERSION)} or newer",
+            )
+        self.version = version
 
     async def _disconnect(self) -> None:
         client, self._client = self._client, None
@@ -143,12 +198,20 @@ class Connection:
                     await client.close()
 
     async def _keep(self) -> None:
-        told = False
+        """Connects again: at once after a steady connection, otherwise after a growing pause."""
+        told, pause_s, tried_s = False, 0.0, time.monotonic()
         while True:
             await asyncio.sleep(_LOOK_S)
-            if self._client is not None and self._client.is_connected and not self._leaves:
+            client = self._client
+            if client is not None and client.is_connected and not self._leaves:
                 continue
+            if client is not None and "maximum" in str(client.last_error).lower():
+                reason = _limit_reached(self._servers[0], str(client.last_error))
+                self.tell("engine_refuses", reason)
             await self._disconnect()
+            was_steady = time.monotonic() - tried_s >= _STEADY_S
+            pause_s = 0.0 if was_steady else min(max(2 * pause_s, _LOOK_S), _MAX_PAUSE_S)
+            await asyncio.sleep(pause_s)
             try:
                 await self._connect()
                 told = False
@@ -156,11 +219,31 @@ class Connection:
                 if not told:
                     log.warning("engine_lost", reason=error.message)
                 told = True
+            tried_s = time.monotonic()
 
     async def _on_error(self, error: Exception) -> None:
         """Other errors than this end the connection, or show as a gap."""
         if "permissions violation" in str(error).lower():
-            log.error("engine_refuses", reason=f"{error}: allow it for this NATS user")
+            self.tell("engine_refuses", f"{error}: allow it for this NATS user")
+
+
+def dotted(version: tuple[int, ...]) -> str:
+    """Returns a version as people write it."""
+    return ".".join(map(str, version))
+
+
+def _limit_reached(server: str, cause: str) -> str:
+    return f"{server} ends the connection ({cause}): raise that limit of the server or account"
+
+
+def refusal(description: str | None) -> RefusedError:
+    """Returns the error for a call that healthy servers don't allow."""
+    advice = (
+        "set stream.max_size_bytes (GAIA_STREAM_MAX_SIZE_BYTES) to what the account allows"
+        if "max bytes" in (description or "")
+        else "change that limit or setting of the NATS account or stream"
+    )
+    return RefusedError(f"JetStream refuses ({description}): {advice}")
 
 
 def no_room(description: str | None) -> StorageFullError:

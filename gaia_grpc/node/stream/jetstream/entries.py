@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 from collections.abc import AsyncIterator, Mapping
 from functools import partial
 
@@ -41,6 +42,8 @@ class Entries:
     """Each call raises `UnavailableError` if the servers don't answer."""
 
     def __init__(self, connection: Connection, names: Names) -> None:
+        self.max_message_bytes = sys.maxsize
+        """The stream's own limit, as of the last call of `ends`."""
         self._connection = connection
         self._names = names
 
@@ -52,6 +55,8 @@ class Entries:
                 info = await jetstream.stream_info(name)
             except errors.NotFoundError as error:
                 raise NotFoundError(f"the stream {name} is gone") from error
+        limit = info.config.max_msg_size or 0
+        self.max_message_bytes = limit if limit > 0 else sys.maxsize
         if info.config.sealed:
             raise StorageDamagedError(
                 f"`gaia restore` has closed the stream {name}: once that command has succeeded, "

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import json
-import time
 import uuid
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
@@ -14,19 +14,30 @@ from nats.aio.msg import Msg
 from nats.js.errors import APIError
 
 from gaia_grpc.config import StreamConfig
-from gaia_grpc.errors import StartupError, StorageDamagedError, UnavailableError
+from gaia_grpc.errors import (
+    GaiaError,
+    StartupError,
+    StorageDamagedError,
+    StorageFullError,
+    UnavailableError,
+)
 from gaia_grpc.node.api import SnapshotSummary
-from gaia_grpc.node.stream.api import StreamEnds, StreamEntry
+from gaia_grpc.node.stream.api import RefusedError, StreamEnds, StreamEntry
 from gaia_grpc.node.stream.jetstream import streams
 from gaia_grpc.node.stream.jetstream.bucket import Bucket
-from gaia_grpc.node.stream.jetstream.connection import NO_ROOM, Connection, no_room
-from gaia_grpc.node.stream.jetstream.entries import IDENTITY, Entries
+from gaia_grpc.node.stream.jetstream.connection import NO_ROOM, Connection, no_room, refusal
+from gaia_grpc.node.stream.jetstream.entries import IDENTITY, Entries, read_next
 from gaia_grpc.node.stream.jetstream.follower import Follower
 from gaia_grpc.node.stream.patience import insist
 
 _WANTED_PAYLOAD_BYTES = 8 << 20
+_HEADER_BYTES = 128
+"""More than the header with an entry's identity needs."""
+_FIRST_SEQ_VERSION = (2, 10)
 _WRONG_LAST_SEQUENCE = (10071, 10164)
-_TELL_EVERY_S = 30.0
+_TOO_LARGE = 10054
+_PASSING = (10008, 10109, 10158)
+"""JetStream's error codes for a new leader, a closed stream, and a repetition that came early."""
 
 log = structlog.get_logger("gaia.node")
 
@@ -40,7 +51,7 @@ class JetStreamLog:
         self._connection = Connection(servers, credentials)
         self._config = config
         self._receipts = f"_INBOX.{uuid.uuid4().hex}"
-        self._quiet_until_s = 0.0
+        self._generations: list[streams.Names] = []
         self._choose(streams.Names(cell, 1))
 
     def _choose(self, names: streams.Names) -> None:
@@ -51,20 +62,21 @@ class JetStreamLog:
 
     @property
     def max_entry_size_bytes(self) -> int:
-        return self._connection.max_payload_bytes
+        limit = min(self._connection.max_payload_bytes, self._entries.max_message_bytes)
+        return limit - _HEADER_BYTES
 
     # --- life ---
 
     async def exists(self) -> bool:
         await self._connection.open()
         try:
-            names = await streams.find_streams(self._connection, self._names.cell)
+            self._generations = await streams.find_streams(self._connection, self._names.cell)
         except UnavailableError:
             self._connection.try_next_server()
             raise
-        if names is not None:
-            self._choose(names)
-        return names is not None
+        if self._generations:
+            self._choose(self._generations[-1])
+        return bool(self._generations)
 
     async def open(self, *, create: bool) -> None:
         if not await self.exists():
@@ -73,14 +85,14 @@ class JetStreamLog:
                     f"these NATS servers have no cell {self._names.cell}: correct --cell, or start "
                     "with --bootstrap to create the cluster"
                 )
-            await streams.create_bucket(self._connection, self._names, self._config.copies)
-            await streams.create_log(self._connection, self._names, self._config.copies)
+            await streams.create_bucket(self._connection, self._names, self._config)
+            await streams.create_log(self._connection, self._names, self._config)
         await self._connection.subscribe(self._names.subject("stored"), self._follower.on_stored)
         await self._connection.subscribe(self._receipts, self._on_receipt)
-        if self.max_entry_size_bytes < _WANTED_PAYLOAD_BYTES:
+        if self._connection.max_payload_bytes < _WANTED_PAYLOAD_BYTES:
             log.warning(
                 "large calls will be refused: set `max_payload: 8MB` on the NATS servers",
-                max_payload=self.max_entry_size_bytes,
+                max_payload=self._connection.max_payload_bytes,
             )
 
     async def close(self) -> None:
@@ -88,18 +100,36 @@ class JetStreamLog:
         await self._connection.close()
 
     async def replace(self, summary: SnapshotSummary, path: Path, entry: bytes) -> None:
-        connection, copies = self._connection, self._config.copies
-        step = partial(insist, self._config)
-        had_log = await insist(self._config, self.exists)
-        old = self._names
-        self._choose(streams.Names(old.cell, old.generation + had_log))
-        await step(lambda: streams.create_bucket(connection, self._names, copies))
-        await step(self._bucket.delete)  # an interrupted restore may have left another backup
-        await step(lambda: self._bucket.store(summary, path))
-        if had_log:
-            await step(lambda: streams.seal_log(connection, old))
-        await step(lambda: streams.create_log(connection, self._names, copies, summary.index + 1))
-        await step(lambda: self._append_after(summary.index, entry))
+        connection, config = self._connection, self._config
+        step = partial(insist, config)
+        had_log = await insist(config, self.exists)
+        if connection.version < _FIRST_SEQ_VERSION:
+            raise streams.too_old_to_restore()
+        new = streams.Names(self._names.cell, self._names.generation + had_log)
+        self._choose(new)
+        try:
+            await step(lambda: streams.create_bucket(connection, new, config))
+            await step(self._bucket.delete)  # an interrupted restore may have left another backup
+            await step(lambda: self._bucket.store(summary, path))
+            await step(lambda: streams.create_log(connection, new, config, summary.index + 1))
+        except (StartupError, StorageFullError):
+            with suppress(GaiaError):
+                await streams.delete_unused(connection, new)
+            raise
+        for old in self._generations:  # an interrupted restore may have left one open
+            await step(partial(streams.seal_log, connection, old))
+        await step(lambda: self._begin_log(summary.index, entry))
+
+    async def _begin_log(self, last: int, data: bytes) -> None:
+        """Appends the first entry, unless an attempt without an answer has done so."""
+        if await self._append_after(last, data):
+            return
+        first = await read_next(self._connection, self._names.log, 1)
+        if first is None or (first.index, first.data) != (last + 1, data):
+            raise StartupError(
+                f"the stream {self._names.log} did not take the backup's entry {last + 1}: stop "
+                "all else that writes to the cell, check the servers' versions, and restore again"
+            )
 
     # --- entries ---
 
@@ -124,17 +154,30 @@ class JetStreamLog:
 
     async def append(self, data: bytes, identity: str) -> None:
         with self._connection.use() as client:
+            if len(data) > self.max_entry_size_bytes:
+                why = (
+                    f"an entry of {len(data)} bytes exceeds the {self.max_entry_size_bytes} that "
+                    "NATS takes: raise `max_payload` of the servers or account, or the stream's "
+                    "`max_msg_size`"
+                )
+                self._connection.tell("entry_too_large", why)
+                raise RefusedError(why)
             subject = self._names.subject("log")
             await client.publish(subject, data, self._receipts, {IDENTITY: identity})
 
     async def _on_receipt(self, message: Msg) -> None:
-        """Tells the operator about a full log. Other refusals pass, or `ends` explains them."""
-        if b'"error"' not in message.data or time.monotonic() < self._quiet_until_s:
+        """Tells the operator why the servers don't store an entry."""
+        if b'"error"' not in message.data:
             return
         error = json.loads(message.data)["error"]
-        if error.get("err_code") in NO_ROOM:
-            self._quiet_until_s = time.monotonic() + _TELL_EVERY_S
-            log.error("log_full", reason=no_room(error.get("description")).message)
+        code, description = error.get("err_code"), error.get("description")
+        if code in NO_ROOM:
+            self._connection.tell("log_full", no_room(description).message)
+        elif code == _TOO_LARGE:
+            with suppress(GaiaError):
+                await self._entries.ends()  # learns the new limit, so the next attempt is refused
+        elif code not in _PASSING:
+            self._connection.tell("entry_refused", refusal(description).message)
 
     async def follow(self, first: int, on_entry: Callable[[StreamEntry], None]) -> None:
         await self._follower.start(first, on_entry)

@@ -7,14 +7,16 @@ from __future__ import annotations
 
 import json
 import re
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
 from nats.js import api
-from nats.js.errors import APIError
+from nats.js.errors import APIError, NotFoundError
 
+from gaia_grpc.config import StreamConfig
 from gaia_grpc.errors import StartupError
-from gaia_grpc.node.stream.jetstream.connection import Connection
+from gaia_grpc.node.stream.jetstream.connection import WANTED_VERSION, Connection, dotted
 
 LOOK_TIMEOUT_S = 1.0
 """For small questions. Servers without a leader never answer them, so they are asked again soon."""
@@ -42,54 +44,82 @@ class Names:
         return f"gaia.{self.cell}.{self.generation}.{purpose}"
 
 
-async def find_streams(connection: Connection, cell: str) -> Names | None:
-    """Returns the generation in force; None if the cell has no log. Raises `StartupError`."""
+async def find_streams(connection: Connection, cell: str) -> list[Names]:
+    """Returns the generations that have a log, the one in force last. Raises `StartupError`."""
     question = json.dumps({"subject": f"gaia.{cell}.*.log"}).encode()
     with connection.use() as client:
         reply = await client.request("$JS.API.STREAM.NAMES", question, timeout=LOOK_TIMEOUT_S)
         answer = json.loads(reply.data)
         if "error" in answer:
             APIError.from_error(answer["error"])
-    newest = 0
+    generations = []
     for name in answer["streams"] or ():
         own = re.fullmatch(rf"gaia-log-{cell}-(\d+)", name)
         if own is None:
             raise _taken(cell, f"the stream {name} has its subjects")
-        newest = max(newest, int(own[1]))
-    return Names(cell, newest) if newest else None
+        generations.append(int(own[1]))
+    return [Names(cell, generation) for generation in sorted(generations)]
 
 
-async def create_bucket(connection: Connection, names: Names, copies: int) -> None:
+async def create_bucket(connection: Connection, names: Names, config: StreamConfig) -> None:
     """Creates the stream for snapshots, unless it exists."""
-    await _create(connection, names, copies, names.bucket, names.subject("snapshots.>"))
+    await _create(connection, names, config, names.bucket, names.subject("snapshots.>"))
 
 
-async def create_log(connection: Connection, names: Names, copies: int, first: int = 1) -> None:
-    """Creates the log, unless it exists. Its leader sends each stored entry to all replicas."""
+async def create_log(
+    connection: Connection, names: Names, config: StreamConfig, first: int = 1
+) -> None:
+    """Creates the log, unless it exists. Its leader sends each stored entry to all replicas.
+
+    Raises `StartupError` if it does not begin at `first`.
+    """
     subject = names.subject("log")
     republish = api.RePublish(src=subject, dest=names.subject("stored"))
-    await _create(
-        connection, names, copies, names.log, subject, republish=republish, first_seq=first
+    made = await _create(
+        connection, names, config, names.log, subject, republish=republish, first_seq=first
     )
+    if (made.first_seq or 1) != first:
+        raise too_old_to_restore()
+
+
+def too_old_to_restore() -> StartupError:
+    """Returns the error for servers that begin each stream at position 1."""
+    return StartupError(
+        "a NATS server is older than 2.10, and can't begin a stream after the entries of a backup: "
+        f"upgrade all servers to {dotted(WANTED_VERSION)} or newer; nothing was changed"
+    )
+
+
+async def delete_unused(connection: Connection, names: Names) -> None:
+    """Deletes the streams of one generation, unless its log holds entries."""
+    with connection.jetstream() as jetstream:
+        with suppress(NotFoundError):
+            if (await jetstream.stream_info(names.log)).state.messages:
+                return
+            await jetstream.delete_stream(names.log)
+        with suppress(NotFoundError):
+            await jetstream.delete_stream(names.bucket)
 
 
 async def seal_log(connection: Connection, names: Names) -> None:
     """Makes a log refuse entries for good."""
     with connection.jetstream() as jetstream:
         config = (await jetstream.stream_info(names.log)).config
-        await jetstream.update_stream(config, sealed=True)
+        if not config.sealed:
+            await jetstream.update_stream(config, sealed=True)
 
 
 async def _create(
-    connection: Connection, names: Names, copies: int, name: str, subject: str, **more: Any
-) -> None:
+    connection: Connection, names: Names, config: StreamConfig, name: str, subject: str, **more: Any
+) -> api.StreamConfig:
     with connection.jetstream() as jetstream:
         try:
-            await jetstream.add_stream(
+            info = await jetstream.add_stream(
                 name=name,
                 subjects=[subject],
                 storage=api.StorageType.FILE,
-                num_replicas=copies,
+                num_replicas=config.copies,
+                max_bytes=config.max_size_bytes or None,
                 discard=api.DiscardPolicy.NEW,  # a limit must never delete old entries
                 deny_delete=True,
                 **more,
@@ -99,10 +129,11 @@ async def _create(
                 raise _taken(names.cell, f"{name}: {error.description}") from error
             if error.err_code == _NOT_CLUSTERED:
                 raise StartupError(
-                    f"the log needs a cluster of {copies} NATS servers, and this one is alone; "
-                    "GAIA_STREAM_COPIES=1 allows that for a trial"
+                    f"the log needs a cluster of {config.copies} NATS servers, and this one is "
+                    "alone; GAIA_STREAM_COPIES=1 allows that for a trial"
                 ) from error
             raise
+    return info.config
 
 
 def _taken(cell: str, why: str) -> StartupError:
