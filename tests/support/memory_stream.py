@@ -6,6 +6,7 @@ An entry may come late, twice or never, and overtake another. Draws come from a 
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -13,7 +14,7 @@ from random import Random
 
 from gaia_grpc.errors import NotFoundError, UnavailableError
 from gaia_grpc.node.api import SnapshotSummary
-from gaia_grpc.node.stream.api import StreamEnds, StreamEntry
+from gaia_grpc.node.stream.api import RefusedError, StreamEnds, StreamEntry
 
 MAX_ENTRY_BYTES = 8 << 20
 
@@ -74,6 +75,10 @@ class MemoryStream:
         """Whether nothing leaves this replica; entries still arrive."""
         self.delay_s = 0.0
         """Least delay of what arrives here."""
+        self.bytes_per_s = math.inf
+        """Speed of the line on which entries leave."""
+        self.sent_bytes = 0
+        self._free_s = 0.0
         self._next = 0
         self._on_entry: Callable[[StreamEntry], None] | None = None
         self._on_data: Callable[[bytes], None] | None = None
@@ -111,15 +116,22 @@ class MemoryStream:
 
     async def append(self, data: bytes, identity: str) -> None:
         self._check()
-        servers = self.servers
+        if len(data) > self.max_entry_size_bytes:
+            raise RefusedError(f"an entry of {len(data)} bytes exceeds the limit")
+        servers, now_s = self.servers, asyncio.get_running_loop().time()
+        self.sent_bytes += len(data)
+        self._free_s = max(self._free_s, now_s) + len(data) / self.bytes_per_s
         draw = servers.random.random()
         copies = 0 if draw < servers.faults.lost else 1
         copies += draw > 1 - servers.faults.repeated
         for _ in range(copies):
-            if delay_s := self._delay_s():
+            if delay_s := self._free_s - now_s + self._delay_s():
                 asyncio.get_running_loop().call_later(delay_s, servers.put, data, identity)
             else:
                 servers.put(data, identity)
+
+    async def flush(self) -> None:
+        await asyncio.sleep(self._free_s - asyncio.get_running_loop().time())
 
     async def follow(self, first: int, on_entry: Callable[[StreamEntry], None]) -> None:
         self._next, self._on_entry = first, on_entry

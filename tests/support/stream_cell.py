@@ -6,6 +6,8 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace
 
+from gaia.command.v1 import command_pb2
+
 from gaia_grpc.config import ConsensusConfig, PeerConfig, StorageConfig, StreamConfig
 from gaia_grpc.node.clock import Clock
 from gaia_grpc.node.stream.log import StreamLog
@@ -34,6 +36,18 @@ def replica_config(name: str) -> PeerConfig:
 def machine_of(log: StreamLog) -> StateMachine:
     """Returns the state of a started replica."""
     return log._running().replica.applier.machine
+
+
+def large(size_bytes: int, fill: bytes = b"x") -> bytes:
+    """Returns a command of a little more than this size, which adds four tasks."""
+    task = command_pb2.TaskSpec(task_type="t", payload=fill * (size_bytes // 4 // len(fill)))
+    body = command_pb2.EnqueueTasks(tasks=[task] * 4)
+    return command_pb2.Command(enqueue_tasks=body).SerializeToString()
+
+
+def pieces_in(log: StreamLog) -> int:
+    """Returns how many pieces of large commands the state holds."""
+    return sum(map(len, machine_of(log)._pieces._pieces.values()))
 
 
 class StreamCell:

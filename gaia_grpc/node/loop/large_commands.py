@@ -51,11 +51,9 @@ class LargeCommands:
     def _ended(self, number: int, proposal: Proposal) -> None:
         task = self._sending.pop(number)
         self.size_bytes -= len(proposal.command)
-        if proposal.future.done():
-            return
         if task.cancelled():
             proposal.future.cancel()
-        elif (error := task.exception()) is not None:
+        elif (error := task.exception()) is not None and not proposal.future.done():
             proposal.future.set_exception(error)
 
     async def _send(self, number: int, proposal: Proposal) -> None:

@@ -4,6 +4,7 @@ api.py               the stream as this package needs it: one total order of ent
 log.py               `StreamLog`, the log as the services see it
 replica.py           appends the commands of one replica, and applies what the stream delivers
 sender.py            sends entries again until they come back
+pieces.py            sends large commands in pieces
 repetitions.py       tells a repetition from a new entry
 replica_time.py      log time
 upkeep.py            enters the cell, announces this replica, takes snapshots

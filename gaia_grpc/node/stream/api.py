@@ -93,6 +93,10 @@ class LogStream(Protocol):
         """
         ...
 
+    async def flush(self) -> None:
+        """Returns once no entry from an earlier `append` is on its way to a server any more."""
+        ...
+
     async def follow(self, first: int, on_entry: Callable[[StreamEntry], None]) -> None:
         """Begins to pass on every entry from `first` on, in order, and returns.
 

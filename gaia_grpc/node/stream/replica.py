@@ -31,15 +31,15 @@ from gaia_grpc.node.loop.gathering import Gathering
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, Proposal
 from gaia_grpc.node.loop.turns import Turns
 from gaia_grpc.node.stream.api import LOST_DATA, LogStream, StreamEntry
+from gaia_grpc.node.stream.pieces import StreamPieces
 from gaia_grpc.node.stream.repetitions import Repetitions
 from gaia_grpc.node.stream.replica_time import ADVANCE_TIME, ReplicaTime
 from gaia_grpc.node.stream.sender import Sender
 from gaia_grpc.raft.types import Entry, EntryId, EntryKind, Index, SnapshotMeta, Term
+from gaia_grpc.state.base.commands import required_level
 
 TERM = Term(1)
 """A stream has no terms. Snapshots and answers name this one."""
-_OVERHEAD_BYTES = 4_096
-"""Room for the stamp of a command, and for what a server adds to an entry."""
 
 log = structlog.get_logger("gaia.node")
 
@@ -97,12 +97,10 @@ class Replica(Turns):
         self._admission = Admission(
             applier,
             config.consensus,
-            max_command_size_bytes=min(
-                2 * config.limits.max_message_size_bytes,
-                stream.max_entry_size_bytes - _OVERHEAD_BYTES,
-            ),
+            max_command_size_bytes=2 * config.limits.max_message_size_bytes,
             count_not_durable=self.sender.__len__,
         )
+        self.pieces = StreamPieces(self._queue_piece, stream)
         self.time = ReplicaTime(applier, clock, config.stream, self._queue, events.rank)
         self._clock = clock
         self._events = events
@@ -177,7 +175,14 @@ class Replica(Turns):
         `FailedPreconditionError`.
         """
         self._check_writable()
-        self._admission.check(command, 0)
+        self._admission.check(command, self.pieces.size_bytes)
+        level = self.applier.machine.feature_level
+        if len(command) > self.pieces.piece_bytes and level >= required_level("add_piece"):
+            return self.pieces.put(command)
+        return self._queue(command)
+
+    def _queue_piece(self, command: bytes) -> Proposal:
+        self._check_writable()
         return self._queue(command)
 
     def _queue(self, command: bytes) -> Proposal:

@@ -1,8 +1,14 @@
-"""Appends entries to the stream, again and again until they come back."""
+"""Appends entries to the stream, again and again until they come back.
+
+A copy that is still on its way is not repeated: on a slow line each repetition would delay the next
+entry further. So after half of an entry's pause the sender waits until the servers have all that it
+has sent. The other half begins then.
+"""
 
 from __future__ import annotations
 
 import asyncio
+import math
 import uuid
 from collections import deque
 from dataclasses import dataclass
@@ -10,11 +16,16 @@ from dataclasses import dataclass
 from gaia_grpc.common.histogram import DISK_BOUNDS_S, Histogram
 from gaia_grpc.config import StreamConfig
 from gaia_grpc.errors import GaiaError, InvalidArgumentError, OutcomeUnknownError, UnavailableError
+from gaia_grpc.node.loop.bundles import MOST_BYTES
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, Waiting
 from gaia_grpc.node.stream.api import LogStream, RefusedError
+from gaia_grpc.node.stream.patience import end_task
 from gaia_grpc.node.stream.repetitions import WINDOW
 
 _LOOK_EVERY_S = 0.05
+_MAX_BACK_OFF = 8
+"""The pause of a large entry doubles up to this factor. That of a small one stays: it costs little,
+and ends a failover soonest."""
 
 
 @dataclass(slots=True)
@@ -23,8 +34,11 @@ class _Entry:
     waiting: Waiting
     first_s: float
     """Time of the first attempt."""
-    sent_s: float
-    """Time of the last one."""
+    pause_s: float
+    sent_s: float = math.inf
+    """Time of the last one; infinite while the next one waits for its turn."""
+    flushed_s: float = math.inf
+    """Time at which the last one was known to be on its way no more."""
     left: bool = False
     """Whether an attempt may have reached the servers. Then only the stream decides."""
 
@@ -50,6 +64,7 @@ class Sender:
         self._to_send: asyncio.Queue[int] = asyncio.Queue()
         self._answered_s = self._looked_s = self._loop.time()
         self._task = asyncio.create_task(self._run(), name="append-to-stream")
+        self._flushing: asyncio.Task[None] | None = None
 
     def __len__(self) -> int:
         return len(self._under_way) + len(self._for_later)
@@ -58,7 +73,7 @@ class Sender:
         """Appends an entry. `waiting` gets an error if it can't be sent, otherwise its outcome."""
         now_s = self._loop.time()
         self.waiting_size_bytes += len(data)
-        self._for_later.append(_Entry(data, waiting, now_s, now_s))
+        self._for_later.append(_Entry(data, waiting, now_s, self._resend_s))
         self._begin_some()
 
     def returned(self, identity: str) -> Waiting | None:
@@ -88,14 +103,29 @@ class Sender:
         for number, entry in list(self._under_way.items()):
             if not entry.left and now_s - entry.first_s >= self._stalled_s:
                 self._give_up(self._under_way.pop(number))
-            elif now_s - entry.sent_s >= self._resend_s:
-                entry.sent_s = now_s
+            elif now_s - entry.flushed_s >= entry.pause_s / 2:
+                entry.sent_s = entry.flushed_s = math.inf
+                if entry.left and len(entry.data) > MOST_BYTES:
+                    entry.pause_s = min(2 * entry.pause_s, _MAX_BACK_OFF * self._resend_s)
                 self._to_send.put_nowait(number)
                 if self._silent_s(now_s) >= 2 * self._resend_s:
                     break  # nothing comes back: one entry is enough to notice when it does
         while self._for_later and now_s - self._for_later[0].first_s >= self._stalled_s:
             self._give_up(self._for_later.popleft())
         self._begin_some()
+        if self._flushing is None or self._flushing.done():
+            late = [
+                entry
+                for entry in self._under_way.values()
+                if entry.flushed_s == math.inf and now_s - entry.sent_s >= entry.pause_s / 2
+            ]
+            if late:
+                self._flushing = asyncio.create_task(self._flush(late), name="flush-stream")
+
+    async def _flush(self, entries: list[_Entry]) -> None:
+        await self._stream.flush()
+        for entry in entries:
+            entry.flushed_s = self._loop.time()
 
     def _give_up(self, entry: _Entry, error: GaiaError | None = None) -> None:
         self.waiting_size_bytes -= len(entry.data)
@@ -135,11 +165,13 @@ class Sender:
                     )
             except UnavailableError:
                 entry.left = had_left
+            entry.sent_s = self._loop.time()
 
     async def stop(self, why: str) -> None:
         """Sends nothing more."""
         self._task.cancel()
         await asyncio.wait((self._task,))
+        await end_task(self._flushing)
         self.abandon(why)
 
     def abandon(self, why: str) -> None:

@@ -6,11 +6,11 @@ import asyncio
 
 import pytest
 
-from gaia_grpc.config import StreamConfig
+from gaia_grpc.config import LimitsConfig, StreamConfig
 from gaia_grpc.errors import InvalidArgumentError, OutcomeUnknownError, UnavailableError
 from gaia_grpc.node.api import ReadConsistency, RoleName
 from tests.support.local_cluster import change_setting, count_tasks, enqueue, read_setting, until
-from tests.support.memory_stream import MAX_ENTRY_BYTES, Faults
+from tests.support.memory_stream import Faults
 from tests.support.patience import PATIENCE_S
 from tests.support.stream_cell import running_cell
 from tests.support.virtual_time import in_virtual_time
@@ -104,9 +104,9 @@ async def test_without_servers_only_local_reads_go_on_and_log_time_stands_still(
 
 
 @in_virtual_time
-async def test_an_entry_that_the_servers_would_not_take_is_refused() -> None:
+async def test_a_command_beyond_the_limit_is_refused() -> None:
     async with running_cell("n1") as cell:
-        large = enqueue(0) + bytes(MAX_ENTRY_BYTES)
+        large = enqueue(0) + bytes(2 * LimitsConfig().max_message_size_bytes)
         with pytest.raises(InvalidArgumentError, match="exceeds") as refused:
             await cell.logs["n1"].propose(large, timeout_s=PATIENCE_S)
         assert refused.value.instance_reason == "COMMAND_TOO_LARGE"

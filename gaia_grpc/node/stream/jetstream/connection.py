@@ -39,6 +39,7 @@ _STEADY_S = 2.0
 """A connection that ends sooner counts as a failed attempt."""
 _TELL_EVERY_S = 30.0
 _CLOSE_S = 0.3
+_FLUSH_TIMEOUT_S = 60
 
 log = structlog.get_logger("gaia.node")
 
@@ -98,6 +99,19 @@ class Connection:
         self._receivers[subject] = receiver
         with suppress(UnavailableError), self.use() as client:
             await client.subscribe(subject, cb=receiver)
+
+    async def flush(self) -> None:
+        """Returns once the server has read all that was sent, or the connection has ended."""
+        with suppress(UnavailableError), self.use() as client:
+            for _ in range(2):  # the first ping may overtake what waits in nats-py
+                pong = asyncio.create_task(client.flush(_FLUSH_TIMEOUT_S))
+                try:
+                    # nats-py goes on waiting after the end of the connection.
+                    while client.is_connected and not pong.done():
+                        await asyncio.wait((pong,), timeout=_LOOK_S)
+                finally:
+                    if not pong.cancel():
+                        pong.exception()  # the connection has ended
 
     def tell(self, event: str, reason: str) -> None:
         """Logs an error that comes again with each attempt, but not each time."""

@@ -30,7 +30,8 @@ from gaia_grpc.node.stream.jetstream.entries import IDENTITY, Entries, read_next
 from gaia_grpc.node.stream.jetstream.follower import Follower
 from gaia_grpc.node.stream.patience import insist
 
-_WANTED_PAYLOAD_BYTES = 8 << 20
+_MIN_PAYLOAD_BYTES = 64 << 10
+"""Larger commands go in pieces, but small ones that share an entry need some room."""
 _HEADER_BYTES = 128
 """More than the header with an entry's identity needs."""
 _FIRST_SEQ_VERSION = (2, 10)
@@ -89,9 +90,9 @@ class JetStreamLog:
             await streams.create_log(self._connection, self._names, self._config)
         await self._connection.subscribe(self._names.subject("stored"), self._follower.on_stored)
         await self._connection.subscribe(self._receipts, self._on_receipt)
-        if self._connection.max_payload_bytes < _WANTED_PAYLOAD_BYTES:
+        if self._connection.max_payload_bytes < _MIN_PAYLOAD_BYTES:
             log.warning(
-                "large calls will be refused: set `max_payload: 8MB` on the NATS servers",
+                "calls may be refused: raise `max_payload` of the NATS servers or account to 1MB",
                 max_payload=self._connection.max_payload_bytes,
             )
 
@@ -164,6 +165,9 @@ class JetStreamLog:
                 raise RefusedError(why)
             subject = self._names.subject("log")
             await client.publish(subject, data, self._receipts, {IDENTITY: identity})
+
+    async def flush(self) -> None:
+        await self._connection.flush()
 
     async def _on_receipt(self, message: Msg) -> None:
         """Tells the operator why the servers don't store an entry."""
