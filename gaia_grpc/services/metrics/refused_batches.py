@@ -40,11 +40,10 @@ def batch_refusal(result: metrics_pb2.BatchResult) -> errors.GaiaError | None:
     if result.status != metrics_pb2.BATCH_STATUS_REFUSED:
         return None
     refused = _REFUSED.get(result.reason, errors.FailedPreconditionError)
-    error = refused(
-        result.message,
-        reason=result.reason,
-        metadata={"source_id": result.source_id, "sequence": str(result.sequence)},
-    )
+    metadata = {"source_id": result.source_id, "sequence": str(result.sequence)}
+    if result.cause:
+        metadata["cause"] = result.cause
+    error = refused(result.message, reason=result.reason, metadata=metadata)
     if isinstance(error, errors.ResourceExhaustedError):
         error.retry_after_ms = FULL_RETRY_MS
     return error

@@ -322,7 +322,9 @@ def _judged(judge: Judge, batch: command_pb2.PackedBatch) -> metrics_pb2.BatchRe
     try:
         judge.batch(batch)
     except Refused as error:
-        return _refuse(_result_of(batch), error.refusal.reason, error.refusal.message)
+        result = _result_of(batch)
+        result.cause = {each.key: each.value for each in error.refusal.details}.get("cause", "")
+        return _refuse(result, error.refusal.reason, error.refusal.message)
     return None
 
 

@@ -82,9 +82,9 @@ class School(Lesson):
             self.credential = before
 
 
-def with_class() -> School:
+def with_class(level: int = FEATURE_LEVEL) -> School:
     """Returns a school with the teachers kim and lee, pupils ana and ben, an app and a worker."""
-    school = School().secure()
+    school = School(level=level).secure()
     school.do(
         put_classroom={
             "classroom_id": ROOM, "teacher_ids": ["kim"], "student_ids": ["ana", "ben"],

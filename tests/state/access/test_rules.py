@@ -322,6 +322,18 @@ def test_24_an_app_sends_only_live_metrics_of_its_class(fields: dict[str, str]) 
         assert school.errors(1, **fields).reason == "NOT_YOUR_CLASS"
 
 
+@pytest.mark.parametrize(("level", "cause"), [(13, ""), (14, "CLASS_NOT_IN_TOKEN")])
+def test_an_app_is_told_whether_its_token_or_the_roster_is_the_cause(level, cause):
+    school = with_class(level)
+    school.do(change_classroom={"classroom_id": "room-2", "add_student_ids": ["ana"]})
+    with school.caller("tablets"):
+        lacked = school.errors(1, student="ana", classroom_id="room-2")
+        missed = school.errors(1, student="cem")
+    assert (lacked.reason, lacked.cause) == ("NOT_YOUR_CLASS", cause)
+    assert ("room-2" in lacked.message) == bool(cause)
+    assert (missed.reason, missed.cause) == ("NOT_YOUR_CLASS", "")
+
+
 def test_an_app_of_one_student_sends_nothing_of_others() -> None:
     school = with_class()
     school.add("anas", 4, classroom_ids=[ROOM], student_id="ana")

@@ -156,7 +156,9 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     ERROR_REASON_NOT_YOURS: _ErrorReason.ValueType  # 50
     """PERMISSION_DENIED: the session, lock, task or source belongs to another principal."""
     ERROR_REASON_NOT_YOUR_CLASS: _ErrorReason.ValueType  # 51
-    """PERMISSION_DENIED: the student is in none of the sender's classrooms."""
+    """PERMISSION_DENIED: the student is in none of the sender's classrooms. The metadata `cause` is
+    CLASS_NOT_IN_TOKEN if the batch names a classroom that the sender lacks.
+    """
     ERROR_REASON_OTHER_TEACHER: _ErrorReason.ValueType  # 52
     """PERMISSION_DENIED: the call names another teacher than its caller."""
     ERROR_REASON_CLUSTER_OPEN: _ErrorReason.ValueType  # 53
@@ -295,7 +297,9 @@ ERROR_REASON_ROLE: ErrorReason.ValueType  # 49
 ERROR_REASON_NOT_YOURS: ErrorReason.ValueType  # 50
 """PERMISSION_DENIED: the session, lock, task or source belongs to another principal."""
 ERROR_REASON_NOT_YOUR_CLASS: ErrorReason.ValueType  # 51
-"""PERMISSION_DENIED: the student is in none of the sender's classrooms."""
+"""PERMISSION_DENIED: the student is in none of the sender's classrooms. The metadata `cause` is
+CLASS_NOT_IN_TOKEN if the batch names a classroom that the sender lacks.
+"""
 ERROR_REASON_OTHER_TEACHER: ErrorReason.ValueType  # 52
 """PERMISSION_DENIED: the call names another teacher than its caller."""
 ERROR_REASON_CLUSTER_OPEN: ErrorReason.ValueType  # 53

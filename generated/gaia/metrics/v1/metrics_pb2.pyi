@@ -295,6 +295,7 @@ class BatchResult(_message.Message):
     MESSAGE_FIELD_NUMBER: _builtins.int
     SAMPLED_COUNT_FIELD_NUMBER: _builtins.int
     EXPIRED_COUNT_FIELD_NUMBER: _builtins.int
+    CAUSE_FIELD_NUMBER: _builtins.int
     source_id: _builtins.str
     """Source of the batch."""
     source_epoch: _builtins.int
@@ -323,6 +324,11 @@ class BatchResult(_message.Message):
     """Part of late_count: metrics that are counted but in no window. They are older than all kept
     windows, or their window has too many types. Not set for a duplicate.
     """
+    cause: _builtins.str
+    """Narrows the reason NOT_YOUR_CLASS: CLASS_NOT_IN_TOKEN if the batch names a classroom that the
+    sender's principal lacks, so that no change of a roster helps. Otherwise empty. A call that
+    fails for its only batch has it in the metadata `cause`.
+    """
     @_builtins.property
     def rejected(self) -> _containers.RepeatedCompositeFieldContainer[Global___RejectedMetric]:
         """Metrics that were not stored."""
@@ -342,10 +348,11 @@ class BatchResult(_message.Message):
         message: _builtins.str = ...,
         sampled_count: _builtins.int = ...,
         expired_count: _builtins.int = ...,
+        cause: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_count", b"accepted_count", "expired_count", b"expired_count", "late_count", b"late_count", "message", b"message", "reason", b"reason", "rejected", b"rejected", "sampled_count", b"sampled_count", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "status", b"status", "time_shift_ms", b"time_shift_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_count", b"accepted_count", "cause", b"cause", "expired_count", b"expired_count", "late_count", b"late_count", "message", b"message", "reason", b"reason", "rejected", b"rejected", "sampled_count", b"sampled_count", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "status", b"status", "time_shift_ms", b"time_shift_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
