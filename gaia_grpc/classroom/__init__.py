@@ -11,7 +11,7 @@
     audit.py        compares the cluster's data with the plan
     recordings/     reads logs of real students
     replay.py       sends a recorded log to a cluster
-    rosters.py      reads the classes that a school's information system exports
+    rosters/        imports the classes that a school's information system exports
 
 `gaia demo` runs a simulated class, `gaia replay` a recorded one.
 """

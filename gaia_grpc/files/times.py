@@ -83,7 +83,8 @@ class Times:
                 pass  # it may still be `2026-03-02 9:30 UTC`
         if _ROUNDED.fullmatch(text):
             self._refuse(row, column, "was rounded by a spreadsheet")
-        if compact := _COMPACT.fullmatch(text):
+        midnight = "0000" if self._days and len(text) == len("20260302") else ""
+        if compact := _COMPACT.fullmatch(text + midnight):
             *parts, milliseconds = (int(part or 0) for part in compact.groups())
             moment = datetime(*parts, tzinfo=UTC)  # type: ignore[misc,arg-type]
             return round(moment.timestamp() * 1_000) + milliseconds

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from gaia_grpc.classroom.rosters import Roster, RosterReader
+from gaia_grpc.classroom.rosters.dates import Stage
+from gaia_grpc.classroom.rosters.reader import Roster, read_export
 from gaia_grpc.errors import InvalidArgumentError
 from tests.support.saved_files import saved_forms, to_zip
 
@@ -57,6 +58,11 @@ def write(folder: Path, files: dict[str, str]) -> Path:
     return folder
 
 
+def running(path: Path, **options) -> list[Roster]:
+    rosters = read_export(path, TODAY_MS, **options).rosters.values()
+    return [roster for roster in rosters if roster.stage is Stage.RUNNING]
+
+
 @pytest.mark.parametrize("files", [ONE_ROSTER, SCHOOL_DATA_SYNC], ids=["OneRoster", "SDS"])
 def test_a_folder_and_an_archive_give_the_same_classes(
     tmp_path: Path, files: dict[str, str]
@@ -65,17 +71,17 @@ def test_a_folder_and_an_archive_give_the_same_classes(
     archive = tmp_path / "export.zip"
     archive.write_bytes(to_zip({f"export/{name}": text for name, text in files.items()}))
     for path in (folder, archive):
-        assert RosterReader(path, TODAY_MS).read() == EXPECTED
+        assert running(path) == EXPECTED
 
 
 def test_what_was_left_out_is_told(tmp_path: Path) -> None:
-    reader = RosterReader(write(tmp_path / "export", ONE_ROSTER), TODAY_MS)
-    reader.read()
-    notes = [note.partition(".csv: ")[2] for note in reader.notes]
-    assert notes == [
+    export = read_export(write(tmp_path / "export", ONE_ROSTER), TODAY_MS)
+    assert export.defects == []
+    assert [note.partition(".csv: ")[2] for note in export.notes] == [
+        "1 row skipped: is marked as deleted: c-old (line 4)",
         "1 row skipped: has ended (line 4)",
-        "2 rows skipped: has ended (line 4, ...)",
-        "1 row skipped: its class is not in the files: c-old (line 8)",
+        "1 row skipped: is marked as deleted (line 5)",
+        "1 row skipped: its class is left out: c-old (line 8)",
         "1 row skipped: the role is neither student nor teacher: proctor (line 6)",
     ]
 
@@ -91,8 +97,8 @@ def test_what_was_left_out_is_told(tmp_path: Path) -> None:
 def test_apps_may_send_other_ids_of_people(
     tmp_path: Path, files: dict[str, str], column: str, ana: str, kim: str
 ) -> None:
-    reader = RosterReader(write(tmp_path / "export", files), TODAY_MS, column)
-    assert reader.read()[0] == Roster("c-5b", "Maths 5b", {kim}, {ana})
+    rosters = running(write(tmp_path / "export", files), id_column=column)
+    assert rosters[0] == Roster("c-5b", "Maths 5b", {kim}, {ana})
 
 
 def test_each_file_may_have_any_saved_form(tmp_path: Path) -> None:
@@ -103,7 +109,7 @@ def test_each_file_may_have_any_saved_form(tmp_path: Path) -> None:
         (folder / "enrollments.csv").unlink()
         (folder / name.replace("table", "Enrollments (1)")).write_bytes(content)
         if not name.endswith(".zip"):  # an archive is given itself, and not within a folder
-            assert RosterReader(folder, TODAY_MS).read() == EXPECTED, form
+            assert running(folder) == EXPECTED, form
         shutil.rmtree(folder)
 
 
@@ -115,10 +121,163 @@ def test_each_file_may_have_any_saved_form(tmp_path: Path) -> None:
         (ONE_ROSTER | {"Classes-2.csv": "a\n", "my classes.csv": "a\n", "classes.csv": "a\n"},
          "has several such files"),
         (ONE_ROSTER | {"classes.csv": "id,title\n1,Maths\n"}, "lacks the column sourcedId"),
+        ({"manifest.csv": "propertyName,value\nfile.classes,delta\nfile.enrollments,delta\n",
+          "classes.csv": ONE_ROSTER["classes.csv"]}, r"has no file enrollments\.csv"),
     ],
 )  # fmt: skip
 def test_another_export_is_refused_with_the_cause(
     tmp_path: Path, files: dict[str, str], message: str
 ) -> None:
     with pytest.raises(InvalidArgumentError, match=message):
-        RosterReader(write(tmp_path / "export", files), TODAY_MS).read()
+        running(write(tmp_path / "export", files))
+
+
+HEAD = "classSourcedId,userSourcedId,role,beginDate,endDate\n"
+
+
+def one_class(tmp_path, enrollments, **files):
+    """Writes an export of the class 5b."""
+    texts = {"classes": "sourcedId,title\n5b,Maths\n", "enrollments": HEAD + enrollments, **files}
+    return write(tmp_path / "export", {f"{name}.csv": text for name, text in texts.items()})
+
+
+@pytest.mark.parametrize(
+    ("begin", "end", "counts"),
+    [
+        ("2026-03-02", "2026-03-03", True),
+        ("2026-03-02T23:00:00Z", "", True),
+        ("2026-03-03", "", False),
+        ("", "2026-03-02", False),
+        ("20250901", "20260701", True),
+        ("20260303", "20260701", False),
+        ("NULL", "NULL", True),
+        ("0001-01-01", "9999-12-31", True),
+        ("9/1/2026", "6/30/2027", False),
+    ],
+)
+def test_an_enrollment_counts_from_its_begin_to_the_day_before_its_end(
+    tmp_path, begin, end, counts
+):
+    export = read_export(one_class(tmp_path, f"5b,ana,student,{begin},{end}\n"), TODAY_MS)
+    assert export.rosters["5b"].student_ids == ({"ana"} if counts else set())
+    assert export.defects == []
+
+
+def test_a_begin_that_may_be_read_in_two_ways_is_ignored_with_a_note(tmp_path):
+    export = read_export(one_class(tmp_path, "5b,ana,student,1/9/2026,\n"), TODAY_MS)
+    assert export.rosters["5b"].student_ids == {"ana"}
+    assert "line 2: beginDate 1/9/2026" in export.notes[0]
+
+
+@pytest.mark.parametrize("column", ["termSourcedIds", "sessionSourcedIds"])
+@pytest.mark.parametrize(
+    ("terms", "stage"),
+    [
+        ("past", Stage.ENDED),
+        ("next", Stage.NOT_BEGUN),
+        ("last-day", Stage.RUNNING),
+        ("past, next", Stage.RUNNING),
+        ("past,unknown", Stage.RUNNING),
+    ],
+)
+def test_a_class_runs_from_its_first_term_to_its_last(tmp_path, column, terms, stage):
+    folder = one_class(
+        tmp_path,
+        "5b,ana,student,,\n",
+        classes=f'sourcedId,title,{column}\n5b,Maths,"{terms}"\n',
+        academicSessions="sourcedId,startDate,endDate\npast,2025-09-01,2026-03-01\n"
+        "last-day,2025-09-01,2026-03-02\nnext,2026-03-03,2026-07-01\n",
+    )
+    roster = read_export(folder, TODAY_MS).rosters["5b"]
+    assert (roster.stage, bool(roster.student_ids)) == (stage, stage is Stage.RUNNING)
+
+
+def test_the_uk_form_of_sections_with_terms_and_inactive_people(tmp_path):
+    files = {
+        "Section.csv": "ID,School DfE Number,Section Name,Term StartDate,Term EndDate\n"
+        "5b,1,Maths,9/1/2025,6/30/2026\n4b,1,Maths,9/1/2024,6/30/2025\n",
+        "StudentEnrollment.csv": "Section ID,ID\n5b,1\n5b,2\n4b,1\n",
+        "TeacherRoster.csv": "Section ID,ID\n5b,1\n",
+        "Student.csv": "ID,Username,Status\n1,ana,Active\n2,ben,Inactive\n",
+        "Teacher.csv": "ID,Username\n1,kim\n",
+    }
+    rosters = running(write(tmp_path / "export", files), id_column="Username")
+    assert rosters == [Roster("5b", "Maths", {"kim"}, {"ana"})]
+
+
+def test_deleted_people_and_disabled_teachers_are_left_out(tmp_path):
+    folder = one_class(
+        tmp_path,
+        "5b,kim,teacher,,\n5b,lee,teacher,,\n5b,pat,teacher,,\n5b,ana,student,,\n5b,ben,student,,\n",
+        users="sourcedId,status,enabledUser\nkim,active,true\nlee,tobedeleted,true\n"
+        "pat,active,FALSE\nana,active,false\nben,tobedeleted,\n",
+    )
+    assert running(folder) == [Roster("5b", "Maths", {"kim"}, {"ana"})]
+    assert "3 rows skipped" in read_export(folder, TODAY_MS).notes[0]
+
+
+def test_roles_that_teach_are_teachers_and_others_on_request(tmp_path):
+    teaching = {"Professor", "Lecturer", "instructor", "substitute", "Faculty"}
+    roles = sorted({*teaching, "Aide", "Staff"})
+    folder = one_class(tmp_path, "".join(f"5b,{role},{role},,\n" for role in roles))
+    assert running(folder)[0].teacher_ids == teaching
+    assert running(folder, teacher_roles=["aide"])[0].teacher_ids == {*teaching, "Aide"}
+
+
+@pytest.mark.parametrize(
+    ("enrollments", "cause"),
+    [
+        ("", "has no enrollment"),
+        ("6a,ana,student,,\n", "has no enrollment"),
+        ("5b,ana,pupil,,\n", "has no enrollment"),
+        ("5b,ana,student,,soon\n", "endDate is no time: soon (line 2)"),
+        ("5b,ana,student,,\n5b,be", "role is missing (line 3)"),
+        ("5b,a;na,student,,\n", "userSourcedId malformed"),
+        ("5b,ana,student,,,x\n", "more cells"),
+    ],
+)
+def test_incomplete_files_are_noticed(tmp_path, enrollments, cause):
+    [defect] = read_export(one_class(tmp_path, enrollments), TODAY_MS).defects
+    assert "enrollments.csv" in defect
+    assert cause in defect
+
+
+def test_people_with_one_id_are_named_with_their_lines(tmp_path):
+    users = "sourcedId,username\ns1,jsmith\ns2,jsmith\ns3,ana\ns3,eva\n"
+    folder = one_class(tmp_path, "5b,s1,student,,\n5b,s2,student,,\n5b,s3,student,,\n", users=users)
+    export = read_export(folder, TODAY_MS, id_column="username")
+    assert "jsmith" in export.notes[0]
+    assert "users.csv line 2, users.csv line 3" in export.notes[0]
+    assert "more than one username: s3 (line 4)" in export.defects[0]
+    assert "the id s3" in read_export(folder, TODAY_MS).notes[0]
+
+
+@pytest.mark.parametrize(
+    ("second", "is_clear"),
+    [
+        ("Maths,oak,", True),
+        ("Art,elm,tobedeleted", True),
+        ("Art,oak,", False),
+        ("Maths,elm,", False),
+    ],
+)
+def test_two_classes_with_one_id_are_not_merged(tmp_path, second, is_clear):
+    classes = f"sourcedId,title,schoolSourcedId,status\n5b,Maths,oak,\n5b,{second}\n6a,Art,oak,\n"
+    folder = one_class(tmp_path, "5b,ana,student,,\n6a,ben,student,,\n", classes=classes)
+    export = read_export(folder, TODAY_MS)
+    assert (Roster("5b", "Maths", set(), {"ana"}) in export.rosters.values()) is is_clear
+    assert ["5b of line 2 (line 3)" in each for each in export.defects] == [True] * (not is_clear)
+
+
+def test_a_line_break_in_a_title_becomes_a_space(tmp_path):
+    folder = one_class(tmp_path, "5b,ana,student,,\n", classes='sourcedId,title\n5b,"Two\nlines"\n')
+    assert running(folder)[0].name == "Two lines"
+
+
+def test_rows_that_look_like_changes_get_a_note(tmp_path):
+    folder = one_class(tmp_path, "")
+    (folder / "enrollments.csv").write_text(
+        "classSourcedId,userSourcedId,role,dateLastModified\n5b,ana,student,2026-03-01\n"
+    )
+    assert "--delta" in read_export(folder, TODAY_MS).notes[0]
+    assert not read_export(folder, TODAY_MS, delta=True).has_all_members

@@ -657,10 +657,10 @@ def test_locks_are_shown_and_taken_from_their_holder(gaia: Gaia) -> None:
 def test_single_people_come_and_go(gaia: Gaia) -> None:
     assert gaia("classrooms", "add", "6a", "--teacher", "kim", "--student", "ana")[:2] == (
         0,
-        "6a: 1 teachers, 1 students\n",
+        "6a: 1 teacher, 1 student\n",
     )
     _, out, _ = gaia("classrooms", "add", "6a", "--student", "ben", "--student", "cem")
-    assert out == "6a: 1 teachers, 3 students\n"
+    assert out == "6a: 1 teacher, 3 students\n"
     found = answer(gaia, "classrooms", "remove", "6a", "--student", "ben", "--json")
     assert found["classroom"]["studentIds"] == ["ana", "cem"]
     code, _, err = gaia("classrooms", "add", "6a")
@@ -673,7 +673,7 @@ def test_classrooms_are_put_listed_shown_and_lose_a_student(gaia: Gaia, cluster3
         "classrooms", "put", room, "--name", "Kim's", "--teachers", "kim-9",
         "--students", f"{student}, ben",
     )  # fmt: skip
-    assert (code, out) == (0, f"{room}: 1 teachers, 2 students\n"), err
+    assert (code, out) == (0, f"{room}: 1 teacher, 2 students\n"), err
     _, out, _ = gaia("classrooms", "--teacher", "kim-9")
     assert re.search(rf"{room} +Kim's +1 +2 ", out)
     _, out, _ = gaia("classrooms", "show", room)
@@ -682,7 +682,7 @@ def test_classrooms_are_put_listed_shown_and_lose_a_student(gaia: Gaia, cluster3
     code, out, err = gaia("classrooms", "forget-student", student, "--yes")
     assert code == 0, err
     assert out.splitlines() == [
-        f"deleted {student}: 1 windows, 0 records of history, 1 alerts, 1 memberships",
+        f"deleted {student}: 1 window, 0 records of history, 1 alert, 1 membership",
         "every peer has taken a snapshot and cleans its disk; delete old backups yourself",
     ]
     assert answer(gaia, "classrooms", "show", room, "--json")["studentIds"] == ["ben"]

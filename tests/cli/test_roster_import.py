@@ -50,3 +50,31 @@ def test_classes_are_imported_after_a_look(gaia: Gaia, export: Path) -> None:
         }
     ]  # fmt: skip
     assert "ana, cleo" in gaia("classrooms", "show", "import-5b")[1]
+
+
+def test_an_import_stops_for_a_problem_and_a_classroom_is_deleted(gaia: Gaia, tmp_path: Path):
+    head = "classSourcedId,userSourcedId,role,beginDate\n"
+    (tmp_path / "classes.csv").write_text("sourcedId,title\nimport-7c,Art\n")
+    (tmp_path / "enrollments.csv").write_text(
+        head + "import-7c,dan,aide,\nimport-7c,ana,student,2099-01-01\n"
+    )
+    asked = ("classrooms", "import", str(tmp_path), "--teacher-role", "aide")
+    assert "1 (+1 -0)  1 (+1 -0)" in gaia(*asked, "--date", "2099-01-01", "--yes")[1]
+    code, shown, problems = gaia(*asked, "--max-removed", "49%", "--yes", "--json")
+    assert (code, json.loads(shown)["applied"]) == (1, False)
+    assert "1 of 2 members" in problems
+    assert gaia(*asked, "--max-removed", "many")[0] == 2
+
+    (tmp_path / "enrollments.csv").write_text(head)
+    code, _, problems = gaia(*asked)
+    assert (code, "has no enrollment" in problems) == (0, True)
+    assert gaia(*asked, "--yes")[0] == 1
+    assert "ana" in gaia("classrooms", "show", "import-7c")[1]
+    assert gaia(*asked, "--yes", "--force")[0] == 0
+    assert "ana" not in gaia("classrooms", "show", "import-7c")[1]
+    gaia("classrooms", "put", "import-old")
+    assert "import-old" in json.loads(gaia(*asked, "--delete-missing", "--json")[1])["deleted"]
+
+    assert gaia("classrooms", "delete", "import-7c")[0] == 2
+    assert gaia("classrooms", "delete", "import-7c", "--yes")[1].startswith("deleted import-7c: ")
+    assert gaia("classrooms", "show", "import-7c")[0] == 1

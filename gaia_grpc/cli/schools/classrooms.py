@@ -39,6 +39,7 @@ TeachersOption = Annotated[
 StudentsOption = Annotated[
     list[str] | None, typer.Option("--student", metavar="ID", help="A student; repeatable.")
 ]
+YesOption = Annotated[bool, typer.Option("--yes", help="Confirm: this can't be undone.")]
 
 
 @app.command("list")
@@ -183,10 +184,41 @@ def _change(cluster: str, request: ChangeClassroomRequest, json_output: bool) ->
         _print_size(answer.classroom)
 
 
+@app.command("delete")
+def delete_classroom(
+    classroom: Annotated[str, typer.Argument(metavar="CLASSROOM")],
+    yes: YesOption = False,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Delete a classroom with its roster, metrics, history, alerts and interventions.
+
+    Its apps keep their tokens, but lose the right to send for this classroom.
+    """
+    from gaia.classroom.v1 import classroom_pb2
+
+    from gaia_grpc.cli.ask import ask
+
+    if not yes:
+        raise ConfigError(f"this deletes {classroom} with its data and can't be undone: add --yes")
+    request = classroom_pb2.DeleteClassroomRequest(classroom_id=classroom)
+    answer = ask(cluster, lambda peer: peer.classrooms.DeleteClassroom, request)
+    if json_output:
+        print_json(answer)
+        return
+    removed = answer.removed
+    print(
+        f"deleted {classroom}: {_count(removed.windows, 'window')}, "
+        f"{_count(removed.history, 'record')} of history, {_count(removed.alerts, 'alert')}, "
+        f"{_count(removed.interventions, 'intervention')}"
+        + (f"; taken from {_count(removed.apps, 'app')}" if removed.apps else "")
+    )
+
+
 @app.command("forget-student")
 def forget_student(
     student: Annotated[str, typer.Argument(metavar="STUDENT")],
-    yes: Annotated[bool, typer.Option("--yes", help="Confirm: this can't be undone.")] = False,
+    yes: YesOption = False,
     compact: Annotated[
         bool, typer.Option(help="Take a snapshot on every peer, which cleans its disk.")
     ] = True,
@@ -209,9 +241,10 @@ def forget_student(
         print_json(answer)
     else:
         print(
-            f"deleted {student}: {answer.removed_windows} windows, "
-            f"{answer.removed_history} records of history, {answer.removed_alerts} alerts, "
-            f"{answer.removed_memberships} memberships"
+            f"deleted {student}: {_count(answer.removed_windows, 'window')}, "
+            f"{_count(answer.removed_history, 'record')} of history, "
+            f"{_count(answer.removed_alerts, 'alert')}, "
+            f"{_count(answer.removed_memberships, 'membership')}"
         )
     if not compact:
         return
@@ -264,9 +297,12 @@ def _take_snapshot(address: str, through_index: int, deadline_s: float) -> str:
 
 
 def _print_size(room: Classroom) -> None:
-    print(
-        f"{room.classroom_id}: {len(room.teacher_ids)} teachers, {len(room.student_ids)} students"
-    )
+    teachers, students = len(room.teacher_ids), len(room.student_ids)
+    print(f"{room.classroom_id}: {_count(teachers, 'teacher')}, {_count(students, 'student')}")
+
+
+def _count(number: int, noun: str) -> str:
+    return f"{number} {noun}{'' if number == 1 else 's'}"
 
 
 def _split(text: str) -> list[str]:

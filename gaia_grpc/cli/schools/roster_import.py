@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import time
-from dataclasses import dataclass
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -11,130 +10,172 @@ import typer
 
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
 from gaia_grpc.cli.output import print_note, print_plain_json, print_table
-from gaia_grpc.errors import ConfigError
+from gaia_grpc.cli.schools.option import SCHOOL
+from gaia_grpc.errors import ConfigError, FailedPreconditionError
 
 if TYPE_CHECKING:
-    from gaia.classroom.v1 import classroom_pb2
+    from gaia_grpc.classroom.rosters.plan import Change, Plan, Policy
+    from gaia_grpc.classroom.rosters.reader import Export
 
-    from gaia_grpc.classroom.rosters import Roster
+TIMEOUT_S = 60.0
+ATTEMPT_TIMEOUT_S = 20.0
+"""The rosters of a district are some megabytes."""
 
 
-@dataclass(frozen=True, slots=True)
-class _Change:
-    """The change that the import makes to one classroom."""
+def _percent(text: str) -> float:
+    try:
+        percent = float(text.removesuffix("%"))
+    except ValueError:
+        percent = -1
+    if not 0 <= percent <= 100:
+        raise typer.BadParameter(f"{text!r} is no number from 0 to 100")
+    return percent
 
-    roster: Roster
-    is_new: bool
-    teachers: tuple[list[str], list[str]]
-    """Added and removed ids, sorted."""
-    students: tuple[list[str], list[str]]
+
+PathArgument = Annotated[
+    Path, typer.Argument(metavar="PATH", help="Folder or zip archive with the exported files.")
+]
+IdsOption = Annotated[
+    str,
+    typer.Option(
+        "--ids", metavar="COLUMN", help="Column of the people's files with the ids of apps."
+    ),
+]
+RolesOption = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--teacher-role", metavar="ROLE", help="Count a role such as aide as teacher; repeatable."
+    ),
+]
+DateOption = Annotated[
+    datetime | None,
+    typer.Option(
+        "--date",
+        formats=["%Y-%m-%d"],
+        metavar="YYYY-MM-DD",
+        help="Take the rosters of this day, not of today.",
+    ),
+]
+DeltaOption = Annotated[
+    bool, typer.Option("--delta", help="The files hold changes only, and no manifest says so.")
+]
+DeleteOption = Annotated[
+    bool,
+    typer.Option(
+        "--delete-missing", help="Delete classrooms that the files lack or that have ended."
+    ),
+]
+GuardOption = Annotated[
+    float | None,
+    typer.Option(
+        "--max-removed",
+        metavar="PERCENT",
+        parser=_percent,
+        help="Change nothing if a greater share of the members would be removed.",
+    ),
+]
+ForceOption = Annotated[
+    bool, typer.Option("--force", help="Import files with unreadable rows or no enrollments.")
+]
+YesOption = Annotated[bool, typer.Option("--yes", help="Make the changes, not only show them.")]
 
 
 def import_rosters(
-    path: Annotated[
-        Path, typer.Argument(metavar="PATH", help="Folder or zip archive with the exported files.")
-    ],
-    ids: Annotated[
-        str,
-        typer.Option(
-            "--ids", metavar="COLUMN", help="Column of the people's files with the ids of apps."
-        ),
-    ] = "",
-    yes: Annotated[
-        bool, typer.Option("--yes", help="Make the changes, not only show them.")
-    ] = False,
+    path: PathArgument,
+    ids: IdsOption = "",
+    teacher_roles: RolesOption = None,
+    date: DateOption = None,
+    delta: DeltaOption = False,
+    delete_missing: DeleteOption = False,
+    max_removed: GuardOption = None,
+    force: ForceOption = False,
+    yes: YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
     """Import all classes from OneRoster 1.1 or 1.2, or School Data Sync, as CSV files.
 
-    Without --yes it shows what would change. You can repeat it at any time: each class gets the
-    members that the files name. Classrooms that are not in the files stay as they are.
+    Without --yes it shows what would change. With --yes it checks everything first, then makes all
+    changes or none. You can repeat it at any time: each class gets the members that the files name
+    for today. Classrooms that are not in the files stay, unless you add --delete-missing.
     """
-    from gaia_grpc.classroom.rosters import RosterReader
+    from gaia_grpc.classroom.rosters.plan import Policy
+    from gaia_grpc.classroom.rosters.reader import read_export
 
+    # The dates in the files are those of the school's own zone.
+    now_ms = round((date or datetime.now().astimezone()).replace(tzinfo=UTC).timestamp() * 1_000)
     try:
-        reader = RosterReader(path, time.time_ns() // 1_000_000, ids)
-        rosters = reader.read()
+        export = read_export(
+            path, now_ms, id_column=ids, teacher_roles=teacher_roles or (), delta=delta
+        )
     except OSError as error:
         raise ConfigError(f"{path}: {error.strerror or 'cannot be read'}") from error
-    for note in reader.notes:
+    plan = run_async(_import(cluster, export, Policy(delete_missing, max_removed, force), yes))
+    for note in plan.notes:
         print_note(f"note: {note}")
-    changes, others = run_async(_import(cluster, rosters, apply=yes))
+    for problem in plan.problems:
+        print_note(f"problem: {problem}")
     if json_output:
-        print_plain_json(
-            {
-                "changes": [_to_json(change) for change in changes],
-                "unchanged": len(rosters) - len(changes),
-                "notInFiles": others,
-                "applied": yes,
-                "notes": reader.notes,
-            }
-        )
-        return
-    if changes:
-        print_table(("CLASSROOM", "NAME", "TEACHERS", "STUDENTS"), map(_cells, changes), "")
-    new = sum(change.is_new for change in changes)
-    done = "" if yes or not changes else "; add --yes to make these changes"
-    print(
-        f"{new} new, {len(changes) - new} changed, {len(rosters) - len(changes)} unchanged, "
-        f"{others} not in the files{done}"
-    )
+        print_plain_json(_report(plan, applied=yes and not plan.problems))
+    else:
+        _print(plan, yes)
+    if yes and plan.problems:
+        raise FailedPreconditionError("nothing was changed, because of the problems above")
 
 
-async def _import(cluster: str, rosters: list[Roster], *, apply: bool) -> tuple[list[_Change], int]:
-    """Returns the changes, and the number of classrooms that the files lack."""
+async def _import(cluster: str, export: Export, policy: Policy, yes: bool) -> Plan:
+    from gaia_grpc.classroom.rosters.writer import preview, run_import
     from gaia_grpc.cli.connect import connect
 
-    async with connect(cluster) as client:
-        known = {room.classroom_id: room async for room in client.classrooms.list()}
-        changes = [
-            change for each in rosters if (change := _compare(each, known.get(each.classroom_id)))
-        ]
-        for change in changes if apply else ():
-            roster = change.roster
-            await client.classrooms.put(
-                roster.classroom_id,
-                name=roster.name,
-                teacher_ids=sorted(roster.teacher_ids),
-                student_ids=sorted(roster.student_ids),
-            )
-    return changes, len(known.keys() - {each.classroom_id for each in rosters})
+    async with connect(cluster, timeout=TIMEOUT_S, attempt_timeout=ATTEMPT_TIMEOUT_S) as client:
+        return await (run_import if yes else preview)(client, SCHOOL.get() or "", export, policy)
 
 
-def _compare(roster: Roster, room: classroom_pb2.Classroom | None) -> _Change | None:
-    """Returns the change, or None if the classroom is as the files say."""
-    teachers = set(room.teacher_ids) if room else set()
-    students = set(room.student_ids) if room else set()
-    change = _Change(
-        roster,
-        room is None,
-        (sorted(roster.teacher_ids - teachers), sorted(teachers - roster.teacher_ids)),
-        (sorted(roster.student_ids - students), sorted(students - roster.student_ids)),
+def _print(plan: Plan, yes: bool) -> None:
+    changes = plan.changes
+    if changes:
+        print_table(("CLASSROOM", "NAME", "TEACHERS", "STUDENTS"), map(_cells, changes), "")
+    new = sum(change.before is None for change in changes)
+    deleted = sum(change.after.delete for change in changes)
+    end = "" if yes or not changes else "; add --yes to make these changes"
+    if plan.problems:
+        end = "; not imported" if yes else "; --yes would stop at the problems above"
+    print(
+        f"{new} new, {len(changes) - new - deleted} changed, {plan.unchanged} unchanged, "
+        f"{f'{deleted} deleted, ' if deleted else ''}{plan.not_in_files} not in the files{end}"
     )
-    if room and room.name == roster.name and not any((*change.teachers, *change.students)):
-        return None
-    return change
 
 
-def _cells(change: _Change) -> tuple[str, ...]:
-    counts = (
-        f"{len(people)} (+{len(added)} -{len(removed)})" if added or removed else str(len(people))
-        for people, (added, removed) in (
-            (change.roster.teacher_ids, change.teachers),
-            (change.roster.student_ids, change.students),
-        )
-    )
-    return (change.roster.classroom_id, change.roster.name or "-", *counts)
+def _cells(change: Change) -> list[str]:
+    room = change.after
+    cells = [room.classroom_id, "(deleted)" if room.delete else room.name or "-"]
+    for members in ("teacher_ids", "student_ids"):
+        added, removed = change.difference(members)
+        moves = f" (+{len(added)} -{len(removed)})" if added or removed else ""
+        cells.append(f"{len(getattr(room, members))}{moves}")
+    return cells
 
 
-def _to_json(change: _Change) -> dict[str, object]:
+def _report(plan: Plan, *, applied: bool) -> dict[str, object]:
     return {
-        "classroomId": change.roster.classroom_id,
-        "name": change.roster.name,
-        "new": change.is_new,
-        "teachersAdded": change.teachers[0],
-        "teachersRemoved": change.teachers[1],
-        "studentsAdded": change.students[0],
-        "studentsRemoved": change.students[1],
+        "changes": [_to_json(change) for change in plan.changes],
+        "deleted": [change.after.classroom_id for change in plan.changes if change.after.delete],
+        "unchanged": plan.unchanged,
+        "notInFiles": plan.not_in_files,
+        "applied": applied,
+        "notes": plan.notes,
+        "problems": plan.problems,
+    }
+
+
+def _to_json(change: Change) -> dict[str, object]:
+    teachers, students = change.difference("teacher_ids"), change.difference("student_ids")
+    return {
+        "classroomId": change.after.classroom_id,
+        "name": change.after.name,
+        "new": change.before is None,
+        "teachersAdded": teachers[0],
+        "teachersRemoved": teachers[1],
+        "studentsAdded": students[0],
+        "studentsRemoved": students[1],
     }

@@ -1,0 +1,160 @@
+"""The files and columns of each format, and the files of one export.
+
+    OneRoster 1.1 and 1.2    classes.csv, enrollments.csv; users.csv, academicSessions.csv
+    School Data Sync 2       the same
+    School Data Sync 1       Section.csv, StudentEnrollment.csv, TeacherRoster.csv; Student.csv,
+                             Teacher.csv. Its UK form has other names for the ids.
+
+All have a table of classes, and tables that put people into them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path, PurePath
+from typing import Final
+
+from gaia_grpc.errors import InvalidArgumentError
+from gaia_grpc.files.sources import Source, find_sources
+from gaia_grpc.files.tables import Table
+
+STUDENT: Final = "student"
+TEACHER: Final = "teacher"
+DELETED: Final = "tobedeleted"
+INACTIVE: Final = "inactive"
+
+
+@dataclass(frozen=True, slots=True)
+class Members:
+    """A table that puts people into classes."""
+
+    file: str
+    class_column: str
+    person_column: str
+    role: str = ""
+    """The role of all its people; if empty, a column tells it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Format:
+    """The files of one format, named by the letters of their names."""
+
+    classes: str
+    id_column: str
+    """The key of classes, people and terms."""
+    name_column: str
+    members: tuple[Members, ...]
+    people: tuple[str, ...]
+
+
+def _sections(id_column: str) -> Format:
+    return Format(
+        classes="section",
+        id_column=id_column,
+        name_column="Section Name",
+        members=(
+            Members("studentenrollment", f"Section {id_column}", id_column, STUDENT),
+            Members("teacherroster", f"Section {id_column}", id_column, TEACHER),
+        ),
+        people=("student", "teacher"),
+    )
+
+
+ONE_ROSTER: Final = Format(
+    classes="classes",
+    id_column="sourcedId",
+    name_column="title",
+    members=(Members("enrollments", "classSourcedId", "userSourcedId"),),
+    people=("users",),
+)
+SECTIONS: Final = _sections("SIS ID")
+UK_SECTIONS: Final = _sections("ID")
+
+
+class Files:
+    """The files of one export, and what the reader has to say about them."""
+
+    def __init__(self, path: Path, *, delta: bool) -> None:
+        """With `delta`, all files hold changes only, whatever the manifest says."""
+        self.path = path
+        self.notes: list[str] = []
+        self.defects: list[str] = []
+        """Signs that the files are not all that the school has."""
+        self._sources = find_sources(path)
+        self._delta = delta
+        self.modes = self._read_manifest()
+        """`bulk`, `delta` or `absent`, for each file that the manifest names."""
+
+    def format(self) -> Format:
+        """Returns the format. Raises `InvalidArgumentError` if it is none of the known ones."""
+        if self.find(ONE_ROSTER.classes):
+            return ONE_ROSTER
+        if self.find(SECTIONS.classes):
+            ids = (SECTIONS.id_column, UK_SECTIONS.id_column)
+            columns = self.table(SECTIONS.classes, (SECTIONS.name_column,), ids).columns
+            is_uk = UK_SECTIONS.id_column in columns and SECTIONS.id_column not in columns
+            return UK_SECTIONS if is_uk else SECTIONS
+        if self.is_delta(ONE_ROSTER.classes) and any(map(self.find, ("enrollments", "users"))):
+            return ONE_ROSTER
+        raise InvalidArgumentError(
+            f"{self.path} has neither classes.csv (OneRoster, School Data Sync) nor "
+            "Section.csv (School Data Sync 1)"
+        )
+
+    def is_delta(self, file: str) -> bool:
+        """Returns whether a file holds only the rows that changed."""
+        return self._delta or self.modes.get(file) == "delta" or self.is_unchanged(file)
+
+    def is_unchanged(self, file: str) -> bool:
+        """Returns whether an export of changes leaves out a file because nothing in it changed."""
+        if not (self._delta or "delta" in self.modes.values()):
+            return False
+        return self.modes.get(file, "absent") == "absent" and self.find(file) is None
+
+    def table(self, file: str, required: Sequence[str], optional: Sequence[str] = ()) -> Table:
+        """Opens a file. Raises `InvalidArgumentError` if it or a required column is missing."""
+        source = self.find(file)
+        if source is None:
+            raise InvalidArgumentError(f"{self.path} has no file {file}.csv")
+        return Table(source, required, optional)
+
+    def optional_table(
+        self, file: str, required: Sequence[str], optional: Sequence[str] = ()
+    ) -> Table | None:
+        """Opens a file that an import can do without; notes why it can't be used."""
+        try:
+            return self.table(file, required, optional) if self.find(file) else None
+        except InvalidArgumentError as error:
+            self.notes.append(f"a file is not used: {error.message}")
+            return None
+
+    def finish(self, table: Table, left_out: Sequence[str] = ()) -> None:
+        """Reports a table that was read. The rows that its own counts skip are unreadable."""
+        self.notes += [f"{table.name}: {text}" for text in (*table.notes, *left_out)]
+        self.defects += [f"{table.name}: {text}" for text in table.counts.texts()]
+
+    def find(self, file: str) -> Source | None:
+        """Returns the file whose name ends so, such as `2026 classes (1).csv` for `classes`."""
+        letters = {
+            each: re.sub(
+                r"[\W\d_]+", "", PurePath(each.file_name.partition(".")[0]).name
+            ).casefold()
+            for each in self._sources
+        }
+        found = [each for each in self._sources if letters[each].endswith(file)]
+        exact = [each for each in found if letters[each] == file]
+        if len(exact or found) > 1:
+            names = ", ".join(each.file_name for each in found)
+            raise InvalidArgumentError(f"{self.path} has several such files: {names}; keep one")
+        return next(iter(exact or found), None)
+
+    def _read_manifest(self) -> dict[str, str]:
+        rows = self.optional_table("manifest", ("propertyName", "value")) or ()
+        values = {row["propertyName"].casefold(): row["value"].casefold() for row in rows}
+        return {
+            name.removeprefix("file."): value
+            for name, value in values.items()
+            if name.startswith("file.")
+        }

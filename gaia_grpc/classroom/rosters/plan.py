@@ -1,0 +1,247 @@
+"""Compares an export with the cluster, and checks everything that a write would refuse."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Final
+
+from gaia.classroom.v1.classroom_pb2 import Classroom, ClassroomImport
+
+from gaia_grpc.classroom.rosters.dates import Stage
+from gaia_grpc.classroom.rosters.formats import STUDENT, TEACHER
+from gaia_grpc.classroom.rosters.reader import Export, Roster
+from gaia_grpc.common.roster_limits import (
+    MAX_IMPORT_CLASSROOMS,
+    MAX_IMPORT_MEMBERS,
+    MAX_STUDENTS,
+    MAX_TEACHERS,
+)
+from gaia_grpc.files.rows import MAX_EXAMPLES
+
+MAX_IMPORT_BYTES: Final = 15 << 20
+"""A little less than the largest request that a peer takes by default."""
+
+
+@dataclass(frozen=True, slots=True)
+class Target:
+    """The cluster as an import finds it."""
+
+    rooms: Mapping[str, Classroom]
+    settings: Mapping[str, str]
+    is_upgraded: bool = True
+    """Whether it knows ImportClassrooms and DeleteClassroom."""
+    school_id: str = ""
+    """The school that imports; empty if none is named."""
+    other_schools: Collection[str] = ()
+    """The other schools that live in the cell."""
+
+
+@dataclass(frozen=True, slots=True)
+class Policy:
+    """The choices of the person who imports."""
+
+    delete_missing: bool = False
+    max_removed_percent: float | None = None
+    force: bool = False
+    """Imports files that look incomplete."""
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """The change of one classroom."""
+
+    before: Classroom | None
+    after: ClassroomImport
+
+    def difference(self, members: str) -> tuple[list[str], list[str]]:
+        """Returns the added and the removed ids of `teacher_ids` or `student_ids`, sorted."""
+        old, new = {*getattr(self.before, members, ())}, {*getattr(self.after, members)}
+        return sorted(new - old), sorted(old - new)
+
+    @property
+    def growth(self) -> int:
+        """By how many members the classroom grows."""
+        return _size(self.after) - (_size(self.before) if self.before else 0)
+
+
+@dataclass(slots=True)
+class Plan:
+    """All changes in the order of their ids, and the problems that forbid them."""
+
+    changes: list[Change] = field(default_factory=list)
+    unchanged: int = 0
+    not_in_files: int = 0
+    is_atomic: bool = True
+    """Whether one call makes all changes."""
+    notes: list[str] = field(default_factory=list)
+    problems: list[str] = field(default_factory=list)
+
+
+def make_plan(export: Export, target: Target, policy: Policy) -> Plan:
+    """Returns what an import would change."""
+    plan = Plan(notes=[*export.notes])
+    if policy.force:
+        plan.notes += export.defects
+    else:
+        plan.problems += [f"{each}; --force imports the rest" for each in export.defects]
+    unknown, without_teacher = [], []
+    for classroom_id in sorted({*export.rosters, *target.rooms}):
+        roster, before = export.rosters.get(classroom_id), target.rooms.get(classroom_id)
+        is_running = roster is not None and roster.stage is Stage.RUNNING
+        after = None
+        if roster is not None and is_running:
+            if before is None and roster.name is None:
+                unknown.append(classroom_id)
+                continue
+            after = _running(roster, before, export)
+            if not after.teacher_ids:
+                without_teacher.append(classroom_id)
+        elif before is not None:
+            after = _not_running(roster, before, export, target, policy)
+        if after is not None and after.delete and not target.is_upgraded:
+            after = ClassroomImport(classroom_id=classroom_id, name=getattr(before, "name", ""))
+        if after is not None and _differs(before, after):
+            after.expected_update_time.CopyFrom((before or Classroom()).update_time)
+            plan.changes.append(Change(before, after))
+        elif is_running:
+            plan.unchanged += 1
+        elif roster is None:
+            plan.not_in_files += 1
+    plan.notes += _listed("classes without a teacher", without_teacher)
+    plan.notes += _listed("classes that only enrollments name are left out", unknown)
+    if policy.delete_missing and not export.has_all_classes:
+        plan.notes.append("the files hold changes only, so no class counts as missing")
+    plan.problems += [*_refusals(plan, export, target), *_losses(plan, export, target, policy)]
+    _choose_steps(plan, target)
+    return plan
+
+
+def _running(roster: Roster, before: Classroom | None, export: Export) -> ClassroomImport:
+    known = before or Classroom()
+    teachers, students = {*roster.teacher_ids}, {*roster.student_ids}
+    if not export.has_all_members:
+        for role, old, new in (
+            (TEACHER, known.teacher_ids, teachers),
+            (STUDENT, known.student_ids, students),
+        ):
+            members = {(role, each) for each in old} - roster.leaving - export.leaving
+            new.update(each for _, each in members)
+    return ClassroomImport(
+        classroom_id=roster.classroom_id,
+        name=known.name if roster.name is None else roster.name,
+        teacher_ids=sorted(teachers),
+        student_ids=sorted(students),
+    )
+
+
+def _not_running(
+    roster: Roster | None, before: Classroom, export: Export, target: Target, policy: Policy
+) -> ClassroomImport | None:
+    """Returns what becomes of a classroom that the files lack or end; None if it stays."""
+    classroom_id = before.classroom_id
+    deleted = ClassroomImport(classroom_id=classroom_id, delete=True)
+    if target.school_id and before.school_id in target.other_schools:
+        return None
+    if roster is not None:
+        # A wrong date is corrected the next night, and should cost no alerts and interventions.
+        if roster.stage is Stage.DELETED or (roster.stage is Stage.ENDED and policy.delete_missing):
+            return deleted
+        return ClassroomImport(classroom_id=classroom_id, name=before.name)
+    is_own = before.school_id == target.school_id
+    is_missing = export.has_all_classes and classroom_id not in export.unclear_ids
+    if policy.delete_missing and is_missing and is_own:
+        return deleted
+    if export.leaving and (is_own or not target.school_id):
+        return _running(Roster(classroom_id, None), before, export)
+    return None
+
+
+def _differs(before: Classroom | None, after: ClassroomImport) -> bool:
+    fields = ("name", "teacher_ids", "student_ids")
+    if before is None or after.delete:
+        return True
+    return any(getattr(before, name) != getattr(after, name) for name in fields)
+
+
+def _refusals(plan: Plan, export: Export, target: Target) -> Iterator[str]:
+    """Yields all that the cluster would refuse."""
+    for change in plan.changes:
+        after = change.after
+        roster = export.rosters.get(after.classroom_id)
+        if roster is None:
+            continue
+        subject = f"{roster.place}: the class {after.classroom_id}"
+        if target.school_id and change.before and change.before.school_id in target.other_schools:
+            yield f"{subject} has the id of a classroom of the school {change.before.school_id}"
+        for noun, count, most in (
+            ("teachers", len(after.teacher_ids), MAX_TEACHERS),
+            ("students", len(after.student_ids), MAX_STUDENTS),
+        ):
+            if count > most:
+                yield f"{subject} has {count:,} {noun}, at most {most:,} are allowed"
+    more_rooms = sum((each.before is None) - each.after.delete for each in plan.changes)
+    more_members = sum(each.growth for each in plan.changes)
+    for noun, count, growth in (
+        ("classrooms", len(target.rooms), more_rooms),
+        ("members", sum(map(_size, target.rooms.values())), more_members),
+    ):
+        setting = f"classroom.max_{noun}"
+        most = int(target.settings[setting])
+        if growth > 0 and count + growth > most:
+            yield (
+                f"there would be {count + growth:,} {noun}, and {setting} is {most:,}; raise it, "
+                "or delete old classrooms with --delete-missing"
+            )
+
+
+def _losses(plan: Plan, export: Export, target: Target, policy: Policy) -> Iterator[str]:
+    """Yields a problem if a greater share of the members would go than the policy allows."""
+    if policy.max_removed_percent is None:
+        return
+    covered = {*export.rosters, *(each.after.classroom_id for each in plan.changes)}
+    # Classrooms that other exports fill would hide a loss. A delta may concern all of them.
+    total = sum(
+        _size(room)
+        for room in target.rooms.values()
+        if room.classroom_id in covered
+        or (not export.has_all_members and room.school_id == target.school_id)
+    )
+    removed = sum(
+        len(change.difference(members)[1])
+        for change in plan.changes
+        for members in ("teacher_ids", "student_ids")
+    )
+    if removed * 100 > policy.max_removed_percent * total:
+        yield (
+            f"{removed:,} of {total:,} members would be removed ({removed / total:.1%}), and "
+            f"--max-removed is {policy.max_removed_percent:g}%"
+        )
+
+
+def _choose_steps(plan: Plan, target: Target) -> None:
+    items = [change.after for change in plan.changes]
+    if items and not target.is_upgraded:
+        why = "until every peer is upgraded, classrooms are emptied instead of deleted, and"
+    elif (
+        len(items) > MAX_IMPORT_CLASSROOMS
+        or sum(map(_size, items)) > MAX_IMPORT_MEMBERS
+        or sum(item.ByteSize() for item in items) > MAX_IMPORT_BYTES
+    ):
+        why = (
+            f"one step holds {MAX_IMPORT_CLASSROOMS:,} classrooms, {MAX_IMPORT_MEMBERS:,} members "
+            f"and {MAX_IMPORT_BYTES >> 20} MiB, so"
+        )
+    else:
+        return
+    plan.is_atomic = False
+    plan.notes.append(f"{why} the import changes one classroom after the other")
+
+
+def _size(room: Classroom | ClassroomImport) -> int:
+    return len(room.teacher_ids) + len(room.student_ids)
+
+
+def _listed(what: str, ids: list[str]) -> list[str]:
+    shown = ", ".join(ids[:MAX_EXAMPLES]) + (", ..." if ids[MAX_EXAMPLES:] else "")
+    return [f"{what}: {len(ids):,} ({shown})"] if ids else []

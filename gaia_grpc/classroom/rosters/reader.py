@@ -1,0 +1,247 @@
+"""Reads an export into rosters: who is in which class today, and what was left out."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final
+
+from gaia_grpc.classroom.recordings.metric import checked_id
+from gaia_grpc.classroom.rosters.dates import Dates, Stage, joined
+from gaia_grpc.classroom.rosters.formats import DELETED, INACTIVE, STUDENT, TEACHER, Files, Members
+from gaia_grpc.classroom.rosters.people import People
+from gaia_grpc.files.rows import CellError, Row, RowCounts
+from gaia_grpc.files.tables import Table
+
+MAX_NAME_LENGTH: Final = 128
+TEACHING_ROLES: Final = (TEACHER, "faculty", "instructor", "lecturer", "professor", "substitute")
+_STATUSES: Final = {DELETED: Stage.DELETED, INACTIVE: Stage.ENDED}
+_SCHOOL_COLUMNS: Final = ("schoolSourcedId", "orgSourcedId", "School SIS ID", "School DfE Number")
+_TERM_COLUMNS: Final = ("termSourcedIds", "sessionSourcedIds")
+_TERM_DATES: Final = ("Term StartDate", "Term EndDate")
+_CLASS_NOT_RUNNING: Final = "its class is left out"
+_CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]+")
+
+
+@dataclass(slots=True)
+class Roster:
+    """One class: its id, its name for people, and the ids of its members."""
+
+    classroom_id: str
+    name: str | None
+    """None if only enrollments name the class."""
+    teacher_ids: set[str] = field(default_factory=set)
+    student_ids: set[str] = field(default_factory=set)
+    stage: Stage = Stage.RUNNING
+    leaving: set[tuple[str, str]] = field(default_factory=set)
+    """The roles and ids that a delta takes out."""
+    place: str = field(default="", compare=False)
+    """File and line, for messages."""
+
+
+@dataclass(slots=True)
+class Export:
+    """All that the files say."""
+
+    rosters: dict[str, Roster] = field(default_factory=dict)
+    has_all_classes: bool = True
+    has_all_members: bool = True
+    """If not, the rosters hold those who come and go, and all others stay."""
+    leaving: set[tuple[str, str]] = field(default_factory=set)
+    """The roles and ids that a delta takes out of all classes."""
+    unclear_ids: set[str] = field(default_factory=set)
+    """Classes that the files mention without a roster. They stay as they are."""
+    notes: list[str] = field(default_factory=list)
+    defects: list[str] = field(default_factory=list)
+    """Signs that the files are incomplete."""
+
+
+def read_export(
+    path: Path,
+    now_ms: int,
+    *,
+    id_column: str = "",
+    teacher_roles: Collection[str] = (),
+    delta: bool = False,
+) -> Export:
+    """Reads a folder or a zip archive.
+
+    Args:
+        path: the export.
+        now_ms: the school's local time, counted as if it were UTC like the dates in the files.
+        id_column: the column of people's files with the ids that apps send; by default, the key.
+        teacher_roles: roles that count as teachers besides `TEACHING_ROLES`.
+        delta: the files hold changes only, whatever their manifest says.
+
+    Raises:
+        InvalidArgumentError: the files have another format.
+        OSError: they can't be read.
+    """
+    return _Reader(Files(path, delta=delta), now_ms, id_column, teacher_roles).read()
+
+
+class _Reader:
+    def __init__(
+        self, files: Files, now_ms: int, id_column: str, teacher_roles: Collection[str]
+    ) -> None:
+        self._files = files
+        self._now_ms = now_ms
+        self._form = files.format()
+        self._people = People(files, self._form, id_column)
+        teaching = [role.strip().casefold() for role in (*TEACHING_ROLES, *teacher_roles)]
+        self._roles = {**dict.fromkeys(teaching, TEACHER), STUDENT: STUDENT}
+        self._export = Export(
+            has_all_classes=not files.is_delta(self._form.classes),
+            has_all_members=not files.is_delta(self._form.members[0].file),
+            notes=files.notes,
+            defects=files.defects,
+        )
+
+    def read(self) -> Export:
+        if not self._files.is_unchanged(self._form.classes):
+            self._read_classes()
+        for place, members in enumerate(self._form.members):
+            if not self._files.is_unchanged(members.file):
+                self._read_members(members, self._form.people[place])
+        if not self._export.has_all_members:
+            self._export.leaving = self._people.leaving()
+        return self._export
+
+    # --- classes
+
+    def _read_classes(self) -> None:
+        form, rosters = self._form, self._export.rosters
+        optional = ("status", *_SCHOOL_COLUMNS, *_TERM_COLUMNS, *_TERM_DATES)
+        table = self._files.table(form.classes, (form.id_column, form.name_column), optional)
+        dates = Dates(table, *_TERM_DATES, self._now_ms)
+        terms = self._read_terms()
+        rows: dict[str, list[tuple[Row, Stage]]] = {}
+        for row in table:
+            try:
+                class_id = checked_id(row[form.id_column], form.id_column)
+            except CellError as error:
+                table.counts.skip(row.line, error.reason, error.text)
+                continue
+            stage = _STATUSES.get(row["status"].casefold()) or _class_stage(row, terms, dates)
+            rows.setdefault(class_id, []).append((row, stage))
+        left_out = RowCounts()
+        for class_id, found in rows.items():
+            roster = self._roster(table, class_id, found, left_out)
+            if roster is None:
+                self._export.unclear_ids.add(class_id)
+            else:
+                rosters[class_id] = roster
+        if self._export.has_all_classes and not table.counts.read:
+            self._files.defects.append(f"{table.name} has no class")
+        self._files.finish(table, left_out.texts())
+
+    def _roster(
+        self, table: Table, class_id: str, rows: list[tuple[Row, Stage]], left_out: RowCounts
+    ) -> Roster | None:
+        """Returns the class of all rows with one id; None if they describe different classes."""
+        # A deleted row or a past term may have had the id before.
+        rows = [each for each in rows if each[1] is Stage.RUNNING] or rows
+        row = rows[0][0]
+        stages = {stage for _, stage in rows}
+        stage = next(each for each in Stage if each in stages)
+        columns = (self._form.name_column, *_SCHOOL_COLUMNS)
+        kinds = {tuple(each[column] for column in columns) for each, _ in rows}
+        if stage is Stage.RUNNING and len(kinds) > 1:
+            for each, _ in rows[1:]:
+                text = f"{class_id} of line {row.line:,}"
+                table.counts.skip(each.line, "another class has the same id", text)
+            return None
+        for each, _ in rows[1:]:
+            left_out.skip(each.line, "repeats a class", class_id)
+        if stage is not Stage.RUNNING:
+            left_out.skip(row.line, stage.value, class_id)
+        name = _CONTROL.sub(" ", row[self._form.name_column])[:MAX_NAME_LENGTH]
+        return Roster(class_id, name, stage=stage, place=f"{table.name}, line {row.line:,}")
+
+    def _read_terms(self) -> dict[str, list[Stage]]:
+        columns = ("sourcedId", "startDate", "endDate")
+        table = self._files.optional_table("academicsessions", columns)
+        if table is None:
+            return {}
+        dates = Dates(table, "startDate", "endDate", self._now_ms)
+        terms: dict[str, list[Stage]] = {}
+        for row in table:
+            terms.setdefault(row["sourcedId"], []).append(dates.of_term(row))
+        self._files.notes += [
+            f"{table.name}: {text}" for text in (*table.notes, *table.counts.texts())
+        ]
+        return terms
+
+    # --- members
+
+    def _read_members(self, members: Members, people_file: str) -> None:
+        columns = (members.class_column, members.person_column)
+        table = self._files.table(
+            members.file,
+            columns if members.role else (*columns, "role"),
+            ("status", "beginDate", "endDate", "dateLastModified"),
+        )
+        dates = Dates(table, "beginDate", "endDate", self._now_ms)
+        left_out = RowCounts()
+        stamped = 0
+        for row in table:
+            stamped += bool(row["dateLastModified"])
+            try:
+                if why := self._enroll(row, members, people_file, dates, table.name):
+                    left_out.skip(row.line, *why)
+            except CellError as error:
+                table.counts.skip(row.line, error.reason, error.text)
+        texts = left_out.texts()
+        if self._export.has_all_members:
+            dated = {stage.value for stage in Stage} | {_CLASS_NOT_RUNNING}
+            useless = sum(count for why, count in left_out.skipped.items() if why not in dated)
+            if table.counts.read == useless:
+                self._files.defects.append(f"{table.name} has no enrollment that can be used")
+            elif stamped == table.counts.read and members.file not in self._files.modes:
+                texts.append("each row has a dateLastModified; if these are changes, add --delta")
+        self._files.finish(table, texts)
+
+    def _enroll(
+        self, row: Row, members: Members, people_file: str, dates: Dates, file: str
+    ) -> tuple[str, str] | None:
+        """Takes a row, or returns why it does not count. Raises `CellError` if it is unreadable."""
+        export = self._export
+        stage = _STATUSES.get(row["status"].casefold()) or dates.of_enrollment(row)
+        if stage is Stage.NOT_BEGUN or (stage is not Stage.RUNNING and export.has_all_members):
+            return stage.value, ""
+        class_id = checked_id(row[members.class_column], members.class_column)
+        if class_id not in export.rosters:
+            if export.has_all_classes or class_id in export.unclear_ids:
+                export.unclear_ids.add(class_id)
+                return "its class is not in the files", class_id
+            export.rosters[class_id] = Roster(class_id, None, place=f"{file}, line {row.line:,}")
+        roster = export.rosters[class_id]
+        if roster.stage is not Stage.RUNNING:
+            return _CLASS_NOT_RUNNING, class_id
+        named = members.role or row["role"]
+        if not named:
+            raise CellError("role is missing")
+        role = self._roles.get(named.casefold())
+        if role is None:
+            return "the role is neither student nor teacher", named
+        key = row[members.person_column]
+        if self._people.has_left(people_file, key, role):
+            return "the person is deleted or disabled", ""
+        person_id = self._people.id_of(people_file, key, members.person_column)
+        if stage is not Stage.RUNNING:
+            roster.leaving.add((role, person_id))
+            return None
+        (roster.student_ids if role == STUDENT else roster.teacher_ids).add(person_id)
+        if not export.has_all_members:
+            # The row may have had the other role before.
+            roster.leaving.add((TEACHER if role == STUDENT else STUDENT, person_id))
+        return None
+
+
+def _class_stage(row: Row, terms: Mapping[str, list[Stage]], dates: Dates) -> Stage:
+    """Returns the stage of a class by its terms; one that the files lack may be running."""
+    keys = [key.strip() for column in _TERM_COLUMNS for key in row[column].split(",")]
+    stages = [stage for key in keys if key for stage in terms.get(key, [Stage.RUNNING])]
+    return joined(stages) if stages else dates.of_term(row)

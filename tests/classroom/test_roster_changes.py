@@ -1,0 +1,226 @@
+"""An import changes the cluster as its files say: all of it after all checks, or nothing."""
+
+from __future__ import annotations
+
+from contextlib import asynccontextmanager
+from pathlib import Path
+from tempfile import mkdtemp
+
+import pytest
+
+from gaia_grpc.classroom.rosters import plan as planning
+from gaia_grpc.classroom.rosters.plan import Policy
+from gaia_grpc.classroom.rosters.reader import read_export
+from gaia_grpc.classroom.rosters.writer import IMPORT_LEVEL, preview, run_import
+from gaia_grpc.client import Client
+from gaia_grpc.errors import FailedPreconditionError, UnavailableError
+from gaia_grpc.state.base.commands import ROSTERS_LEVEL
+from tests.support import fake_node
+from tests.support.served_peer import serve_peer
+
+TODAY_MS = 1_772_443_800_000
+HEADS = {
+    "manifest": "propertyName,value",
+    "classes": "sourcedId,title,status,termSourcedIds",
+    "enrollments": "classSourcedId,userSourcedId,role,status",
+    "users": "sourcedId,status,username",
+    "academicSessions": "sourcedId,startDate,endDate",
+}
+BEFORE = {"5b": "kim | ana ben", "6a": "lee | ben cem"}
+DELTA = "file.classes,delta file.enrollments,delta"
+
+
+@pytest.fixture
+def files(tmp_path):
+    """Returns a function that reads an export; spaces separate the rows of each file."""
+
+    def read(id_column="", **rows):
+        folder = Path(mkdtemp(dir=tmp_path))
+        for name, text in rows.items():
+            (folder / f"{name}.csv").write_text("\n".join([HEADS[name], *text.split()]))
+        return read_export(folder, TODAY_MS, id_column=id_column)
+
+    return read
+
+
+@asynccontextmanager
+async def cluster(**limits):
+    """Yields a client of a cluster with the classrooms of `BEFORE`."""
+    settings = {f"classroom.{name}": str(value) for name, value in limits.items()}
+    async with (
+        serve_peer(fake_node.FakeNode(settings)) as peer,
+        Client.connect([peer.address]) as client,
+    ):
+        for name, members in BEFORE.items():
+            teachers, students = map(str.split, members.split("|"))
+            await client.classrooms.put(name, name="A", teacher_ids=teachers, student_ids=students)
+        yield client
+
+
+async def rooms(client):
+    return {
+        room.classroom_id: " ".join([*room.teacher_ids, "|", *room.student_ids])
+        async for room in client.classrooms.list()
+    }
+
+
+@pytest.mark.parametrize(
+    ("rows", "changed"),
+    [
+        ({"manifest": DELTA, "classes": "5b,A", "enrollments": "5b,eva,student"},
+         {"5b": "kim | ana ben eva"}),
+        ({"manifest": "file.classes,bulk file.enrollments,delta", "classes": "5b,A 6a,A",
+          "enrollments": "5b,ben,student,tobedeleted"}, {"5b": "kim | ana"}),
+        ({"manifest": "file.classes,absent file.enrollments,delta",
+          "enrollments": "6a,cem,teacher 6a,ben,student 6a,ben,student,tobedeleted 9z,al,student"},
+         {"6a": "cem lee | ben"}),
+        ({"manifest": "file.users,delta", "users": "ben,tobedeleted"},
+         {"5b": "kim | ana", "6a": "lee | cem"}),
+        ({"manifest": "file.users,delta", "id_column": "username",
+          "users": "u1,tobedeleted,kim u2,tobedeleted,ana u3,active,ana"}, {"5b": "| ana ben"}),
+        ({"manifest": DELTA, "classes": "7c,New", "enrollments": ""}, {"7c": "|"}),
+    ],
+    ids=["added", "removed", "no classes", "person", "id passed on", "new class"],
+)  # fmt: skip
+async def test_a_delta_changes_what_it_names_and_all_others_stay(files, rows, changed):
+    policy = Policy(delete_missing=True)
+    async with cluster() as client:
+        assert (await run_import(client, "", files(**rows), policy)).problems == []
+        assert await rooms(client) == BEFORE | changed
+        assert (await client.classrooms.get("6a")).classroom.name == "A"
+        assert (await preview(client, "", files(**rows), policy)).changes == []
+
+
+@pytest.mark.parametrize(
+    ("row", "delete_missing", "left"),
+    [
+        ("5b,A,tobedeleted", False, None),
+        ("5b,A,,past", False, "|"),
+        ("5b,A,,past", True, None),
+        ("5b,A,,next", True, "|"),
+        ("", False, BEFORE["5b"]),
+        ("", True, None),
+    ],
+)
+async def test_the_end_of_a_class(files, row, delete_missing, left):
+    export = files(
+        classes=f"6a,A {row}",
+        enrollments="6a,lee,teacher",
+        academicSessions="past,2024-09-01,2025-07-01 next,2026-09-01,2027-07-01",
+    )
+    async with cluster() as client:
+        await run_import(client, "", export, Policy(delete_missing))
+        assert (await rooms(client)).get("5b") == left
+
+
+async def test_a_class_that_enrollments_still_name_is_not_missing(files):
+    export = files(classes="6a,A", enrollments="6a,cem,student 5b,kim,teacher")
+    async with cluster() as client:
+        plan = await run_import(client, "", export, Policy(delete_missing=True))
+        assert await rooms(client) == BEFORE | {"6a": "| cem"}
+    assert "classes without a teacher: 1 (6a)" in plan.notes
+
+
+async def test_the_next_year_fits_once_the_last_is_deleted(files):
+    export = files(classes="1a,A 1b,A", enrollments="1a,kim,teacher")
+    async with cluster(max_classrooms=3) as client:
+        [problem] = (await run_import(client, "", export, Policy())).problems
+        assert "4 classrooms, and classroom.max_classrooms is 3" in problem
+        assert await rooms(client) == BEFORE
+        await run_import(client, "", export, Policy(delete_missing=True))
+        assert await rooms(client) == {"1a": "kim |", "1b": "|"}
+
+
+@pytest.mark.parametrize(
+    ("students", "policy", "cause"),
+    [
+        (10_001, Policy(force=True), "classes.csv, line 3: the class 6a has 10,001 students"),
+        (20, Policy(force=True), "classroom.max_members"),
+        (1, Policy(max_removed_percent=83), "5 of 6 members"),
+        (1, Policy(max_removed_percent=84), None),
+    ],
+)
+async def test_a_problem_of_the_last_class_stops_all_changes(files, students, policy, cause):
+    members = " ".join(f"6a,s{number},student" for number in range(students))
+    export = files(classes="5b,A 6a,A", enrollments=f"5b,kim,teacher {members}")
+    async with cluster(max_members=20) as client:
+        problems = (await run_import(client, "", export, policy)).problems
+        assert (await rooms(client) == BEFORE) is bool(cause)
+    assert cause in problems[0] if cause else problems == []
+
+
+async def test_a_school_changes_only_its_own_classrooms(files):
+    async with cluster() as client:
+        for school_id, classroom_id in (("oak", "5b"), ("elm", "6a")):
+            await client.schools.put(school_id)
+            async with Client.connect(client.addresses, school=school_id) as school:
+                await school.classrooms.change(classroom_id)
+        async with Client.connect(client.addresses, school="oak") as oak:
+            taken = files(classes="1a,A 6a,A", enrollments="6a,kim,teacher")
+            assert "line 3" in (await run_import(oak, "oak", taken, Policy())).problems[0]
+            export = files(classes="1a,A", enrollments="1a,kim,teacher")
+            await run_import(oak, "oak", export, Policy(delete_missing=True))
+        assert await rooms(client) == {"1a": "kim |", "6a": BEFORE["6a"]}
+
+
+def before_each_write(monkeypatch, client, call, actions):
+    """Runs one of the actions before each write of the import, as long as there are any."""
+    write = getattr(client.classrooms, call)
+
+    async def disturbed(*arguments, **options):
+        if actions:
+            await actions.pop(0)()
+        return await write(*arguments, **options)
+
+    monkeypatch.setattr(client.classrooms, call, disturbed)
+
+
+async def test_changes_of_others_meanwhile_are_not_lost(files, monkeypatch):
+    export = files(manifest=DELTA, classes="7c,A", enrollments="5b,eva,student 7c,eva,student")
+    async with cluster() as client:
+        changes = [
+            lambda: client.classrooms.change("5b", remove_teacher_ids=["kim"]),
+            lambda: client.classrooms.change("7c", add_teacher_ids=["pat"]),
+        ]
+        before_each_write(monkeypatch, client, "import_all", changes)
+        await run_import(client, "", export, Policy())
+        assert await rooms(client) == BEFORE | {"5b": "| ana ben eva", "7c": "pat | eva"}
+
+
+async def test_an_import_that_is_always_outdated_gives_up(files, monkeypatch):
+    export = files(classes="1a,A 5b,A", enrollments="5b,eva,student")
+    async with cluster() as client:
+        changes = [
+            lambda name=name: client.classrooms.change("5b", add_student_ids=[name])
+            for name in "abcdefgh"
+        ]
+        before_each_write(monkeypatch, client, "import_all", changes)
+        with pytest.raises(FailedPreconditionError, match="nothing was changed"):
+            await run_import(client, "", export, Policy())
+        assert "1a" not in await rooms(client)
+
+
+async def test_an_older_cluster_gets_one_class_after_the_other(files, monkeypatch):
+    assert IMPORT_LEVEL == ROSTERS_LEVEL
+    monkeypatch.setattr(fake_node, "FEATURE_LEVEL", IMPORT_LEVEL - 1)
+    export = files(classes="1a,A 1b,A 6a,A,tobedeleted", enrollments="1a,al,student 1b,bo,student")
+
+    async def fail():
+        raise UnavailableError("no quorum")
+
+    async with cluster(max_members=6) as client:
+        steps = [client.cluster.status, client.cluster.status, fail]
+        before_each_write(monkeypatch, client, "put", steps)
+        with pytest.raises(UnavailableError, match=r"stopped at 1b.* 2 of 3 .*: 6a, 1a$"):
+            await run_import(client, "", export, Policy())
+        await run_import(client, "", export, Policy())
+        assert await rooms(client) == BEFORE | {"1a": "| al", "1b": "| bo", "6a": "|"}
+
+
+async def test_an_import_that_one_call_cannot_hold_says_so_and_works(files, monkeypatch):
+    monkeypatch.setattr(planning, "MAX_IMPORT_MEMBERS", 1)
+    export = files(classes="1a,A 1b,A", enrollments="1a,al,teacher 1b,bo,teacher")
+    async with cluster(max_classrooms=2) as client:
+        plan = await run_import(client, "", export, Policy(delete_missing=True))
+        assert "one classroom after the other" in plan.notes[-1]
+        assert await rooms(client) == {"1a": "al |", "1b": "bo |"}
