@@ -130,14 +130,14 @@ class Account:
             self.counters.gaps_told += sum(mark.count for mark in message.omissions)
             for refusal in result.rejected:
                 metric = message.metrics[refusal.index]
-                self._note_refused(metric, refusal.reason, now_ms)
+                self._note_refused(metric, now_ms)
                 new_reasons += self._new_reason(refusal.reason, f"type {metric.metric_type[:40]!r}")
         elif message.metrics:
             # A batch without metrics was rejected for its omissions: do not send those again.
             new_reasons += self._new_reason(result.reason, result.message)
             self.gaps.add_omissions(message.omissions)
             for metric in message.metrics:
-                self._note_refused(metric, result.reason, now_ms)
+                self._note_refused(metric, now_ms)
         return new_reasons
 
     def _new_reason(self, reason: str, detail: str) -> list[str]:
@@ -147,7 +147,5 @@ class Account:
         self._logged_reasons.add(reason)
         return [f"{reason} ({detail})"]
 
-    def _note_refused(self, metric: metrics_pb2.Metric, reason: str, now_ms: int) -> None:
-        bad_type = reason == "TYPE_INVALID"
-        metric_type = gaps.UNKNOWN_TYPE if bad_type else metric.metric_type
-        self.gaps.add(metric_type, min(metric.event_time_ms, now_ms), gaps.REFUSED)
+    def _note_refused(self, metric: metrics_pb2.Metric, now_ms: int) -> None:
+        self.gaps.add(metric.metric_type, min(metric.event_time_ms, now_ms), gaps.REFUSED)

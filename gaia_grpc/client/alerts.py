@@ -13,6 +13,7 @@ from typing import Self
 
 from gaia.alert.v1 import alert_pb2
 
+from gaia_grpc.client.calls._text import clean_text
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency, duration
@@ -248,7 +249,10 @@ class AlertsApi:
         return await self._connection.call(
             lambda peer: peer.alerts.ResolveAlert,
             alert_pb2.ResolveAlertRequest(
-                alert_id=alert_id, teacher_id=teacher_id, note=note, request_id=request_id
+                alert_id=alert_id,
+                teacher_id=teacher_id,
+                note=clean_text(note),
+                request_id=request_id,
             ),
             timeout=timeout,
         )
@@ -286,7 +290,7 @@ class AlertsApi:
                 student_id=student_id,
                 teacher_id=teacher_id,
                 kind=kind,
-                note=note,
+                note=clean_text(note),
                 app_name=app_name,
                 timeline_id=timeline_id,
                 request_id=request_id,

@@ -9,10 +9,12 @@ import logging
 import threading
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client.calls._text import clean_name, clean_text, counted
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.held_claim import HeldClaim
@@ -33,6 +35,10 @@ OUTCOME_TIMEOUT_S = 60.0
 """Time for one call that reports an outcome; it is repeated until a peer answers."""
 REPORT_PAUSE_S = 1.0
 RELEASE_PAUSE_S = 1.0
+CLEAN_UP_S = 5.0
+"""Time for an `async` handler that ran too long to clean up, while it still has its claim."""
+ABANDON_AFTER_S = 2.0
+"""Time for a handler to notice that its claim has ended. After that it loses its slot."""
 
 Call = Callable[[], Awaitable[object]]
 
@@ -55,6 +61,8 @@ class WorkerCounters:
     registrations: int = 0
     errors: list[str] = field(default_factory=list)
     """The latest errors of calls, at most 20, oldest first."""
+    abandoned: int = 0
+    """Handlers that still run although their claim has ended. They have no slot."""
 
     def note(self, error: BaseException | str) -> None:
         """Adds an error to `errors`."""
@@ -62,7 +70,7 @@ class WorkerCounters:
         self.errors = [*self.errors[-19:], text]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class TaskHandler:
     """A handler and how to call it: with a job, or with the bare task."""
 
@@ -92,9 +100,26 @@ class TaskHandler:
         """Whether the handler runs on the loop; a plain function gets a thread of its own."""
         return inspect.iscoroutinefunction(self.function)
 
+    @cached_property
+    def mistake(self) -> str:
+        """The reason why the handler's signature does not fit its call; empty if it fits."""
+        try:
+            # A decorator may add arguments, so only the outermost signature counts.
+            signature = inspect.signature(self.function, follow_wrapped=False)
+        except ValueError:  # some built-in functions have none
+            return ""
+        except TypeError:
+            return f"the handler is {type(self.function).__name__}, not a function"
+        try:
+            signature.bind(None)
+        except TypeError:
+            argument = "task" if self.wants_task else "job"
+            return f"the handler must take one argument, the {argument}, but takes {signature}"
+        return ""
+
 
 class Attempt:
-    """One claimed task, until its outcome is reported. It keeps its slot until the handler ends."""
+    """One claimed task, until its outcome is reported. It has a slot until `run` returns."""
 
     def __init__(
         self,
@@ -113,6 +138,7 @@ class Attempt:
         self._interrupted = False
         self._overrun: TimeoutError | None = None
         self._work: asyncio.Future[Any] | None = None
+        self._thread: asyncio.Future[Any] | None = None
         self.claim = HeldClaim(
             client,
             task,
@@ -132,6 +158,12 @@ class Attempt:
         """Whether the handler is a plain function that still runs. Nothing can cancel it."""
         threaded = self._handler is not None and not self._handler.is_async
         return threaded and self._work is not None and not self._work.done()
+
+    @property
+    def still_running(self) -> asyncio.Future[Any] | None:
+        """The handler's thread or coroutine, as a future that ends with it; None after its end."""
+        parts = (self._thread, self._work)
+        return next((part for part in parts if part is not None and not part.done()), None)
 
     def leave(self) -> None:
         """Gives up the claim of a handler that does not end. Its result is not sent."""
@@ -158,22 +190,19 @@ class Attempt:
         if self.claim.lost.is_set():
             return
         work = asyncio.ensure_future(self._run_handler(self._handler))
-        self._work = work
-        self.claim.victim = work if self._handler.is_async else None
-        guards = [
-            asyncio.create_task(self.claim.keep()),
-            asyncio.create_task(self.claim.watch()),
-            asyncio.create_task(self.claim.expect_deadline()),
-        ]
+        self._work = self.claim.victim = work
         self._counters.busy += 1
         try:
-            await asyncio.wait({work}, timeout=self._handler.timeout_s)
-            if not work.done():
-                await self._end_overrun(work, guards, self._handler)
+            await self._supervise(work, self._handler)
+            if (running := self.still_running) is not None:
+                await asyncio.wait({running}, timeout=ABANDON_AFTER_S)
+        except asyncio.CancelledError:
+            await cancel({work})
+            raise
         finally:
             self._counters.busy -= 1
-            await cancel({work, *guards})
         if self.claim.lost.is_set():
+            work.add_done_callback(discard_outcome)
             return
         report = asyncio.ensure_future(self._report_end(work))
         self.claim.victim = report
@@ -182,22 +211,26 @@ class Attempt:
         finally:
             await cancel({report})
 
-    async def _end_overrun(
-        self,
-        work: asyncio.Future[Any],
-        guards: Iterable[asyncio.Future[Any]],
-        handler: TaskHandler,
-    ) -> None:
-        """Fails an attempt that takes too long. A thread keeps its slot until it ends."""
-        self._overrun = TimeoutError(f"the handler ran longer than {handler.timeout_s:g} s")
-        if handler.is_async:
-            work.cancel()
-        else:
+    async def _supervise(self, work: asyncio.Future[Any], handler: TaskHandler) -> None:
+        """Keeps the claim until the handler or the claim ends; fails a run that takes too long."""
+        ends = {work, self.claim.ended}
+        guards = [
+            asyncio.create_task(self.claim.keep()),
+            asyncio.create_task(self.claim.watch()),
+            asyncio.create_task(self.claim.expect_deadline()),
+        ]
+        try:
+            if not await any_ends(ends, handler.timeout_s):
+                self._overrun = TimeoutError(f"the handler ran longer than {handler.timeout_s:g} s")
+                if handler.is_async:
+                    work.cancel()
+                    await any_ends(ends, CLEAN_UP_S)
+        finally:
             await cancel(guards)
-            if not self.claim.lost.is_set():
-                self.claim.abandon(str(self._overrun))
-                await self._fail(self._overrun)
-        await asyncio.wait({work})
+        if self._overrun is not None and not any(end.done() for end in ends):
+            self.claim.abandon(str(self._overrun))
+            work.cancel()
+            await self._fail(self._overrun)
 
     async def _run_handler(self, handler: TaskHandler) -> object:
         kind = Job if handler.is_async else BlockingJob
@@ -207,7 +240,9 @@ class Attempt:
         try:
             if handler.is_async:
                 return await handler.function(argument)
-            result = await in_thread(handler.function, argument, name=f"task {self.task.task_id}")
+            self._thread = in_thread(handler.function, argument, name=f"task {self.task.task_id}")
+            self._thread.add_done_callback(discard_outcome)
+            result = await asyncio.shield(self._thread)
             return await result if inspect.isawaitable(result) else result
         except SystemExit as leaving:  # it would end the worker and all other handlers
             raise RuntimeError(f"the handler called for an exit: {leaving!r}") from leaving
@@ -217,6 +252,8 @@ class Attempt:
         error = cancelled if work.cancelled() else work.exception()
         if isinstance(error, Release) or (work.cancelled() and self._interrupted):
             await self._release()
+        elif isinstance(error, TypeError) and self._handler is not None and self._handler.mistake:
+            await self._fail(TypeError(f"{self._handler.mistake}: {error}"), permanent=True)
         elif error is not None:
             await self._fail(error)
         else:
@@ -234,7 +271,8 @@ class Attempt:
         try:
             data = b"" if self._handler is None else self._handler.encode(result)
         except TypeError as error:
-            await self._fail(error)
+            # Another attempt may compute another value, but will return the same type.
+            await self._fail(error, permanent=is_type_mistake(error))
             return
         try:
             await self._report(
@@ -245,9 +283,9 @@ class Attempt:
             # Without a report, nobody works on the task until its claim expires.
             await self._fail(refusal)
 
-    async def _fail(self, error: BaseException) -> None:
+    async def _fail(self, error: BaseException, *, permanent: bool = False) -> None:
         text = error_text(error)
-        permanent = isinstance(error, Fail | UndecodableError)
+        permanent = permanent or isinstance(error, Fail | UndecodableError)
         after_s = error.after if isinstance(error, Retry) else None
         if not isinstance(error, Fail | Retry):
             LOG.info("task %s failed", self.task.task_id, exc_info=error)
@@ -263,10 +301,10 @@ class Attempt:
             )
             if answer.task.state == task_pb2.TASK_STATE_FAILED:
                 LOG.warning(
-                    "task %s (%s) is a dead letter after %d attempts: %r",
+                    "task %s (%s) is a dead letter after %s: %r",
                     self.task.task_id,
                     self.task.task_type,
-                    answer.task.retry_count,
+                    counted(answer.task.retry_count, "attempt"),
                     text,
                     exc_info=None if permanent else error,
                 )
@@ -275,7 +313,14 @@ class Attempt:
             await self._report(fail, "failed")
         except DomainError as refusal:
             self._counters.note(refusal)
-            self._lost(refusal.message)
+            self._counters.lost += 1
+            LOG.warning(
+                "task %s failed with %r, and stays claimed until its claim expires: the cluster "
+                "refused the report (%r)",
+                self.task.task_id,
+                text,
+                refusal.message,
+            )
 
     async def _report(self, call: Call, counter: str) -> None:
         """Repeats the call until it has a definite answer, so that an outage loses no outcome.
@@ -311,12 +356,22 @@ class Attempt:
         self._counters.extended += 1
 
 
+def is_type_mistake(error: BaseException) -> bool:
+    """Returns whether the first cause of the error is a `TypeError`."""
+    while error.__cause__ is not None:
+        error = error.__cause__
+    return isinstance(error, TypeError)
+
+
 def error_text(error: BaseException) -> str:
-    """Returns the error for FailTask: valid UTF-8 and of limited length, whatever was raised."""
-    text = str(error)
+    """Returns the error in a form that FailTask accepts, whatever was raised."""
+    try:
+        text = str(error)
+    except Exception:  # the handler's own `__str__` may fail
+        text = ""
     if not isinstance(error, Fail | Retry) or not text:
         text = f"{type(error).__name__}: {text}".removesuffix(": ")
-    text = text.encode("utf-8", "replace").decode()
+    text = clean_text(text)
     return text if len(text) <= MAX_ERROR_CHARACTERS else f"{text[: MAX_ERROR_CHARACTERS - 1]}…"
 
 
@@ -331,13 +386,13 @@ def error_type_of(error: BaseException) -> str:
         name = error.error_type or type(cause).__name__
     else:
         name = type(error).__name__
-    # The cluster rejects names with line breaks.
-    clean = "".join(letter if letter.isprintable() else "?" for letter in name)
-    return clean.encode("utf-8", "replace").decode()[:MAX_ERROR_TYPE_CHARACTERS]
+    return clean_name(str(name)[:MAX_ERROR_TYPE_CHARACTERS])
 
 
-async def in_thread(function: Callable[[Any], Any], argument: object, *, name: str) -> Any:
-    """Runs the function in a daemon thread of its own and returns its result.
+def in_thread(
+    function: Callable[[Any], Any], argument: object, *, name: str
+) -> asyncio.Future[Any]:
+    """Starts the function in a daemon thread of its own; returns the future of its result.
 
     The loop's thread pool would be too small on a small machine, and a handler that hangs would
     keep the process from ending.
@@ -367,7 +422,19 @@ async def in_thread(function: Callable[[Any], Any], argument: object, *, name: s
 
     context = contextvars.copy_context()
     threading.Thread(target=context.run, args=(work,), name=name, daemon=True).start()
-    return await done
+    return done
+
+
+def discard_outcome(future: asyncio.Future[Any]) -> None:
+    """Reads the error of a finished future, which asyncio would otherwise log."""
+    if not future.cancelled():
+        future.exception()
+
+
+async def any_ends(futures: set[asyncio.Future[Any]], timeout_s: float | None) -> bool:
+    """Waits for the first of the futures; returns whether one ended in time."""
+    done, _ = await asyncio.wait(futures, timeout=timeout_s, return_when=asyncio.FIRST_COMPLETED)
+    return bool(done)
 
 
 async def cancel(tasks: Iterable[asyncio.Future[Any] | None]) -> None:
@@ -378,5 +445,4 @@ async def cancel(tasks: Iterable[asyncio.Future[Any] | None]) -> None:
     if pending:
         await asyncio.wait(pending)
     for task in pending:
-        if not task.cancelled():
-            task.exception()
+        discard_outcome(task)

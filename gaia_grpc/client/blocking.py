@@ -204,9 +204,17 @@ class BlockingWorker(Closing[Worker]):
     stop = blocking(Worker.stop)
     close = stop
 
+    @overload
     def task(
         self, *task_types: str, codec: Codec[Any] = BYTES, timeout: float | None = None
-    ) -> Callable[[AnyHandler], AnyHandler]:
+    ) -> Callable[[AnyHandler], AnyHandler]: ...
+
+    @overload
+    def task(self, function: AnyHandler, /) -> AnyHandler: ...
+
+    def task(
+        self, *task_types: Any, codec: Codec[Any] = BYTES, timeout: float | None = None
+    ) -> Any:
         """See `Worker.task`."""
         return self._inner.task(*task_types, codec=codec, timeout=timeout)
 

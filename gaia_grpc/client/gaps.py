@@ -11,6 +11,8 @@ from collections.abc import Iterable
 
 from gaia.metrics.v1 import metrics_pb2
 
+from gaia_grpc.common.ids import is_plain_id
+
 MAX_BATCH_MARKS = 100
 """The cluster allows no more in one batch."""
 MAX_MARKS = 1_000
@@ -41,7 +43,9 @@ class GapLedger:
 
     def add(self, metric_type: str, at_ms: int, reason: int, count: int = 1) -> None:
         """Notes `count` metrics that will never be sent; the last one has the time `at_ms`."""
-        place = (at_ms // self._width_ms, metric_type if self._typed else UNKNOWN_TYPE, reason)
+        # The cluster refuses a whole batch for one note with an invalid type.
+        typed = self._typed and is_plain_id(metric_type)
+        place = (at_ms // self._width_ms, metric_type if typed else UNKNOWN_TYPE, reason)
         before, last_ms = self._marks.get(place, (0, at_ms))
         self._marks[place] = (before + count, max(last_ms, at_ms))
         while len(self._marks) > self._max_marks:

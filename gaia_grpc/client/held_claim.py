@@ -58,6 +58,8 @@ class HeldClaim:
         self.task = task
         self.lost = threading.Event()
         self.lost_because = ""
+        self.ended: asyncio.Future[None] = self.loop.create_future()
+        """The same as `lost`, for those who wait on the loop."""
         self.stopping = threading.Event()
         self.victim: asyncio.Future[Any] | None = None
         """Cancelled when the claim is lost: the handler, or the report of its outcome."""
@@ -87,6 +89,8 @@ class HeldClaim:
         """Marks the claim as lost without interrupting the handler."""
         self.lost_because = why
         self.lost.set()
+        if not self.ended.done():
+            self.ended.set_result(None)
 
     def raise_if_lost(self) -> None:
         """Raises `StaleClaimError` if the claim is lost."""

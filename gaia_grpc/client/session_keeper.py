@@ -38,8 +38,13 @@ class SessionKeeper:
         name_wait_s: float,
         attempts: Callable[[], Sequence[Attempt]],
         draw: Callable[[], float],
+        paused: Callable[[], bool] = lambda: False,
     ) -> None:
-        """Does no I/O. If `interval_s` is None, the cluster sets the time between heartbeats."""
+        """Does no I/O. If `interval_s` is None, the cluster sets the time between heartbeats.
+
+        No heartbeats are sent while `paused` returns True.
+        """
+        self._paused = paused
         self.session: session_pb2.Session | None = None
         self.beat_now = asyncio.Event()
         """Ends the pause before the next heartbeat."""
@@ -121,7 +126,7 @@ class SessionKeeper:
                         late_s,
                     )
             self.beat_now.clear()
-            if self.session is not None:
+            if self.session is not None and not self._paused():
                 await self._heartbeat(self.session)
 
     async def _heartbeat(self, session: session_pb2.Session) -> None:

@@ -8,6 +8,7 @@ from typing import Any, TypeVar, overload
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client.calls._text import clean_name, clean_text
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.resources import duration
 from gaia_grpc.client.task_reads import TaskReads
@@ -270,9 +271,9 @@ class TasksApi(TaskReads):
                 task_id=task.task_id,
                 claim_token=task.claim_token,
                 session_id=task.claimed_by,
-                error=error[:MAX_ERROR_CHARACTERS],
+                error=clean_text(error)[:MAX_ERROR_CHARACTERS],
                 permanent=permanent,
-                error_type=error_type[:MAX_ERROR_TYPE_CHARACTERS],
+                error_type=clean_name(error_type[:MAX_ERROR_TYPE_CHARACTERS]),
                 retry_delay=optional_duration(retry_delay),
             ),
             timeout=timeout,
@@ -302,7 +303,7 @@ class TasksApi(TaskReads):
         return await self._connection.call(
             lambda peer: peer.tasks.CancelTask,
             task_pb2.CancelTaskRequest(
-                task_id=task_id_of(task_id), reason=reason, request_id=request_id
+                task_id=task_id_of(task_id), reason=clean_text(reason), request_id=request_id
             ),
             timeout=timeout,
         )

@@ -5,6 +5,10 @@ worker is paused for longer than `session.failed_after`, or disconnected, its se
 other workers get its tasks. It then registers again under its name and stops the handlers of the
 lost claims. The cluster rejects results with their old tokens. A handler that writes elsewhere
 should send `job.claim_token` with each write.
+
+Nobody can stop a thread. A handler that runs on after the end of its claim is abandoned: its slot
+goes to the next task. With more than `max_abandoned` of them the worker claims nothing and lets its
+session fail, so that the cluster shows the truth, until enough of them have ended.
 """
 
 from __future__ import annotations
@@ -16,12 +20,13 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass
 from types import TracebackType
-from typing import Any, Self, TypeAlias, TypeVar
+from typing import Any, Self, TypeAlias, TypeVar, overload
 
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client.attempts import LOG, Attempt, TaskHandler, WorkerCounters, cancel
+from gaia_grpc.client.calls._text import counted
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.jobs import BlockingJob, Job
@@ -29,6 +34,7 @@ from gaia_grpc.client.process.signals import SIGNALS as SIGNALS
 from gaia_grpc.client.process.signals import on_stop_signals
 from gaia_grpc.client.resources import session_labels
 from gaia_grpc.client.session_keeper import SESSION_LOST, SessionKeeper, backoff_s
+from gaia_grpc.common.ids import is_plain_id
 from gaia_grpc.errors import (
     ConfigError,
     DomainError,
@@ -48,6 +54,7 @@ CLAIM_WAIT_S = 5.0
 GRACE_S = 30.0
 CANCEL_S = 5.0
 """Time for cancelled handlers to clean up. After that the worker stops without them."""
+MAX_ABANDONED = 32
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,6 +102,8 @@ class Worker:
         grace: seconds that running handlers have to finish after `stop`.
         name_wait: seconds to wait for a taken name. After a worker was killed, its name stays taken
             for a while.
+        max_abandoned: number of handlers that may run on after the end of their claim, in addition
+            to `concurrency`. With more, the worker takes no tasks.
         draw: returns a random number in [0, 1), to spread workers that started together.
     """
 
@@ -115,11 +124,14 @@ class Worker:
         heartbeat_interval: float | None = None,
         grace: float = GRACE_S,
         name_wait: float = 0.0,
+        max_abandoned: int = MAX_ABANDONED,
         draw: Callable[[], float] = random.random,
     ) -> None:
-        """Does no I/O; raises `ConfigError` if `concurrency` is less than 1."""
+        """Does no I/O; raises `ConfigError` if `concurrency` or `max_abandoned` is too low."""
         if concurrency < 1:
             raise ConfigError(f"concurrency is {concurrency}; a worker needs at least 1")
+        if max_abandoned < 0:
+            raise ConfigError(f"max_abandoned is {max_abandoned}; it must be at least 0")
         self._client = client
         self.name = name
         self._default_handler = None if handler is None else TaskHandler(handler, True)
@@ -131,6 +143,8 @@ class Worker:
         self._grace = grace
         self._draw = draw
         self._running: dict[asyncio.Task[None], Attempt] = {}
+        self._abandoned: set[asyncio.Future[Any]] = set()
+        self._max_abandoned = max_abandoned
         self._open_claim: ClaimCall | None = None
         self._slot_free = asyncio.Event()
         self._stopping = asyncio.Event()
@@ -152,12 +166,23 @@ class Worker:
             name_wait_s=name_wait,
             attempts=lambda: list(self._running.values()),
             draw=draw,
+            paused=lambda: self._is_stuck and not self._running,
         )
 
+    @overload
     def task(
         self, *task_types: str, codec: Codec[Any] = BYTES, timeout: float | None = None
-    ) -> Callable[[AnyHandler], AnyHandler]:
+    ) -> Callable[[AnyHandler], AnyHandler]: ...
+
+    @overload
+    def task(self, function: AnyHandler, /) -> AnyHandler: ...
+
+    def task(
+        self, *task_types: Any, codec: Codec[Any] = BYTES, timeout: float | None = None
+    ) -> Any:
         """Returns a decorator that makes a function the handler of these task types.
+
+        Without parentheses, as `@worker.task`, the function's name is the task type.
 
         Args:
             task_types: at least one.
@@ -169,8 +194,12 @@ class Worker:
         Raises:
             ConfigError: there is no type, or one of them already has a handler.
         """
-        if not task_types:
-            raise ConfigError('name the task types: @worker.task("grade")')
+        if len(task_types) == 1 and callable(task_types[0]):
+            name = getattr(task_types[0], "__name__", "")
+            if is_plain_id(name):
+                return self.task(name, codec=codec, timeout=timeout)(task_types[0])
+        if not task_types or not all(isinstance(each, str | bytes) for each in task_types):
+            raise ConfigError('name the task types, each as a string: @worker.task("grade")')
 
         def register(function: AnyHandler) -> AnyHandler:
             for task_type in task_types:
@@ -199,6 +228,11 @@ class Worker:
             raise ConfigError('the worker has no handler: write @worker.task("...") on one')
         if self._main is not None:
             raise FailedPreconditionError(f"worker {self.name} works already")
+        for task_type, handler in (*self._handlers.items(), ("other", self._default_handler)):
+            if handler is not None and handler.mistake:
+                LOG.warning(
+                    "worker %s will fail %s tasks: %s", self.name, task_type, handler.mistake
+                )
         self._stopping.clear()
         self._skip_grace.clear()
         await self._keeper.register_first()
@@ -314,7 +348,7 @@ class Worker:
         while not self._stopping.is_set():
             free = self._concurrency - len(self._running)
             session = self._keeper.session
-            if free <= 0 or session is None:
+            if free <= 0 or session is None or self._is_stuck:
                 self._slot_free.clear()
                 await self._slot_free.wait()
                 continue
@@ -389,7 +423,46 @@ class Worker:
         running.add_done_callback(self._attempt_ended)
 
     def _attempt_ended(self, running: asyncio.Task[None]) -> None:
-        self._running.pop(running, None)
+        attempt = self._running.pop(running)
+        if (handler := attempt.still_running) is not None:
+            self._abandon(attempt, handler)
         self._slot_free.set()
         if not running.cancelled() and (error := running.exception()) is not None:
             self.counters.note(error)
+
+    # --- handlers that outlive their claim
+
+    @property
+    def _is_stuck(self) -> bool:
+        return len(self._abandoned) > self._max_abandoned
+
+    def _abandon(self, attempt: Attempt, handler: asyncio.Future[Any]) -> None:
+        self._abandoned.add(handler)
+        self.counters.abandoned += 1
+        self.counters.busy += 1
+        handler.add_done_callback(self._abandoned_ended)
+        LOG.warning(
+            "worker %s abandons the handler of task %s (%s), which still runs after the end of its "
+            "claim: %r; let it check job.lost, and give its calls a timeout",
+            self.name,
+            attempt.task.task_id,
+            attempt.task.task_type,
+            attempt.claim.lost_because,
+        )
+        if len(self._abandoned) == self._max_abandoned + 1:
+            LOG.error(
+                "worker %s takes no more tasks and lets its session fail: it has %s, and "
+                "max_abandoned is %d; restart its process",
+                self.name,
+                counted(len(self._abandoned), "abandoned handler"),
+                self._max_abandoned,
+            )
+
+    def _abandoned_ended(self, handler: asyncio.Future[Any]) -> None:
+        self._abandoned.remove(handler)
+        self.counters.abandoned -= 1
+        self.counters.busy -= 1
+        if len(self._abandoned) == self._max_abandoned and not self._stopping.is_set():
+            LOG.warning("worker %s takes tasks again: an abandoned handler has ended", self.name)
+            self._keeper.beat_now.set()
+            self._slot_free.set()

@@ -111,9 +111,10 @@ async def test_a_task_that_is_called_off_cancels_its_handler_at_once(
 
 
 @pytest.mark.usefixtures("watched_at_once")
-async def test_a_thread_is_told_and_keeps_its_slot_until_it_ends(
-    peers: Peers, connect: Connect
+async def test_a_thread_is_told_and_keeps_its_slot_while_it_has_time_to_end(
+    peers: Peers, connect: Connect, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(attempts, "ABANDON_AFTER_S", PATIENCE_S)
     queue = Queue(peers[0], "t1", "t2")
     lost, may_end = threading.Event(), threading.Event()
 

@@ -141,6 +141,11 @@ class UnspeakableError(Exception):
     pass
 
 
+class MuteError(Exception):
+    def __str__(self):
+        raise AttributeError("message")
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("outcome", "told"),
@@ -150,6 +155,7 @@ class UnspeakableError(Exception):
         (Release("not mine"), "released t1 7"),
         (UnspeakableError(), "failed t1 UnspeakableError False"),
         (ValueError("\udc80"), "failed t1 ValueError: ? False"),
+        (MuteError(), "failed t1 MuteError False"),
         (
             SystemExit(3),
             "failed t1 RuntimeError: the handler called for an exit: SystemExit(3)",
@@ -160,7 +166,7 @@ class UnspeakableError(Exception):
         (
             "text",
             "failed t1 TypeError: the handler returned str; it may return bytes or None, or name "
-            "a codec",
+            "a codec True",
         ),
         (5, "failed t1 TypeError: the handler returned int; it may return bytes or None"),
         (None, "completed t1 7 "),
@@ -399,6 +405,7 @@ def caused(outcome: Exception, cause: Exception) -> Exception:
         (caused(Retry("busy"), TimeoutError()), "TimeoutError", None),
         (caused(Fail("no key"), KeyError("k")), "KeyError", None),
         (Fail("no key", error_type="bad\ninput"), "bad?input", None),
+        (Fail("no key", error_type=404), "404", None),
         (type("X" * 200, (Exception,), {})(), "X" * 128, None),
     ],
 )
@@ -448,19 +455,55 @@ async def test_a_codec_reads_the_payload_and_writes_the_result(
     )
 
 
-async def test_a_result_without_bytes_is_a_failed_attempt(peers: Peers, connect: Connect) -> None:
+@pytest.mark.parametrize(("result", "permanent"), [(object(), True), (float("nan"), False)])
+async def test_a_result_without_bytes_is_a_failed_attempt(
+    peers: Peers, connect: Connect, result: object, permanent: bool
+) -> None:
     queue = Queue(peers[0], "t1")
     worker = Worker(await connect(peers[0]), name="w")
 
     @worker.task("grade", codec=JSON)
     async def grade(job: Job) -> object:
-        return object()
+        return result
 
     async with worker:
         await queue.until(lambda: bool(queue.lines("failed")))
     [failure] = queue.failures
     assert failure.error.startswith("TypeError: the handler's codec does not take its result")
-    assert not failure.permanent
+    assert failure.permanent == permanent
+
+
+async def test_without_parentheses_the_name_of_the_function_is_the_type(peers, connect):
+    queue = Queue(peers[0], "t1:grade")
+    worker = Worker(await connect(peers[0]), name="w")
+
+    @worker.task
+    def grade(job):
+        return b"A"
+
+    for nameless in (lambda job: b"", ["essay", "quiz"]):
+        with pytest.raises(ConfigError, match="name the task types"):
+            worker.task(nameless)
+    async with worker:
+        await queue.until(lambda: bool(queue.lines("completed t1 7 A")))
+    assert list(peers[0].of("ClaimTasks")[0].task_types) == ["grade"]
+    assert grade(None) == b"A"
+
+
+@pytest.mark.parametrize("handler", [lambda: b"", lambda job, model: b""])
+async def test_a_handler_that_cannot_be_called_fails_its_task_at_once(
+    peers, connect, caplog, handler
+):
+    queue = Queue(peers[0], "t1", "t2:essay")
+    worker = Worker(await connect(peers[0]), name="w")
+    worker.task("grade")(handler)
+    worker.task("essay")(lambda job, model="small": b"A")
+    async with worker:
+        assert "will fail grade tasks" in caplog.text
+        await queue.until(lambda: bool(queue.lines("completed t2")))
+    [failure] = queue.failures
+    assert failure.permanent
+    assert "must take one argument" in failure.error
 
 
 @pytest.mark.parametrize("threaded", [False, True], ids=["async", "thread"])

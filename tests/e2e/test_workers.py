@@ -16,7 +16,7 @@ import pytest
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client import BlockingJob, Client, Job, Worker
+from gaia_grpc.client import BlockingJob, Client, Fail, Job, Worker
 from gaia_grpc.errors import StaleClaimError
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
@@ -274,3 +274,55 @@ async def test_a_task_that_is_called_off_interrupts_its_handler_at_once(cluster3
         assert (worker.counters.lost, worker.counters.completed) == (2, 0)
         states = {(await client.tasks.get(task_id)).task.state for task_id in ids}
         assert states == {task_pb2.TASK_STATE_CANCELLED}
+
+
+async def test_foreign_text_reaches_the_cluster_whatever_characters_it_has(cluster3):
+    every_character = "".join(map(chr, [*range(0x100), 0x2028, 0xDC80]))
+    async with cluster3.client() as client:
+        worker = Worker(client, name="colourful")
+
+        @worker.task("colourful")
+        async def colourful(job):
+            raise Fail(
+                f"\x1b[31mred\x1b[0m\r\n\tbody {every_character}", error_type=every_character
+            )
+
+        async with worker:
+            failed = await client.tasks.wait(
+                await client.tasks.enqueue("colourful"), timeout=PATIENCE_S
+            )
+        assert failed.last_error.startswith("red\n\tbody ?")
+        waiting = await client.tasks.enqueue("colourful")
+        cancelled = await client.tasks.cancel(waiting, f"a\r\nb{every_character}")
+        assert cancelled.task.last_error.startswith("a\nb?")
+        visit = await client.alerts.intervene(
+            "help", student_id="colourful", teacher_id="kim", note=f"a\r\nb{every_character}"
+        )
+        assert visit.intervention.note.startswith("a\nb?")
+
+
+async def test_a_dropped_metric_with_an_invalid_type_does_not_spoil_later_batches(cluster3):
+    async with cluster3.client() as client:
+        app = client.metrics.buffer(student_id="spoilt", app_name="math", max_pending=1)
+        assert app.record("keypress")
+        assert not app.record("key press")
+        await app.flush()
+        assert (app.counters.acknowledged, app.counters.rejected) == (1, 0)
+
+
+async def test_the_cluster_shows_a_worker_with_too_many_hanging_threads_as_failed(cluster3):
+    may_end = threading.Event()
+    async with cluster3.client() as client, changed_settings(client, SESSIONS_FAIL):
+        worker = Worker(client, name="hanging", max_abandoned=0, heartbeat_interval=0.2)
+        worker.task("hanging", timeout=0.1)(lambda job: may_end.wait(PATIENCE_S))
+        worker.task("good")(lambda job: b"done")
+
+        async def has_failed():
+            found = await client.sessions.get(worker.session.session_id)
+            return worker.counters.abandoned and found.session.health == session_pb2.HEALTH_FAILED
+
+        async with worker:
+            await client.tasks.enqueue("hanging", max_retries=0)
+            await eventually(has_failed, "the session fails")
+            may_end.set()
+            assert await client.tasks.run("good", timeout=PATIENCE_S) == b"done"

@@ -1,5 +1,6 @@
-"""Calls that are not one RPC each.
+"""Parts that the calls of all services share.
 
-groups.py   many small calls in one RPC
-pages.py    one list over many RPCs
+groups.py       many small calls in one RPC
+pages.py        one list over many RPCs
+_text.py        foreign text in a form that the cluster accepts
 """
