@@ -18,7 +18,7 @@
     tasks.py                 with task_view, task_policies and dead_letters
     alerts.py                with alert_replay
     schools/                 schools and their classrooms
-    call.py, bench.py        `gaia call`, with call_request, and `gaia bench`
+    call/, bench.py          `gaia call` and `gaia bench`
 
 `sessions.py`, `locks.py`, `metrics.py` and `settings.py` have the command of
 their name.

@@ -528,8 +528,9 @@ def test_settings_are_shown_and_changed(gaia: Gaia) -> None:
 def test_call_lists_services_and_methods(gaia: Gaia) -> None:
     services = gaia("call")[1].splitlines()
     assert "gaia.task.v1.TaskService" in services
-    methods = gaia("call", "TaskService")[1].splitlines()
+    methods = [line.split()[0] for line in gaia("call", "TaskService")[1].splitlines()]
     assert "gaia.task.v1.TaskService/EnqueueTask" in methods
+    assert "grpc.health.v1.Health/Check" in gaia("call", "Health")[1].splitlines()
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from gaia_grpc.cli.call.reference import Reference
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption
 from gaia_grpc.errors import ConfigError, NotFoundError
 
@@ -18,6 +19,20 @@ if TYPE_CHECKING:
 DEFAULT_TIMEOUT_S = 10.0
 
 
+def _split(method: str | None) -> tuple[str, str]:
+    service_name, _, method_name = (method or "").replace("/", " ").strip().partition(" ")
+    return service_name, method_name
+
+
+def _help_if_asked(context: typer.Context, method: str | None) -> str | None:
+    """Shows the help before other options can fail. Eager options are read before arguments."""
+    if context.params.get("show_help"):
+        service_name, method_name = _split(method)
+        print(Reference().help(service_name, method_name) if service_name else context.get_help())
+        raise typer.Exit
+    return method
+
+
 def call(
     method: Annotated[
         str | None,
@@ -25,6 +40,8 @@ def call(
             metavar="[SERVICE/METHOD]",
             help="For example TaskService/EnqueueTask. A service alone lists its methods; "
             "without an argument all services are listed.",
+            callback=_help_if_asked,
+            is_eager=True,
         ),
     ] = None,
     data: Annotated[
@@ -45,29 +62,53 @@ def call(
     count: Annotated[
         int | None, typer.Option("--count", min=1, help="Stop a stream after so many answers.")
     ] = None,
+    show_help: Annotated[
+        bool,
+        typer.Option(
+            "--help",
+            "-h",
+            is_eager=True,
+            help="Show this message and exit. With a method: its fields, limits and roles.",
+        ),
+    ] = False,
 ) -> int:
     """Call any RPC and print the answer as JSON."""
+    service_name, method_name = _split(method)
+    if not method_name and (reference := Reference()).has(service_name):
+        print(reference.methods(service_name))
+    else:
+        _ask_peer(cluster, service_name, method_name, data, timeout, count)
+    return 0
+
+
+def _ask_peer(
+    cluster: str,
+    service_name: str,
+    method_name: str,
+    data: str,
+    timeout_s: float | None,
+    count: int | None,
+) -> None:
+    """Calls a method; without one, lists the peer's services or the methods of one of them."""
     import grpc
 
-    from gaia_grpc.cli.call_request import read_json
+    from gaia_grpc.cli.call.request import read_json
     from gaia_grpc.cli.connect import cell_addresses, require_peer
     from gaia_grpc.cli.rpc import open_channel, to_command_error
 
     with open_channel(require_peer(cell_addresses(cluster))) as channel:
         try:
             services, pool = _reflect(channel)
-            if method is None:
+            if not service_name:
                 print("\n".join(services))
-                return 0
-            service_name, _, method_name = method.replace("/", " ").strip().partition(" ")
+                return
             service = pool.FindServiceByName(_full_name(service_name, services))
             if not method_name:
                 print("\n".join(f"{service.full_name}/{each.name}" for each in service.methods))
-                return 0
-            _call(channel, _find_method(service, method_name), read_json(data), timeout, count)
+                return
+            _call(channel, _find_method(service, method_name), read_json(data), timeout_s, count)
         except grpc.RpcError as error:
             raise to_command_error(error) from error
-    return 0
 
 
 def _reflect(channel: grpc.Channel) -> tuple[list[str], DescriptorPool]:
@@ -112,7 +153,7 @@ def _call(
     """Makes the call and prints each answer as it comes. Raises `grpc.RpcError`."""
     from google.protobuf import json_format, message_factory
 
-    from gaia_grpc.cli.call_request import to_message
+    from gaia_grpc.cli.call.request import to_message
     from gaia_grpc.cli.schools.option import SCHOOL
     from gaia_grpc.client.connection import SCHOOL_KEY
 
