@@ -37,8 +37,9 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 # gRPC's C core prints a line for each broken connection. Tests break many on purpose.
 export GRPC_VERBOSITY ?= NONE
 
-.PHONY: help setup proto proto-check proto-image demo up test check format suite gates race \
-        coverage long bench sim chaos mutants fit evaluate evaluation-tools report screenshots clean
+.PHONY: help setup proto proto-check proto-image reference demo up test check format suite gates \
+        race coverage long bench sim chaos mutants fit evaluate evaluation-tools report screenshots \
+        clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
@@ -67,6 +68,9 @@ proto-image: setup ## for a release: save the protos that later changes must be 
 	@$(RUN) buf build --exclude-source-info -o $(BREAKING_IMAGE)
 	@echo "$(BREAKING_IMAGE) renewed"
 
+reference: setup ## write docs/reference/ and the help of `gaia call` from protos and code
+	@$(PY) -m tests.reference
+
 # --- use -------------------------------------------------------------------------------------------
 
 demo: setup ## see it work: a simulated class on three real peers (ARGS=...)
@@ -84,7 +88,7 @@ test: ## run all checks and tests, as CI does (`pytest` runs the quick tests)
 	@$(MAKE) gates
 	@tail -n 1 $(CACHE)/pytest.log
 
-check: setup ## check format, types, imports between folders, and protos
+check: setup ## check format, types, imports between folders, protos, and the reference
 	$(PY) -m ruff format --check .
 	$(PY) -m ruff check .
 	$(PY) -m mypy
@@ -93,6 +97,7 @@ check: setup ## check format, types, imports between folders, and protos
 	$(RUN) buf format -d --exit-code
 	$(RUN) buf breaking --against $(BREAKING_IMAGE)
 	@$(MAKE) proto-check
+	$(PY) -m tests.reference --check
 
 format: setup ## format code and protos
 	$(PY) -m ruff format .

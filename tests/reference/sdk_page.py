@@ -27,6 +27,7 @@ HEAD = """\
 # Python API reference
 
 <!-- `make reference` writes this page from the docstrings. -->
+<!-- fmt:off -->
 
 This page has the public names of the SDK. [Python SDK](../python-sdk.md) and
 [Test your app](../test-your-app.md) show how to use them. Types such as `task_pb2.Task` are the
