@@ -12,14 +12,15 @@
 
     up.py, serve.py          start peers; local_cluster.py has the processes of `gaia up`
     web.py                   serves the pages; local_web.py has the process of `gaia up`
-    status.py, peers.py      show and change the members
+    status.py, peers.py      show and change the members; status_view.py describes them
     upkeep/                  `gaia backup`, `gaia restore` and `gaia doctor`
     demo.py, replay.py       a simulated class, and recorded students; live.py shows the class
+    demo_web.py              that class on the web pages
     tasks.py                 with task_view, task_policies and dead_letters
     alerts.py                with alert_replay
     schools/                 schools and their classrooms
     call/, bench.py          `gaia call` and `gaia bench`
 
-`sessions.py`, `locks.py`, `metrics.py` and `settings.py` have the command of
-their name.
+`access.py`, `audit.py`, `sessions.py`, `locks.py`, `metrics.py` and `settings.py` have the command
+of their name.
 """

@@ -16,5 +16,6 @@ snapshot_file.py      the layout of a snapshot file
 backup_file.py        a snapshot in a file anywhere
 sealed_file.py        a file that only its passphrase opens
 files.py              the file operations that snapshots need
+spare_files.py        the same when the process has used up its file descriptors
 memory_files.py       the same in memory, for `stopped.py` and for tests
 """

@@ -2,6 +2,7 @@
 
 plugin.py       pytest fixtures, and the peers' logs in the report of a failed test
 cluster.py      `Cluster`: starts peers, kills, pauses and restarts them
+aio.py          an older path of its `AsyncCluster`
 observed.py     the part of `Cluster` that reads, waits and compares
 process.py      one peer as a child process, and free ports
 web_process.py  `gaia web` as a child process, and alerts from its socket

@@ -4,5 +4,6 @@ certificates.py    makes and checks certificates
 folder.py          the files in `tls/`, and the certificates that a peer shows now
 doubts.py          says what is wrong with another peer's certificate
 join_token.py      the line with which a machine joins the cluster
-ports.py           gRPC credentials from them
+joining.py         that machine's side
+ports.py           gRPC credentials from the certificates
 """

@@ -2,6 +2,7 @@
 
 engine.py        the loop itself, in turns
 events.py        the events that the engine reports to `node/peer.py`
+host.py          the loop as snapshots and reports about members need it
 admission.py     checks commands before they enter the log
 pending.py       commands and reads that wait for the next turn
 gathering.py     lets small commands wait for more while earlier ones are on their way

@@ -4,6 +4,7 @@
     episodes.py          decides which alerts students have, and how severe each is
     episode_alerts.py    opens, changes, moves and ends these alerts
     model.py             asks the detector's model, and keeps its severity for each student
+    app_rates.py         how often the students of each app struggle, for the model
     episode_store.py     episodes: one student in trouble in one app, with one alert each
     notification.py      assigns teachers, pushes, mutes, escalates
     push_budget.py       limits the pushes to each teacher

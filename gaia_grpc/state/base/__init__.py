@@ -5,6 +5,7 @@
     refusal.py           results that say why a command was not carried out
     settings.py          values of the replicated settings; setting_table.py lists them
     timers.py            timers in log time
+    grants.py            grants to waiting callers, taken back unless they are accepted
     sweep.py             drops items after a retention time
     topics.py            names by which watchers are woken
     changes.py           the last changes of a table
