@@ -39,8 +39,17 @@ hypothesis.settings.load_profile("gaia")
 # depend on the tests before it, and it takes long to read all that code.
 providers.is_local_module_file = lambda path: False
 
+# gRPC's C core prints a line for each broken connection. Tests break many on purpose.
+os.environ.setdefault("GRPC_VERBOSITY", "NONE")
+
 COUNT_IN_CHILDREN = "COVERAGE_PROCESS_CONFIG"
 """Each start of the counting sets this variable, with which all child processes count too."""
+WARNING_FILTERS = (
+    "error",
+    # gRPC's server drops the coroutine of a call that ends before its first step.
+    "ignore:coroutine '_handle_rpc' was never awaited:RuntimeWarning",
+)
+"""In pyproject.toml they would stop a foreign pytest or plugin before it restarts in `.venv`."""
 RACE_SEED = os.environ.get("GAIA_RACE_SEED", "")
 
 
@@ -83,7 +92,9 @@ def grpc_addr(grpc_server: str) -> str:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Counts covered lines in the processes of the tests only: peers would take twice as long."""
+    for line in WARNING_FILTERS:
+        config.addinivalue_line("filterwarnings", line)
+    # Counts covered lines in the processes of the tests only: peers would take twice as long.
     starts_workers = config.getoption("numprocesses", None) and not hasattr(config, "workerinput")
     if not starts_workers:
         os.environ.pop(COUNT_IN_CHILDREN, None)

@@ -6,6 +6,7 @@ import os
 import shutil
 import subprocess
 import sys
+import warnings
 from pathlib import Path
 
 import pytest
@@ -94,6 +95,15 @@ def test_without_make_pytest_says_so(tmp_path):
     done = run_pytest(tmp_path, PATH=str(tmp_path))
     assert done.returncode == pytest.ExitCode.USAGE_ERROR
     assert "make setup" in done.stderr.strip().splitlines()[-1]
+
+
+def test_warnings_are_errors_in_tests_but_not_in_a_foreign_plugin(tmp_path):
+    with pytest.raises(DeprecationWarning):
+        warnings.warn("old", DeprecationWarning, stacklevel=1)
+    make_clone(tmp_path, "absent", "true", "exit 7")
+    ours = (ROOT / "pyproject.toml").read_text().replace('"grpcio>=', '"absent>=')
+    write(tmp_path, {"pyproject.toml": ours, "foreign.py": "import warnings; warnings.warn('old')"})
+    assert run_pytest(tmp_path, "-p", "foreign").returncode == 7
 
 
 @pytest.fixture
