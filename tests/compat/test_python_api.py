@@ -1,7 +1,8 @@
 """A program that imports a released version's client, testing or errors runs with today's code.
 
-Every module, class, function and parameter counts whose name has no underscore in front. Types do
-not count: a corrected annotation breaks no program.
+Every module, class, function and parameter counts whose name has no underscore in front. Of a
+module with one, only the names count that a package exports. Types do not count: a corrected
+annotation breaks no program.
 """
 
 from __future__ import annotations
@@ -123,3 +124,44 @@ def test_a_module_that_is_gone_is_found(tmp_path: Path) -> None:
 def test_a_change_that_breaks_no_program_is_none(old: str, new: str, tmp_path: Path) -> None:
     then = example(tmp_path / "then", EXAMPLE)
     assert broken(then, example(tmp_path / "now", EXAMPLE.replace(old, new))) == []
+
+
+PRIVATE = {
+    "__init__": "from gaia_grpc.PACKAGE._inner import Client\n__all__ = ['Client']",
+    "_base": "class Base:\n    def ping(self) -> None: ...\ndef helper(size): ...",
+    "_inner": "from gaia_grpc.PACKAGE._base import Base\nclass Tool: ..."
+    + EXAMPLE.replace("class Client", "class Client(Base)"),
+}
+"""A package that exports one class of its private modules."""
+
+
+def private_example(folder: Path, package: str, old: str = "", new: str = "") -> Any:
+    inside = folder / "gaia_grpc" / package
+    inside.mkdir(parents=True)
+    (inside.parent / "__init__.py").touch()
+    for name, source in PRIVATE.items():
+        text = source.replace("PACKAGE", package).replace(old, new)
+        (inside / f"{name.replace(old, new)}.py").write_text(text, encoding="utf-8")
+    return read_api(folder)
+
+
+@pytest.mark.parametrize("package", ["client", "testing"])
+@pytest.mark.parametrize(
+    ("old", "new", "breaks"),
+    [
+        ("_inner", "_moved", False),
+        ("_base", "_moved", False),
+        ("class Tool", "class Other", False),
+        ("helper(size)", "helper()", False),
+        ("Client", "Customer", True),
+        ("def close", "def end", True),
+        ("def ping", "def knock", True),
+        ("question: str", "text: str", True),
+        ("TIMEOUT_S = 5.0", "TIMEOUT_S = 9.0", True),
+    ],
+)
+def test_of_a_private_module_only_what_its_package_exports_is_frozen(
+    package: str, old: str, new: str, breaks: bool, tmp_path: Path
+) -> None:
+    then = private_example(tmp_path / "then", package)
+    assert bool(broken(then, private_example(tmp_path / "now", package, old, new))) == breaks
