@@ -7,34 +7,37 @@ from __future__ import annotations
 
 import importlib
 from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import Any
 
-import grpc
 from google.protobuf import json_format
 from google.protobuf.descriptor_pool import Default
 from google.protobuf.message import Message
 from google.protobuf.message_factory import GetMessageClass
 
+from gaia_grpc.common.credentials import find_credentials, open_channel
+
 TIMEOUT_S = 10.0
+OPTIONS = (("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0))
 
 
 class Peer:
     """One peer, asked over a connection of its own: `peer.ask("TaskService/GetTask", {...})`."""
 
-    def __init__(self, address: str) -> None:
-        self._channel = grpc.insecure_channel(
-            address, options=(("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0))
+    def __init__(self, address: str, credentials: Path | str = "") -> None:
+        self._channel, self._connection = open_channel(
+            address, OPTIONS, find_credentials(credentials)
         )
 
     def __enter__(self) -> Peer:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._channel.close()
+        self._connection.close()
 
-    def ask(self, method: str, request: dict[str, Any]) -> dict[str, Any]:
+    def ask(self, method: str, request: dict[str, Any], *, school: str = "") -> dict[str, Any]:
         """The answer of a method that takes one request and gives one answer."""
-        [answer] = self.listen(method, request)
+        [answer] = self.listen(method, request, school=school)
         return answer
 
     def listen(
@@ -44,6 +47,7 @@ class Peer:
         *,
         most: int = 1,
         until: Callable[[dict[str, Any]], bool] = lambda answer: False,
+        school: str = "",
     ) -> list[dict[str, Any]]:
         """The answers of any method; of a stream the first `most`, or those up to one."""
         service, _, name = method.partition("/")
@@ -58,9 +62,10 @@ class Peer:
             response_deserializer=answer_type.FromString,
         )
         message = json_format.ParseDict(request, GetMessageClass(found.input_type)())
+        metadata = [("gaia-school", school)] if school else []
         if not found.server_streaming:
-            return [as_json(call(message, timeout=TIMEOUT_S))]
-        stream, answers = call(message, timeout=TIMEOUT_S), []
+            return [as_json(call(message, timeout=TIMEOUT_S, metadata=metadata))]
+        stream, answers = call(message, timeout=TIMEOUT_S, metadata=metadata), []
         for answer in stream:
             answers.append(as_json(answer))
             if len(answers) == most or until(answers[-1]):

@@ -2,6 +2,8 @@
 
 interface.json   commands, the fields of their JSON, configuration and cluster settings
 api.tar.xz       the sources of what programs import
+
+The other sources that a peer of the release needs go to programs/NAME.tar.xz beside that folder.
 """
 
 from __future__ import annotations
@@ -10,6 +12,7 @@ import contextlib
 import inspect
 import io
 import json
+import lzma
 import tarfile
 import tempfile
 import typing
@@ -29,6 +32,7 @@ from gaia_grpc.testing import Cluster
 
 API = ("__init__.py", "client", "errors.py", "testing")
 """What programs import, in gaia_grpc."""
+NOT_FOR_PEERS = ("benchmarks", "evaluation")
 RECORDING = "log.csv"
 RECORDED = """student_id,app_name,metric_type,value,event_time_ms
 pupil-1,math,error,1,1790000000000
@@ -70,11 +74,24 @@ OUTPUTS = (
     "classrooms list",
     "classrooms show room-1",
     "classrooms put room-3 --name Three",
+    "classrooms add room-3 --teacher teacher-3 --student pupil-33",
+    "classrooms remove room-3 --teacher teacher-3",
+    "sessions scores math",
+    "sessions watch --count 1",
+    "tasks wait t-000000000004",
+    "metrics watch room-1 --count 1",
+    "alerts watch --after 0 --count 1",
+    "alerts intervene help --student pupil-11 --teacher teacher-1",
+    "schools list",
+    "schools put ash",
+    "schools find ash",
+    "schools close ash --for-good",
     f"backup {BACKUP}",
     f"restore {BACKUP} --check",
     f"replay {RECORDING} --format csv --speed 0",
     "demo --students 1 --minutes 1 --speed 600",
     "bench --quick --only echo",
+    "classrooms forget-student pupil-33 --yes",
 )
 """Commands whose JSON is written down, in this order, on the restored backup of the folder."""
 
@@ -231,6 +248,7 @@ def write(folder: Path) -> None:
     text = ",\n".join(f"{json.dumps(name)}: {_lines(value)}" for name, value in sections.items())
     (folder / "interface.json").write_text(f"{{\n{text}\n}}\n", encoding="utf-8")
     pack_api(folder / "api.tar.xz")
+    pack_program(Path(gaia_grpc.__file__).parents[1], program_of(folder))
 
 
 def _lines(section: Any) -> str:
@@ -250,6 +268,29 @@ def pack_api(archive: Path) -> None:
                 if path.is_file():
                     place = path.relative_to(package.parent)
                     file.add(path, place, filter=anonymous)
+
+
+def program_of(folder: Path) -> Path:
+    """Returns the archive that makes a whole program of the api.tar.xz in a release's folder."""
+    return folder.parent / "programs" / f"{folder.name}.tar.xz"
+
+
+def pack_program(checkout: Path, archive: Path) -> None:
+    """Packs the sources and stubs of a checkout that its peers need beside api.tar.xz."""
+    archive.parent.mkdir(exist_ok=True)
+    with tarfile.open(archive, "w:xz", preset=9 | lzma.PRESET_EXTREME) as file:
+        for root, package in ((checkout, "gaia_grpc"), (checkout / "generated", "gaia")):
+            for path in sorted((root / package).rglob("*.py")):
+                place = path.relative_to(root)
+                if package == "gaia" or place.parts[1] not in (*API, *NOT_FOR_PEERS):
+                    file.add(path, place, filter=anonymous)
+
+
+def pack(folder: Path, archive: Path) -> None:
+    """Packs all that is in a folder."""
+    with tarfile.open(archive, "w:xz", preset=9) as file:
+        for path in sorted(folder.rglob("*")):
+            file.add(path, path.relative_to(folder), recursive=False, filter=anonymous)
 
 
 def unpack(archive: Path, folder: Path) -> None:

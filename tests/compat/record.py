@@ -5,9 +5,15 @@
     stored.tar.xz   peers/n1, n2, n3   data directories; the leader was killed, the others stopped
                     school.backup      a file of `gaia backup`
                     spool              a spool of the SDK with metrics that were not delivered
-    answers.json    answers of a peer at the end, and the hash of its state
+    answers.json    answers of a peer at the end, the hash of its state, and the feature level
+    secure.tar.xz   peers/n1, n2, n3   data directories of a secure cluster, with tls/ and audit/
+                    files              a credentials file for each principal
+                    sealed.backup      a file of `gaia backup` with the passphrase in passphrase.txt
+                    answers.json
+    cell.tar.xz     s1                 the store of a NATS server with one cell
+                    answers.json
 
-and what `interface.py` adds.
+and what `interface.py` adds. The CA lasts a century, and the tokens that tests use have no end.
 """
 
 from __future__ import annotations
@@ -18,20 +24,43 @@ import json
 import shutil
 import subprocess
 import sys
-import tarfile
 import tempfile
+import time
+from collections.abc import Sequence
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 from gaia_grpc import __version__
 from gaia_grpc.client import Client
-from gaia_grpc.testing import Cluster, free_ports, peer_environment
+from gaia_grpc.testing import Cluster, JetStreamCluster, free_ports, peer_environment
+from gaia_grpc.testing.nats_servers import NatsServers
+from gaia_grpc.tls import certificates
 from tests.compat.calls import Peer
-from tests.compat.interface import anonymous, write
+from tests.compat.interface import fields_of, pack, write
 from tests.compat.workload import LESSON_START_MS, Workload
 
 HERE = Path(__file__).parent
 PEERS = ("n1", "n2", "n3")
+CELL = "north"
+ONE_SERVER = {"GAIA_STREAM_COPIES": "1"}
+CENTURY = timedelta(days=36_500)
+SETTLE_S = 7.0
+"""An operational alert reports a repetition up to 5 s later, which no setting changes."""
+PRINCIPALS = {
+    "pat": "--role operator",
+    "kim": "--role teacher --teacher teacher-3 --label laptop",
+    "grader": "--role worker",
+    "substitute": "--role teacher --expires 30d",
+    "tablet": "--role app --classroom room-1",
+    "viewer": "--role reader",
+    "revoked": "--role reader --label lost",
+    "removed": "--role reader",
+    "expired": "--role reader --expires 1s",
+}
+"""The options of `gaia access add` for each name."""
+SECURE_OUTPUTS = ("access list", "access list kim", "audit --since 36500d")
 SPOOLED: dict[str, Any] = {
     "students": {"pupil-31": "", "pupil-32": "homework"},
     "metrics_each": 25,
@@ -43,22 +72,116 @@ SPOOLED: dict[str, Any] = {
 def record(folder: Path) -> None:
     """Makes the folder of this release."""
     folder.mkdir(parents=True)
-    with tempfile.TemporaryDirectory(prefix="gaia-record-") as name:
-        kept = Path(name)
-        with Cluster(len(PEERS)) as cluster:
-            answers = work_and_ask(cluster, kept / "school.backup")
-            leader = cluster.leader()
-            for node_id in PEERS:
-                if node_id != leader:
-                    cluster.terminate(node_id)
-            cluster.kill(leader)
-            for node_id in PEERS:
-                shutil.copytree(cluster.peer(node_id).data_dir, kept / "peers" / node_id)
-        asyncio.run(fill_spool(kept / "spool"))
-        with tarfile.open(folder / "stored.tar.xz", "w:xz", preset=9) as archive:
-            for path in sorted(kept.rglob("*")):
-                archive.add(path, path.relative_to(kept), recursive=False, filter=anonymous)
-    (folder / "answers.json").write_text(as_text(answers), encoding="utf-8")
+    for name, fill in (("stored", fill_open), ("secure", fill_secure), ("cell", fill_cell)):
+        with tempfile.TemporaryDirectory(prefix="gaia-record-") as kept:
+            answers = fill(Path(kept))
+            place = folder if name == "stored" else Path(kept)
+            (place / "answers.json").write_text(as_text(answers), encoding="utf-8")
+            pack(Path(kept), folder / f"{name}.tar.xz")
+
+
+def fill_open(kept: Path) -> dict[str, Any]:
+    """Stores an open cluster, its backup and a spool; returns the answers."""
+    with Cluster(len(PEERS)) as cluster:
+        answers = work_and_ask(cluster, kept / "school.backup")
+        leader = cluster.leader()
+        for node_id in PEERS:
+            if node_id != leader:
+                cluster.terminate(node_id)
+        cluster.kill(leader)
+        keep_directories(cluster, kept)
+    asyncio.run(fill_spool(kept / "spool"))
+    return {"spool": SPOOLED, **answers}
+
+
+def fill_secure(kept: Path) -> dict[str, Any]:
+    """Stores a secure cluster, its principals' files and a sealed backup; returns the answers."""
+    lasting = mock.patch.multiple(certificates, CA_VALIDITY=CENTURY, PAST_VALIDITY=CENTURY / 4)
+    files, passphrase = kept / "files", kept / "passphrase.txt"
+    with lasting, Cluster(len(PEERS), secure=True) as cluster:
+        for name, options in PRINCIPALS.items():
+            gaia(cluster, "access", "add", name, *options.split(), "--to", files)
+        gaia(cluster, "access", "revoke", "revoked", "lost")
+        gaia(cluster, "access", "remove", "removed")
+        gaia(cluster, "peers", "invite")
+        shutil.copy(cluster.credentials, files)
+        with Peer(cluster.address("n1"), cluster.credentials) as peer:
+            work_around_snapshots(cluster, peer)
+            with Peer(cluster.address("n1"), files / "kim.json") as teacher:
+                teacher.ask("AlertService/ListAlerts", {"filter": {"classroom_id": "5b oak-1"}})
+            passphrase.write_text("a passphrase for tests\n", encoding="utf-8")
+            gaia(cluster, "backup", kept / "sealed.backup", "--passphrase-file", passphrase)
+            answers = summary(cluster, questions(peer))
+            answers["principals"] = peer.ask("AccessService/ListPrincipals", {})["principals"]
+            answers["audit"] = peer.ask("AccessService/ListAuditEvents", {"page_size": 1000})
+        answers["outputs"] = secure_outputs(cluster, SECURE_OUTPUTS)
+        for node_id in PEERS:
+            cluster.terminate(node_id)
+        keep_directories(cluster, kept)
+    return answers
+
+
+def secure_outputs(cluster: Cluster, commands: Sequence[str]) -> dict[str, list[str]]:
+    """Returns the fields of the JSON that each command prints for the operator."""
+    with mock.patch.dict("os.environ", GAIA_CREDENTIALS=cluster.credentials):
+        return {command: fields_of(command, cluster.addresses) for command in commands}
+
+
+def fill_cell(kept: Path) -> dict[str, Any]:
+    """Stores the streams of a cell on JetStream; returns the answers."""
+    with tempfile.TemporaryDirectory(prefix="gaia-nats-") as root:
+        nats = NatsServers(Path(root), free_ports(2))
+        nats.start()
+        try:
+            cluster = JetStreamCluster(2, cell=CELL, nats=nats, environment=ONE_SERVER)
+            with cluster, Peer(cluster.address("n1")) as peer:
+                work_around_snapshots(cluster, peer)
+                answers = summary(cluster, questions(peer))
+        finally:
+            nats.stop()
+        shutil.copytree(nats.servers["s1"].data_dir, kept / "s1")
+    return answers
+
+
+def keep_directories(cluster: Cluster, kept: Path) -> None:
+    for node_id in PEERS:
+        shutil.copytree(cluster.peer(node_id).data_dir, kept / "peers" / node_id)
+
+
+def gaia(cluster: Cluster, *words: str | Path) -> None:
+    """Runs a command on the cluster, as its operator."""
+    variables = {"GAIA_CLUSTER": ",".join(cluster.addresses)}
+    if cluster.credentials:
+        variables["GAIA_CREDENTIALS"] = cluster.credentials
+    command = [sys.executable, "-m", "gaia_grpc", *words]
+    subprocess.run(command, env=peer_environment(variables), check=True, stdout=subprocess.DEVNULL)
+
+
+def take_snapshots(cluster: Cluster, node_ids: Sequence[str]) -> None:
+    for node_id in node_ids:
+        with Peer(cluster.address(node_id), cluster.credentials) as peer:
+            peer.ask("ClusterService/TakeSnapshot", {})
+
+
+def work_around_snapshots(cluster: Cluster, peer: Peer) -> None:
+    """Runs the workload before and after snapshots."""
+    Workload(peer, 1).run()
+    take_snapshots(cluster, cluster.node_ids)
+    Workload(peer, 2).run()
+    time.sleep(SETTLE_S)
+
+
+def summary(cluster: Cluster, calls: list[dict[str, Any]]) -> dict[str, Any]:
+    """Returns the calls, with the state that answered them."""
+    index = cluster.wait_applied_equal()
+    status = cluster.status(cluster.leader(), at_index=index)
+    return {
+        "version": __version__,
+        "feature_level": status.feature_level,
+        "index": index,
+        "state_hash": status.state_hash.hex(),
+        "calls": calls,
+    }
 
 
 def as_text(answers: dict[str, Any]) -> str:
@@ -75,9 +198,7 @@ def work_and_ask(cluster: Cluster, backup: Path) -> dict[str, Any]:
         first.run()
         cluster.join("n4")
         with first.waiting():
-            for node_id in PEERS:
-                with Peer(cluster.address(node_id)) as peer:
-                    peer.ask("ClusterService/TakeSnapshot", {})
+            take_snapshots(cluster, PEERS)
         cluster.kill("n4")
         alerts = {"filter": {"kind": "ALERT_KIND_OPERATIONAL"}}
         first.wait(
@@ -85,19 +206,9 @@ def work_and_ask(cluster: Cluster, backup: Path) -> dict[str, Any]:
         )
         cluster.remove("n4")
         Workload(leader, 2).run()
-        command = [sys.executable, "-m", "gaia_grpc", "backup", str(backup)]
-        command += ["--cluster", ",".join(cluster.addresses)]
-        subprocess.run(command, env=peer_environment(), check=True, stdout=subprocess.DEVNULL)
-        index = cluster.wait_applied_equal()
-        calls = questions(leader)
-        status = cluster.status(cluster.leader(), at_index=index)
-        return {
-            "version": __version__,
-            "index": index,
-            "state_hash": status.state_hash.hex(),
-            "spool": SPOOLED,
-            "calls": calls,
-        }
+        time.sleep(SETTLE_S)
+        gaia(cluster, "backup", backup)
+        return summary(cluster, questions(leader))
 
 
 def questions(peer: Peer) -> list[dict[str, Any]]:
@@ -111,6 +222,7 @@ def questions(peer: Peer) -> list[dict[str, Any]]:
 
     ask("ClusterService/GetSettings")
     ask("ClassroomService/ListClassrooms")
+    ask("SchoolService/ListSchools")
     ask("SessionService/ListSessions")
     ask("SessionService/ScoreSessions", affinity="math")
     ask("LockService/ListLocks")
@@ -128,7 +240,7 @@ def questions(peer: Peer) -> list[dict[str, Any]]:
         pupil = {"student_id": f"pupil-{number}0", "app_name": "typing"}
         ask("MetricsService/GetHistory", **pupil, **lesson)
         window = peer.ask("MetricsService/GetAggregate", pupil)["aggregate"]
-        # Log time stands still during the upgrade, so a later moment would be in the future.
+        # The tests keep log time where it was, so a later moment would be in the future.
         last_ms = max(metric["last_time_ms"] for metric in window["metrics"])
         ask("MetricsService/GetAggregate", at_ms=last_ms + 1, **pupil)
         ask_for_alerts(peer, asked, lesson)

@@ -7,6 +7,7 @@ long a peer takes to start.
 
 from __future__ import annotations
 
+import base64
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -38,6 +39,8 @@ IMPATIENT = {"session.degraded_after": "100ms", "session.failed_after": "200ms"}
 LESSON_START_MS = 1_790_000_000_000
 MINUTE_MS = 60_000
 PATIENCE_S = 20.0
+LARGE_PAYLOAD = base64.b64encode(bytes(200_000)).decode()
+"""A command with it goes into the log in pieces."""
 
 
 class Workload:
@@ -61,6 +64,7 @@ class Workload:
         self.hold_locks()
         self.teach()
         self.care()
+        self.run_school()
         self.cause_refusals()
         self.forget()
 
@@ -81,12 +85,15 @@ class Workload:
         [done] = self.ask("TaskService/ListTasks", task_type="complete", page_size=1)["tasks"]
         claim = {"task_id": done["task_id"], "claim_token": 999, **nobody}
         lock = {"name": f"grades-{number}", "holder": "somebody", "fencing_token": 999}
+        orphan = {"task_type": "x", "depends_on": ["t-000000000999"]}
         for method, request in (
             ("SessionService/RegisterSession", {"name": f"worker-{number}", "provider": "test"}),
             ("SessionService/Heartbeat", nobody),
             ("SessionService/DeregisterSession", nobody),
             ("TaskService/EnqueueTask", {"task_type": "x", "idempotency_key": f"key-{number}"}),
-            ("TaskService/EnqueueTask", {"task_type": "x", "depends_on": ["t-000000000999"]}),
+            ("TaskService/EnqueueTask", orphan),
+            ("TaskService/EnqueueTask", {**orphan, "payload": LARGE_PAYLOAD}),
+            ("SchoolService/CloseSchool", {"school_id": "unknown"}),
             ("TaskService/ClaimTasks", nobody),
             ("TaskService/ExtendClaim", claim),
             ("TaskService/CompleteTask", claim),
@@ -141,6 +148,20 @@ class Workload:
             teacher_ids=["teacher-1", "teacher-2"],
             student_ids=[f"pupil-{self._number}{place}" for place in range(6)],
         )
+
+    def run_school(self) -> None:
+        """Fills a school's classroom, in which a student asks for help; another school leaves."""
+        school, gone = f"oak-{self._number}", f"elm-{self._number}"
+        for school_id in (school, gone):
+            self.ask("SchoolService/PutSchool", school_id=school_id)
+        self.ask("SchoolService/CloseSchool", school_id=gone, to_cell_id="south")
+        room, student = {"classroom_id": f"5b {school}"}, f"zoë@{school}.example"
+        roster = {"teacher_ids": ["teacher-3"], "student_ids": [f"leaver@{school}.example"]}
+        self._peer.ask("ClassroomService/PutClassroom", room | roster, school=school)
+        change = {"add_student_ids": [student], "remove_student_ids": roster["student_ids"]}
+        self._peer.ask("ClassroomService/ChangeClassroom", room | change, school=school)
+        self.publish(9, 1, {"help": [1.0]}, student_id=student, **room)
+        self.wait(lambda: bool(self._alerts(room)), "a request for help is an alert")
 
     # --- tasks -----------------------------------------------------------------------------------
 

@@ -1,0 +1,136 @@
+"""The folders of the releases, and clusters of today's code that start on what is in them."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
+from gaia_grpc.testing import Cluster
+from tests.compat.calls import Peer, differences
+from tests.compat.interface import unpack
+from tests.compat.record import PEERS
+from tests.support.patience import PATIENCE_S
+
+HERE = Path(__file__).parent
+FIRST_RELEASE_LEVEL = 3
+"""Its answers.json names no level."""
+
+
+def releases_with(archive: str) -> list[str]:
+    return sorted(path.parent.name for path in HERE.glob(f"*/{archive}"))
+
+
+def read_json(path: Path) -> Any:
+    return json.loads(path.read_text(encoding="utf-8"))
+
+
+def level_of(answers: dict[str, Any]) -> int:
+    return answers.get("feature_level", FIRST_RELEASE_LEVEL)
+
+
+def wait_for_level_of_today(cluster: Cluster) -> None:
+    cluster.wait_until(
+        lambda: (
+            {cluster.status(each).feature_level for each in cluster.node_ids} == {FEATURE_LEVEL}
+        ),
+        "the feature level rises",
+        PATIENCE_S,
+    )
+
+
+@dataclass(frozen=True)
+class Stored:
+    """One unpacked archive of a release."""
+
+    release: str
+    folder: Path
+    answers: dict[str, Any]
+
+    @classmethod
+    def unpack(cls, release: str, archive: str, folder: Path) -> Stored:
+        unpack(HERE / release / archive, folder)
+        own = folder / "answers.json"
+        return cls(release, folder, read_json(own if own.exists() else HERE / release / own.name))
+
+    @property
+    def held(self) -> dict[str, str]:
+        """Variables that keep peers at the level of the release.
+
+        A later level changes defaults, and lets log time catch up with the calendar. Answers would
+        then depend on the day of the test.
+        """
+        return {"GAIA_CONSENSUS_MAX_FEATURE_LEVEL": str(level_of(self.answers))}
+
+    def assert_same_state(self, cluster: Cluster) -> None:
+        """Checks that each peer has computed the state that the release computed."""
+        index = self.answers["index"]
+        assert cluster.assert_equal_logs_and_hashes(PATIENCE_S) >= index
+        for node_id in cluster.node_ids:
+            status = cluster.status(node_id, at_index=index)
+            assert status.state_hash.hex() == self.answers["state_hash"]
+
+    def changes(self, cluster: Cluster, node_id: str, *, restored: bool = False) -> list[str]:
+        """Lists each place where an answer differs from the recorded one."""
+        found: list[str] = []
+        with Peer(cluster.address(node_id), cluster.credentials) as peer:
+            for call in self.answers["calls"]:
+                method, recorded = call["method"], call["answers"]
+                # A restored cluster has an id of its own, which streams and this list name.
+                if restored and "/Subscribe" in method:
+                    continue
+                if restored and method == "SchoolService/ListSchools":
+                    recorded = [{"schools": each["schools"]} for each in recorded]
+                now = peer.listen(method, call["request"], most=len(recorded))
+                if method == "ClusterService/GetSettings":
+                    recorded, now = list(map(by_name, recorded)), list(map(by_name, now))
+                found += differences(recorded, now, f"{method} {call['request']}")
+        return found
+
+    def losses(self, cluster: Cluster, node_id: str) -> list[str]:
+        """Lists what differs among the values that no passing of time may change."""
+        found: list[str] = []
+        with Peer(cluster.address(node_id), cluster.credentials) as peer:
+            for call in self.answers["calls"]:
+                method, request = call["method"], call["request"]
+                if method in LASTING:
+                    recorded, now = call["answers"][0], peer.ask(method, request)
+                    found += differences(lasting(method, recorded), lasting(method, now), method)
+        return found
+
+
+LASTING = {
+    "TaskService/GetTask": ("task", "task_id task_type payload result idempotency_key"),
+    "TaskService/ListTaskPolicies": ("policies", "task_type max_retries final_error_types"),
+    "LockService/ListLocks": ("locks", "name holder fencing_token"),
+    "ClassroomService/ListClassrooms": ("classrooms", "classroom_id teacher_ids student_ids"),
+    "SchoolService/ListSchools": ("schools", "school_id open moved_to_cell_id"),
+    "AlertService/ListInterventions": ("interventions", "student_id teacher_id kind note"),
+}
+"""For some methods, the records in the answer and those of their fields that are no times."""
+
+
+def lasting(method: str, answer: dict[str, Any]) -> list[dict[str, Any]]:
+    name, fields = LASTING[method]
+    records = answer[name] if isinstance(answer[name], list) else [answer[name]]
+    return [{field: record[field] for field in fields.split()} for record in records]
+
+
+def by_name(answer: dict[str, Any]) -> dict[str, Any]:
+    return {each["name"]: each for each in answer["settings"]["settings"]}
+
+
+class UpgradedCluster(Cluster):
+    """Peers that start on data directories of another release, at addresses of their own."""
+
+    def __init__(self, stored: Stored, **options: Any) -> None:
+        super().__init__(len(PEERS), **options)
+        self._stored = stored
+
+    def _prepare(self) -> None:
+        super()._prepare()
+        for node_id in self.node_ids:
+            shutil.copytree(self._stored.folder / "peers" / node_id, self.peer(node_id).data_dir)

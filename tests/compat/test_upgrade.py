@@ -1,0 +1,134 @@
+"""Three real peers of a release are upgraded one by one, while an app on its SDK keeps working."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+
+from gaia_grpc import __version__
+from gaia_grpc.testing import Cluster, peer_environment
+from tests.compat.calls import Peer
+from tests.compat.interface import program_of, unpack
+from tests.compat.record import PEERS
+from tests.compat.released_app import CLASSROOM, ERRORS
+from tests.compat.releases import HERE, level_of, read_json, releases_with, wait_for_level_of_today
+from tests.support.patience import PATIENCE_S
+from tests.support.patient_clusters import NOBODY_IS_LOST, PATIENT
+
+pytestmark = pytest.mark.e2e
+
+SETTINGS = {**PATIENT, **NOBODY_IS_LOST, "metrics.window": "1h"}
+PROGRAM = ("-P", "-m", "gaia_grpc")
+"""Without -P, Python would prefer the package in the working directory to that of the release."""
+
+
+class App:
+    """The rounds that released_app.py has reported."""
+
+    def __init__(self, cluster, process, output):
+        self._cluster, self._process, self._output = cluster, process, output
+
+    def rounds(self):
+        *lines, _ = self._output.read_text(encoding="utf-8").split("\n")
+        return [json.loads(line) for line in lines]
+
+    def wait_for_work(self):
+        """Waits for the end of a round that begins after this call."""
+        wanted = len(self.rounds()) + 2
+        self._cluster.wait_until(
+            lambda: self._process.poll() is not None or len(self.rounds()) >= wanted,
+            "the app works",
+            PATIENCE_S,
+        )
+        assert self._process.poll() is None, "the app has failed; see its error output"
+
+    def finish(self):
+        self._process.stdin.close()
+        assert self._process.wait(PATIENCE_S) == 0
+        return self.rounds()
+
+
+@contextmanager
+def running_app(cluster, variables, output) -> Iterator[App]:
+    command = [sys.executable, "-P", HERE / "released_app.py", ",".join(cluster.addresses)]
+    options = {"stdin": subprocess.PIPE, "env": peer_environment(variables)}
+    with output.open("wb") as file, subprocess.Popen(command, stdout=file, **options) as process:
+        try:
+            yield App(cluster, process, output)
+        finally:
+            process.kill()
+
+
+def levels(cluster):
+    return {cluster.status(node_id).feature_level for node_id in PEERS}
+
+
+def upgrade(cluster, node_id):
+    assert cluster.terminate(node_id, PATIENCE_S) == 0
+    cluster.set_environment(node_id, {})
+    cluster.restart(node_id, timeout=PATIENCE_S)
+    assert cluster.status(node_id).software_version == __version__
+
+
+def lead(cluster, node_id):
+    with Peer(cluster.address(cluster.leader(PATIENCE_S))) as leader:
+        leader.ask("ClusterService/TransferLeadership", {"node_id": node_id})
+
+
+def assert_nothing_is_lost(cluster, rounds):
+    with Peer(cluster.address("n1")) as peer:
+        tasks = peer.ask("TaskService/ListTasks", {"page_size": 1000})["tasks"]
+        assert [(each["task_id"], each["state"]) for each in tasks] == [
+            (each["task_id"], "TASK_STATE_COMPLETED") for each in rounds
+        ]
+        for number, each in enumerate(rounds):
+            assert each["result"] == f"graded essay {number}"
+            student = {"student_id": each["student_id"], "app_name": "math"}
+            [metric] = peer.ask("MetricsService/GetAggregate", student)["aggregate"]["metrics"]
+            assert metric["count"] == ERRORS
+        heard = [event for each in rounds for event in each["events"]]
+        request = {"filter": {"classroom_id": CLASSROOM}, "after_sequence": 0}
+        answers = peer.listen(
+            "AlertService/SubscribeAlerts",
+            request,
+            most=100_000,
+            until=lambda answer: answer["event"] and answer["event"]["sequence"] >= heard[-1][0],
+        )
+        events = [each["event"] for each in answers if each["event"]]
+        assert heard == [[each["sequence"], each["alert"]["student_id"]] for each in events]
+    assert len({each["token"] for each in rounds}) == 1
+
+
+@pytest.mark.parametrize("release", releases_with("api.tar.xz"))
+def test_peers_are_upgraded_one_by_one_under_an_app_of_the_release(release, tmp_path):
+    code, answers = tmp_path / "code", read_json(HERE / release / "answers.json")
+    for archive in (HERE / release / "api.tar.xz", program_of(HERE / release)):
+        unpack(archive, code)
+    old = {"PYTHONPATH": str(code)}
+    cluster = Cluster(settings=SETTINGS, program=PROGRAM, environment_of=dict.fromkeys(PEERS, old))
+    with cluster, running_app(cluster, old, tmp_path / "rounds.jsonl") as app:
+        assert {cluster.status(each).software_version for each in PEERS} == {answers["version"]}
+        app.wait_for_work()
+        first = cluster.follower()
+        second, last = (each for each in PEERS if each != first)
+        # Each version has to follow the other one's log, and to forward calls to it.
+        for step in (upgrade, lead):
+            step(cluster, first)
+            app.wait_for_work()
+            cluster.assert_equal_logs_and_hashes(PATIENCE_S)
+        upgrade(cluster, second)
+        app.wait_for_work()
+        cluster.assert_equal_logs_and_hashes(PATIENCE_S)
+        assert levels(cluster) == {level_of(answers)}
+        upgrade(cluster, last)
+        wait_for_level_of_today(cluster)
+        app.wait_for_work()
+        rounds = app.finish()
+        assert {each["sdk"] for each in rounds} == {str(code / "gaia_grpc" / "__init__.py")}
+        assert_nothing_is_lost(cluster, rounds)
+        cluster.assert_equal_logs_and_hashes(PATIENCE_S)
