@@ -25,7 +25,6 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
 from collections.abc import Sequence
 from datetime import timedelta
 from pathlib import Path
@@ -46,8 +45,6 @@ PEERS = ("n1", "n2", "n3")
 CELL = "north"
 ONE_SERVER = {"GAIA_STREAM_COPIES": "1"}
 CENTURY = timedelta(days=36_500)
-SETTLE_S = 7.0
-"""An operational alert reports a repetition up to 5 s later, which no setting changes."""
 PRINCIPALS = {
     "pat": "--role operator",
     "kim": "--role teacher --teacher teacher-3 --label laptop",
@@ -168,7 +165,6 @@ def work_around_snapshots(cluster: Cluster, peer: Peer) -> None:
     Workload(peer, 1).run()
     take_snapshots(cluster, cluster.node_ids)
     Workload(peer, 2).run()
-    time.sleep(SETTLE_S)
 
 
 def summary(cluster: Cluster, calls: list[dict[str, Any]]) -> dict[str, Any]:
@@ -199,6 +195,7 @@ def work_and_ask(cluster: Cluster, backup: Path) -> dict[str, Any]:
         cluster.join("n4")
         with first.waiting():
             take_snapshots(cluster, PEERS)
+        first.set({"alert.peer_lost_after": "1s"})
         cluster.kill("n4")
         alerts = {"filter": {"kind": "ALERT_KIND_OPERATIONAL"}}
         first.wait(
@@ -206,7 +203,6 @@ def work_and_ask(cluster: Cluster, backup: Path) -> dict[str, Any]:
         )
         cluster.remove("n4")
         Workload(leader, 2).run()
-        time.sleep(SETTLE_S)
         gaia(cluster, "backup", backup)
         return summary(cluster, questions(leader))
 

@@ -32,10 +32,12 @@ SETTINGS = {
     "alert.push_budget": "1000",
     "alert.acknowledge_timeout": "1d",
     "alert.operational_quiet": "30d",
-    "alert.peer_lost_after": "1s",
+    "alert.peer_lost_after": "1d",
     "lock.max_lease": "7d",
 }
 IMPATIENT = {"session.degraded_after": "100ms", "session.failed_after": "200ms"}
+DEAD_IN_EACH_RUN = ("dead", "orphan", "late")
+"""Types of tasks that fail for good."""
 LESSON_START_MS = 1_790_000_000_000
 MINUTE_MS = 60_000
 PATIENCE_S = 20.0
@@ -67,6 +69,7 @@ class Workload:
         self.run_school()
         self.cause_refusals()
         self.forget()
+        self.wait_for_reports()
 
     def set(self, settings: dict[str, str]) -> None:
         changes = [{"name": name, "value": value} for name, value in settings.items()]
@@ -78,6 +81,16 @@ class Workload:
             if time.monotonic() > deadline:
                 raise TimeoutError(f"not within {PATIENCE_S:g} s: {what}")
             time.sleep(0.02)
+
+    def wait_for_reports(self) -> None:
+        """Waits for the one timer that no setting delays: alerts count a repetition within 5 s."""
+
+        def counted() -> int:
+            chosen = {"kind": "ALERT_KIND_OPERATIONAL"}
+            alerts = self.ask("AlertService/ListAlerts", filter=chosen)["alerts"]
+            return sum(alert["occurrences"] == self._number for alert in alerts)
+
+        self.wait(lambda: counted() >= len(DEAD_IN_EACH_RUN), "the dead letters are counted")
 
     def cause_refusals(self) -> None:
         """Causes refusals, whose messages are part of the state hash."""
