@@ -6,6 +6,9 @@ import json
 import shutil
 import subprocess
 import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 import grpc
 import pytest
@@ -143,6 +146,47 @@ def test_a_full_bucket_stops_neither_writes_nor_backups_and_a_full_log_says_so(n
         cluster.wait_until(lambda: len(stored(cluster)) == 2, "the task is stored", PATIENCE_S)
         cluster.restart("n1", timeout=PATIENCE_S)
         assert stored(cluster) == [b"1", large.payload]
+
+
+def files_with(nats, text):
+    found = []
+    for server in nats.servers.values():
+        for path in server.data_dir.rglob("*"):
+            with suppress(FileNotFoundError, IsADirectoryError):
+                if text.encode() in path.read_bytes():
+                    found.append(path.relative_to(server.data_dir).parts[3])
+    return sorted(set(found))
+
+
+def test_a_deleted_student_leaves_the_servers_files_while_others_write(nats, tmp_path):
+    student, done = "pupil-zebra-17", threading.Event()
+
+    def write(client):
+        count = 0
+        while not done.is_set():
+            client.tasks.enqueue("grade", b"%d" % count)
+            count += 1
+        return count
+
+    with (
+        JetStreamCluster(nats=nats, environment={"GAIA_STREAM_COPIES": "1"}) as cluster,
+        connect_blocking(cluster.addresses, timeout=PATIENCE_S) as client,
+        ThreadPoolExecutor() as pool,
+    ):
+        client.classrooms.put("5b", teacher_ids=["kim"], student_ids=[student, "ben"])
+        gaia("backup", tmp_path / "backup", "--cluster", cluster.addresses[0])
+        assert files_with(nats, student) == ["gaia-log-test-1", "gaia-snapshots-test-1"]
+        writing = pool.submit(write, client)
+        try:
+            gaia(
+                "classrooms", "forget-student", student, "--yes", "--cluster", cluster.addresses[0]
+            )
+            assert files_with(nats, student) == []
+        finally:
+            done.set()
+        written = writing.result()
+        cluster.restart("n1", "n2", timeout=PATIENCE_S)
+        assert len(list(client.tasks.list())) == written > 0
 
 
 def test_a_secure_cell_lets_in_only_who_has_a_credential(nats, tmp_path):

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from random import Random
 
-from gaia_grpc.errors import NotFoundError, UnavailableError
+from gaia_grpc.errors import NotFoundError, StorageFullError, UnavailableError
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.stream.api import RefusedError, StreamEnds, StreamEntry
 
@@ -37,6 +37,10 @@ class StreamServers:
     first: int = 1
     entries: list[StreamEntry] = field(default_factory=list)
     snapshots: dict[int, tuple[SnapshotSummary, bytes]] = field(default_factory=dict)
+    snapshot_writes: list[int] = field(default_factory=list)
+    """The index of each stored snapshot in their order, with 0 for filler."""
+    has_room: bool = True
+    """Whether filler fits beside the snapshots."""
     clients: list[MemoryStream] = field(default_factory=list)
     is_up: bool = True
     drops_repetitions: bool = True
@@ -68,6 +72,7 @@ class MemoryStream:
     """`LogStream` of one replica."""
 
     max_entry_size_bytes = MAX_ENTRY_BYTES
+    block_size_bytes = 300_000
 
     def __init__(self, servers: StreamServers) -> None:
         self.servers = servers
@@ -178,7 +183,14 @@ class MemoryStream:
 
     async def store_snapshot(self, summary: SnapshotSummary, path: Path) -> None:
         self._check()
+        self.servers.snapshot_writes.append(summary.index)
         self.servers.snapshots = {summary.index: (summary, path.read_bytes())}  # noqa: ASYNC240
+
+    async def fill_snapshots(self, size_bytes: int) -> None:
+        self._check()
+        if not self.servers.has_room:
+            raise StorageFullError("no room")
+        self.servers.snapshot_writes.append(0)
 
     async def load_snapshot(self, summary: SnapshotSummary, path: Path) -> None:
         self._check()

@@ -55,6 +55,11 @@ class LogStream(Protocol):
         """The largest entry that the servers take; known after `open`. It may change."""
         ...
 
+    @property
+    def block_size_bytes(self) -> int:
+        """Deleted data leaves the servers' files once so many deleted bytes follow it."""
+        ...
+
     async def exists(self) -> bool:
         """Returns whether the cell has a stream. Needs no `open` before it, and raises like it."""
         ...
@@ -110,7 +115,7 @@ class LogStream(Protocol):
         ...
 
     async def delete_before(self, index: int) -> None:
-        """Deletes all entries before `index` for good."""
+        """Deletes all entries before `index`; see `block_size_bytes`."""
         ...
 
     async def announce(self, data: bytes) -> None:
@@ -130,6 +135,13 @@ class LogStream(Protocol):
 
         The file has the format of `storage/snapshot_file.py`. `summary` describes its content, so
         size and digest are not those of the file. Raises `StorageFullError` if there is no room.
+        """
+        ...
+
+    async def fill_snapshots(self, size_bytes: int) -> None:
+        """Writes so much filler after the stored snapshots, and deletes it again.
+
+        Raises `StorageFullError` if there is no room for all of it.
         """
         ...
 

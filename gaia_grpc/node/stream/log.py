@@ -198,7 +198,7 @@ class StreamLog:
     # --- SnapshotSource ---
 
     async def take_snapshot(self, *, timeout_s: float) -> SnapshotSummary:
-        return await self._running().snapshots.take(timeout_s)
+        return await self._running().erasure.take_snapshot(timeout_s)
 
     async def read_snapshot(self, chunk_size_bytes: int) -> SnapshotStream:
         upkeep = self._running()

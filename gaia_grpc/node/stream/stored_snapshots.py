@@ -72,6 +72,10 @@ class StreamStart:
         damage: Callable[[], str],
     ) -> None:
         """`damage` returns why the stream can't be trusted. It gets no snapshot then."""
+        self.erase_through_index = 0
+        """No entry up to this one stays once a snapshot covers it; see `erasure.py`."""
+        self.oldest_stored_index = 0
+        """Lowest index of a snapshot that was sent to the servers since `Erasure` has set this."""
         self._disk = disk
         self._damage = damage
         self._stream = stream
@@ -85,14 +89,17 @@ class StreamStart:
         await self._disk.run(partial(self._folder.store.drop_older, meta))
         if damage := self._damage():
             raise UnavailableError(damage)
-        await self._stream.store_snapshot(snapshot, self._folder.path / complete_name(meta))
+        try:
+            await self._stream.store_snapshot(snapshot, self._folder.path / complete_name(meta))
+        finally:
+            self.oldest_stored_index = min(self.oldest_stored_index, meta.index)
         kept = meta.index - self._config.snapshot_keep_entries
-        first_index = max(1, kept + 1, deletion_index + 1)
+        first_index = 1 + max(kept, deletion_index, min(self.erase_through_index, meta.index))
         await self._stream.delete_before(first_index)
         return first_index
 
     def clean(self, deletion_index: int) -> None:
-        """Nothing is left: the servers delete the entries themselves."""
+        """Leaves that to `Erasure`, which notices each deletion in the state."""
 
 
 async def load_newest(

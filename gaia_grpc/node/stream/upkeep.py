@@ -36,6 +36,7 @@ from gaia_grpc.node.snapshots.restoring import Restorer
 from gaia_grpc.node.snapshots.taking import Snapshots
 from gaia_grpc.node.stream.api import LOST_DATA, LogStream, StreamEntry
 from gaia_grpc.node.stream.damage import watch_for_damage
+from gaia_grpc.node.stream.erasure import Erasure
 from gaia_grpc.node.stream.patience import end_task, insist
 from gaia_grpc.node.stream.presence import EVERY_S, Presence
 from gaia_grpc.node.stream.replica import Replica, begins_cell
@@ -88,6 +89,7 @@ class Upkeep:
         self.replica = Replica(stream, Applier(StateMachine(), topics), clock, config, self)
         start = StreamStart(stream, folder, disk, config.storage, lambda: self.replica.damage)
         self.snapshots = Snapshots(self.replica, start, folder.store, disk, config.storage, tick_ms)
+        self.erasure = Erasure(stream, self.replica, self.snapshots, start)
         self._restorer = Restorer(self.replica, folder.store, disk, self._on_restored)
         self._restoring: SnapshotMeta | None = None
         self._levels = FeatureLevels(self.replica, self.presence, tick_ms)
@@ -186,6 +188,7 @@ class Upkeep:
     async def stop(self) -> None:
         """Stops all parts."""
         await asyncio.gather(*map(end_task, self._tasks))
+        await self.erasure.stop()
         await self.replica.stop()
         await self.snapshots.stop()
         await self._restorer.stop()
@@ -293,6 +296,7 @@ class Upkeep:
     def on_tick(self) -> None:
         rank = self.presence.rank()
         self.snapshots.on_tick(patience=1 + rank)
+        self.erasure.on_tick(rank)
         self._levels.on_tick()
         self._lost_peers.on_tick()
         self.resources.on_tick()

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from dataclasses import replace
 
 import pytest
-from gaia.command.v1 import command_pb2
 
 from gaia_grpc.config import StorageConfig
 from gaia_grpc.errors import OutcomeUnknownError, StorageDamagedError, UnavailableError
@@ -22,11 +20,6 @@ FEW = StorageConfig(snapshot_every_entries=10, snapshot_keep_entries=3)
 async def write(cell: StreamCell, name: str, count: int) -> None:
     for _ in range(count):
         await cell.logs[name].propose(enqueue(0), timeout_s=PATIENCE_S)
-
-
-def delete_student(student_id: str) -> bytes:
-    body = command_pb2.DeleteStudentData(student_id=student_id)
-    return command_pb2.Command(delete_student_data=body).SerializeToString()
 
 
 @in_virtual_time
@@ -96,18 +89,6 @@ async def test_a_damaged_or_missing_snapshot_stops_the_start() -> None:
         await cell.streams["n1"].delete_before(3)
         with pytest.raises(StorageDamagedError, match="restore a backup into a new stream"):
             await cell.start("n2")
-
-
-@in_virtual_time
-async def test_the_stream_holds_no_data_of_a_deleted_student_after_a_snapshot() -> None:
-    cell = StreamCell()
-    cell.storage = replace(FEW, snapshot_every_entries=1_000, snapshot_keep_entries=1_000)
-    async with running_cell("n1", cell=cell):
-        await write(cell, "n1", 5)
-        deleted = await cell.logs["n1"].propose(delete_student("ada"), timeout_s=PATIENCE_S)
-        await write(cell, "n1", 2)
-        await cell.logs["n1"].take_snapshot(timeout_s=PATIENCE_S)
-        assert cell.servers.first == deleted.index + 1
 
 
 @in_virtual_time

@@ -8,6 +8,7 @@ upload for good, and they would hold the data of deleted students.
 from __future__ import annotations
 
 import asyncio
+import os
 import uuid
 from contextlib import suppress
 from pathlib import Path
@@ -22,6 +23,8 @@ from gaia_grpc.node.stream.jetstream.streams import Names
 from gaia_grpc.storage.files import translate_os_error
 
 _MAX_CHUNK_BYTES = 512 << 10
+_MAX_FILLER_BYTES = 128 << 10
+"""Writes of the log wait behind each message."""
 
 
 class Bucket:
@@ -65,6 +68,18 @@ class Bucket:
         await self._publish(f"{upload}.done", description.SerializeToString())
         for subject in await self._subjects("*.*.*"):
             if _index_of(subject) < summary.index:
+                await self.delete(subject)
+
+    async def fill(self, size_bytes: int) -> None:
+        """See `LogStream.fill_snapshots`. By its index 0, each snapshot deletes what is left."""
+        subject = f"{self._prefix}.0.{uuid.uuid4().hex}.filler"
+        chunk_bytes = min(_MAX_FILLER_BYTES, self._chunk_bytes())
+        try:
+            for _ in range(0, size_bytes, chunk_bytes):
+                # Random, because the servers compress their own Raft logs.
+                await self._publish(subject, os.urandom(chunk_bytes))
+        finally:
+            with suppress(GaiaError):
                 await self.delete(subject)
 
     async def load(self, summary: SnapshotSummary, path: Path) -> None:

@@ -199,8 +199,8 @@ class Connection:
             log.warning(
                 "engine_too_old",
                 server=self._servers[0],
-                reason=f"NATS {dotted(version)} may lose acknowledged writes, and keep deleted "
-                f"data: upgrade the servers to {dotted(WANTED_VERSION)} or newer",
+                reason=f"this is NATS {dotted(version)}, and what GAIA promises about stored and "
+                f"deleted data needs {dotted(WANTED_VERSION)} or newer: upgrade the servers",
             )
         self.version = version
 

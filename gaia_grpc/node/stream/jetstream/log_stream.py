@@ -46,6 +46,9 @@ log = structlog.get_logger("gaia.node")
 class JetStreamLog:
     """See `LogStream` for all methods."""
 
+    block_size_bytes = 8 << 20
+    """The largest block file of nats-server; it has no setting."""
+
     def __init__(
         self, servers: Sequence[str], cell: str, credentials: str, config: StreamConfig
     ) -> None:
@@ -216,6 +219,9 @@ class JetStreamLog:
 
     async def store_snapshot(self, summary: SnapshotSummary, path: Path) -> None:
         await self._bucket.store(summary, path)
+
+    async def fill_snapshots(self, size_bytes: int) -> None:
+        await self._bucket.fill(size_bytes)
 
     async def load_snapshot(self, summary: SnapshotSummary, path: Path) -> None:
         await self._bucket.load(summary, path)

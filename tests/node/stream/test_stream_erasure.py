@@ -1,0 +1,133 @@
+"""Deleted students leave the servers. `tests/e2e/test_jetstream.py` searches real files."""
+
+from __future__ import annotations
+
+import asyncio
+
+import pytest
+from gaia.command.v1 import command_pb2
+
+from gaia_grpc.errors import OutcomeUnknownError, UnavailableError
+from gaia_grpc.node.loop.large_commands import PIECE_BYTES
+from gaia_grpc.node.stream import erasure
+from tests.support.local_cluster import until
+from tests.support.memory_stream import MemoryStream
+from tests.support.patience import PATIENCE_S
+from tests.support.stream_cell import large, pieces_in, running_cell
+from tests.support.virtual_time import in_virtual_time
+
+BLOCK_BYTES = MemoryStream.block_size_bytes
+
+
+async def delete(log, student_id="ada"):
+    body = command_pb2.DeleteStudentData(student_id=student_id)
+    command = command_pb2.Command(delete_student_data=body).SerializeToString()
+    return (await log.propose(command, timeout_s=PATIENCE_S)).index
+
+
+def sent_bytes(cell):
+    return sum(stream.sent_bytes for stream in cell.streams.values())
+
+
+@in_virtual_time
+async def test_one_block_of_filler_follows_a_deletion_and_goes_with_it():
+    async with running_cell("n1", "n2") as cell:
+        await cell.logs["n1"].take_snapshot(timeout_s=PATIENCE_S)
+        assert 0 not in cell.servers.snapshot_writes
+        await delete(cell.logs["n1"])
+        await asyncio.sleep(0.1)
+        for log in (*cell.logs.values(), *cell.logs.values()):
+            await log.take_snapshot(timeout_s=PATIENCE_S)
+            assert BLOCK_BYTES <= sent_bytes(cell) < BLOCK_BYTES + 10_000
+            assert sum(len(entry.data) for entry in cell.servers.entries) < 1_000
+        assert cell.servers.snapshot_writes.count(0) == 2
+        await cell.agree()
+
+
+@in_virtual_time
+async def test_deletions_share_an_erasure_that_nobody_asked_for(monkeypatch):
+    monkeypatch.setattr(erasure, "DELAY_S", 3.0)
+    async with running_cell("n1") as cell:
+        for student_id in ("ada", "ben"):
+            index = await delete(cell.logs["n1"], student_id)
+            await asyncio.sleep(1)
+        await asyncio.sleep(1.5)
+        assert cell.servers.first > index + 2
+        await asyncio.sleep(7)
+        assert cell.servers.snapshot_writes.count(0) == 1
+
+
+@in_virtual_time
+async def test_a_new_replica_ends_what_the_last_one_did_not(monkeypatch):
+    monkeypatch.setattr(erasure, "DELAY_S", 1.0)
+    async with running_cell("n1") as cell:
+        index = await delete(cell.logs["n1"])
+        await cell.stop("n1")
+        await cell.start("n2")
+        await until(lambda: cell.servers.first > index + 2)
+
+
+@in_virtual_time
+async def test_without_room_for_filler_the_caller_is_told_and_a_backup_has_its_snapshot():
+    async with running_cell("n1") as cell:
+        log, cell.servers.has_room = cell.logs["n1"], False
+        index = await delete(log)
+        with pytest.raises(UnavailableError, match="still hold deleted data: no room"):
+            await log.take_snapshot(timeout_s=PATIENCE_S)
+        assert log.status().snapshot_index >= index == cell.servers.first - 1
+        assert sent_bytes(cell) < 10_000
+        cell.servers.has_room = True
+        await log.take_snapshot(timeout_s=PATIENCE_S)
+
+
+@in_virtual_time
+async def test_filler_that_fills_the_log_is_deleted_again():
+    async with running_cell("n1") as cell:
+        log, servers, put = cell.logs["n1"], cell.servers, cell.servers.put
+
+        def put_if_room(data, identity):
+            if len(data) + sum(len(entry.data) for entry in servers.entries) < 2 * PIECE_BYTES:
+                put(data, identity)
+
+        servers.put = put_if_room
+        await delete(log)
+        with pytest.raises(UnavailableError, match="still hold deleted data"):
+            await log.take_snapshot(timeout_s=60)
+        await until(lambda: log.status().writable and not log._running().replica.sender)
+        await log.take_snapshot(timeout_s=60)
+
+
+@in_virtual_time
+async def test_a_snapshot_from_before_the_deletion_is_followed_by_filler_however_late_it_is():
+    async with running_cell("n1") as cell:
+        log, stream = cell.logs["n1"], cell.streams["n1"]
+        store = stream.store_snapshot
+
+        async def store_late(summary, path):
+            await asyncio.sleep(1)
+            await store(summary, path)
+
+        stream.store_snapshot = store_late
+        older = asyncio.create_task(log.take_snapshot(timeout_s=60))
+        await asyncio.sleep(0.1)
+        index = await delete(log)
+        await log.take_snapshot(timeout_s=60)
+        writes = cell.servers.snapshot_writes
+        assert (await older).index < index
+        assert 0 in writes[writes.index((await older).index) :]
+
+
+@in_virtual_time
+async def test_the_pieces_of_a_replica_that_has_died_are_erased_too():
+    async with running_cell("n1", "n2") as cell:
+        log, cell.streams["n1"].delay_s = cell.logs["n2"], 0.5
+        command = large(3 * PIECE_BYTES, b"pupil-zebra")
+        call = asyncio.create_task(cell.logs["n1"].propose(command, timeout_s=60))
+        await until(lambda: pieces_in(log) > 0)
+        await cell.stop("n1")
+        with pytest.raises(OutcomeUnknownError):
+            await call
+        await delete(log, "pupil-zebra")
+        await log.take_snapshot(timeout_s=PATIENCE_S)
+        [(_, content)] = cell.servers.snapshots.values()
+        assert b"pupil-zebra" not in content
