@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from collections import defaultdict
 from random import Random
 
 import pytest
@@ -69,8 +70,12 @@ async def test_large_commands_of_several_replicas_are_applied_whole_and_once(see
         await cell.agree()
         assert await count_tasks(cell.logs["n2"]) == 16
         assert pieces_in(cell.logs["n2"]) == 0
-        sent = [command_pb2.Command.FromString(each.data) for each in cell.servers.entries]
-        assert max(each.ByteSize() for each in sent) <= 20_000
+        marks_by_number = defaultdict(set)
+        for entry in cell.servers.entries:
+            piece = command_pb2.Command.FromString(entry.data).add_piece
+            if len(piece.data) > 10_000:
+                marks_by_number[piece.number].add(piece.data[5_000])
+        assert {len(each) for each in marks_by_number.values()} == {1}
 
 
 @in_virtual_time
@@ -80,7 +85,7 @@ async def test_a_command_whose_pieces_were_dropped_begins_again():
         cell.streams["n1"].delay_s = 0.01
         call = asyncio.create_task(log.propose(large(9 * PIECE_BYTES), timeout_s=PATIENCE_S))
         await until(lambda: pieces_in(log) > 0)
-        cell.servers.put(b"of a stranger", "")
+        cell.servers.put(b"skipped", "of a stranger")
         await call
         assert await count_tasks(log) == 4
 
