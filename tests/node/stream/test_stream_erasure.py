@@ -25,6 +25,13 @@ async def delete(log, student_id="ada"):
     return (await log.propose(command, timeout_s=PATIENCE_S)).index
 
 
+async def advance(seconds):
+    """Moves the virtual clock."""
+    loop = asyncio.get_running_loop()
+    until_s = loop.time() + seconds
+    await until(lambda: loop.time() >= until_s)
+
+
 def sent_bytes(cell):
     return sum(stream.sent_bytes for stream in cell.streams.values())
 
@@ -35,7 +42,7 @@ async def test_one_block_of_filler_follows_a_deletion_and_goes_with_it():
         await cell.logs["n1"].take_snapshot(timeout_s=PATIENCE_S)
         assert 0 not in cell.servers.snapshot_writes
         await delete(cell.logs["n1"])
-        await asyncio.sleep(0.1)
+        await advance(0.1)
         for log in (*cell.logs.values(), *cell.logs.values()):
             await log.take_snapshot(timeout_s=PATIENCE_S)
             assert BLOCK_BYTES <= sent_bytes(cell) < BLOCK_BYTES + 10_000
@@ -50,10 +57,10 @@ async def test_deletions_share_an_erasure_that_nobody_asked_for(monkeypatch):
     async with running_cell("n1") as cell:
         for student_id in ("ada", "ben"):
             index = await delete(cell.logs["n1"], student_id)
-            await asyncio.sleep(1)
-        await asyncio.sleep(1.5)
+            await advance(1)
+        await advance(1.5)
         assert cell.servers.first > index + 2
-        await asyncio.sleep(7)
+        await advance(7)
         assert cell.servers.snapshot_writes.count(0) == 1
 
 
@@ -104,12 +111,12 @@ async def test_a_snapshot_from_before_the_deletion_is_followed_by_filler_however
         store = stream.store_snapshot
 
         async def store_late(summary, path):
-            await asyncio.sleep(1)
+            await advance(1)
             await store(summary, path)
 
         stream.store_snapshot = store_late
         older = asyncio.create_task(log.take_snapshot(timeout_s=60))
-        await asyncio.sleep(0.1)
+        await advance(0.1)
         index = await delete(log)
         await log.take_snapshot(timeout_s=60)
         writes = cell.servers.snapshot_writes
