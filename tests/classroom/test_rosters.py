@@ -281,3 +281,27 @@ def test_rows_that_look_like_changes_get_a_note(tmp_path):
     )
     assert "--delta" in read_export(folder, TODAY_MS).notes[0]
     assert not read_export(folder, TODAY_MS, delta=True).has_all_members
+
+
+@pytest.mark.parametrize("text", ["", "propertyName,value\n", "propertyName\nfile.classes\n"])
+def test_a_broken_manifest_is_not_taken_for_that_of_a_whole_export(tmp_path, text):
+    folder = one_class(tmp_path, "5b,ana,student,,\n", manifest=text)
+    assert "manifest" in read_export(folder, TODAY_MS).defects[0]
+    assert read_export(folder, TODAY_MS, delta=True).defects == []
+
+
+def test_roles_and_statuses_have_several_spellings(tmp_path):
+    folder = one_class(
+        tmp_path,
+        "5b,dan,Teacher Assistant,,\n5b,ana,student.,,\n5b,ben,student,,\n",
+        users="sourcedId,status\nben,To_Be_Deleted\n",
+    )
+    rosters = running(folder, teacher_roles=["teacherAssistant"])
+    assert rosters == [Roster("5b", "Maths", {"dan"}, {"ana"})]
+
+
+def test_broken_files_of_people_and_terms_get_a_note(tmp_path):
+    folder = one_class(tmp_path, "5b,ana,student,,\n", users="sourcedId\n", academicSessions="")
+    people, terms = read_export(folder, TODAY_MS).notes
+    assert "users.csv has no rows" in people
+    assert "academicSessions.csv is empty" in terms

@@ -11,8 +11,10 @@ All have a table of classes, and tables that put people into them.
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from pathlib import Path, PurePath
 from typing import Final
 
@@ -24,6 +26,12 @@ STUDENT: Final = "student"
 TEACHER: Final = "teacher"
 DELETED: Final = "tobedeleted"
 INACTIVE: Final = "inactive"
+
+
+@lru_cache(maxsize=256)
+def word(text: str) -> str:
+    """Returns the letters of a role, status or mode, which are the same in all its spellings."""
+    return re.sub(r"[\W_]+", "", unicodedata.normalize("NFKC", text).casefold())
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +55,7 @@ class Format:
     name_column: str
     members: tuple[Members, ...]
     people: tuple[str, ...]
+    """The file of people for each table of members."""
 
 
 def _sections(id_column: str) -> Format:
@@ -125,10 +134,13 @@ class Files:
     ) -> Table | None:
         """Opens a file that an import can do without; notes why it can't be used."""
         try:
-            return self.table(file, required, optional) if self.find(file) else None
+            table = self.table(file, required, optional) if self.find(file) else None
         except InvalidArgumentError as error:
             self.notes.append(f"a file is not used: {error.message}")
             return None
+        if table is not None and next(table.scan(), None) is None:
+            self.notes.append(f"{table.name} has no rows")
+        return table
 
     def finish(self, table: Table, left_out: Sequence[str] = ()) -> None:
         """Reports a table that was read. The rows that its own counts skip are unreadable."""
@@ -152,7 +164,9 @@ class Files:
 
     def _read_manifest(self) -> dict[str, str]:
         rows = self.optional_table("manifest", ("propertyName", "value")) or ()
-        values = {row["propertyName"].casefold(): row["value"].casefold() for row in rows}
+        values = {row["propertyName"].casefold(): word(row["value"]) for row in rows}
+        if not any(values.values()) and self.find("manifest") and not self._delta:
+            self.defects.append("the manifest is unreadable, so the files may hold changes only")
         return {
             name.removeprefix("file."): value
             for name, value in values.items()

@@ -6,7 +6,15 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 
 from gaia_grpc.classroom.recordings.metric import checked_id
-from gaia_grpc.classroom.rosters.formats import DELETED, INACTIVE, STUDENT, TEACHER, Files, Format
+from gaia_grpc.classroom.rosters.formats import (
+    DELETED,
+    INACTIVE,
+    STUDENT,
+    TEACHER,
+    Files,
+    Format,
+    word,
+)
 from gaia_grpc.files.rows import MAX_EXAMPLES, CellError, Row, shorten
 from gaia_grpc.files.tables import Table
 
@@ -56,12 +64,12 @@ class People:
             name = checked_id(name, "")
         if name:
             person.ids.add(name)
-        if row["status"].casefold() in (DELETED, INACTIVE):
+        if word(row["status"]) in (DELETED, INACTIVE):
             return
         if name:
             self._places.setdefault(name, []).append((file, row.line))
         # A disabled account gives no access. A student without one still sits in the class.
-        disabled = row["enabledUser"].casefold() == "false"
+        disabled = word(row["enabledUser"]) == "false"
         person.roles.update([STUDENT] if disabled else [STUDENT, TEACHER])
 
     def _note_shared_ids(self) -> None:

@@ -10,7 +10,15 @@ from typing import Final
 
 from gaia_grpc.classroom.recordings.metric import checked_id
 from gaia_grpc.classroom.rosters.dates import Dates, Stage, joined
-from gaia_grpc.classroom.rosters.formats import DELETED, INACTIVE, STUDENT, TEACHER, Files, Members
+from gaia_grpc.classroom.rosters.formats import (
+    DELETED,
+    INACTIVE,
+    STUDENT,
+    TEACHER,
+    Files,
+    Members,
+    word,
+)
 from gaia_grpc.classroom.rosters.people import People
 from gaia_grpc.files.rows import CellError, Row, RowCounts
 from gaia_grpc.files.tables import Table
@@ -90,7 +98,7 @@ class _Reader:
         self._now_ms = now_ms
         self._form = files.format()
         self._people = People(files, self._form, id_column)
-        teaching = [role.strip().casefold() for role in (*TEACHING_ROLES, *teacher_roles)]
+        teaching = [word(role) for role in (*TEACHING_ROLES, *teacher_roles)]
         self._roles = {**dict.fromkeys(teaching, TEACHER), STUDENT: STUDENT}
         self._export = Export(
             has_all_classes=not files.is_delta(self._form.classes),
@@ -102,9 +110,9 @@ class _Reader:
     def read(self) -> Export:
         if not self._files.is_unchanged(self._form.classes):
             self._read_classes()
-        for place, members in enumerate(self._form.members):
+        for members, people_file in zip(self._form.members, self._form.people, strict=True):
             if not self._files.is_unchanged(members.file):
-                self._read_members(members, self._form.people[place])
+                self._read_members(members, people_file)
         if not self._export.has_all_members:
             self._export.leaving = self._people.leaving()
         return self._export
@@ -124,7 +132,7 @@ class _Reader:
             except CellError as error:
                 table.counts.skip(row.line, error.reason, error.text)
                 continue
-            stage = _STATUSES.get(row["status"].casefold()) or _class_stage(row, terms, dates)
+            stage = _STATUSES.get(word(row["status"])) or _class_stage(row, terms, dates)
             rows.setdefault(class_id, []).append((row, stage))
         left_out = RowCounts()
         for class_id, found in rows.items():
@@ -208,7 +216,7 @@ class _Reader:
     ) -> tuple[str, str] | None:
         """Takes a row, or returns why it does not count. Raises `CellError` if it is unreadable."""
         export = self._export
-        stage = _STATUSES.get(row["status"].casefold()) or dates.of_enrollment(row)
+        stage = _STATUSES.get(word(row["status"])) or dates.of_enrollment(row)
         if stage is Stage.NOT_BEGUN or (stage is not Stage.RUNNING and export.has_all_members):
             return stage.value, ""
         class_id = checked_id(row[members.class_column], members.class_column)
@@ -223,7 +231,7 @@ class _Reader:
         named = members.role or row["role"]
         if not named:
             raise CellError("role is missing")
-        role = self._roles.get(named.casefold())
+        role = self._roles.get(word(named))
         if role is None:
             return "the role is neither student nor teacher", named
         key = row[members.person_column]

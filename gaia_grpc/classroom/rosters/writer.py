@@ -87,6 +87,6 @@ async def _write_each(client: Client, plan: Plan) -> None:
         except GaiaError as error:
             ids = ", ".join(each.after.classroom_id for each in changes[:done]) or "none"
             raise UnavailableError(
-                f"stopped at {room.classroom_id}: {error.message}; the same command makes the "
+                f"stopped at {room.classroom_id}: {error.message}; run the import again for the "
                 f"rest; {done:,} of {len(changes):,} changes are made: {ids}"
             ) from error
