@@ -11,6 +11,7 @@ from gaia.classroom.v1 import classroom_pb2
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import ROSTERS_LEVEL
 from tests.state.access.school import APP, TEACHER, with_class
+from tests.state.alerts.test_model import known_app, struggle
 from tests.state.harness import Log
 from tests.state.metrics.lessons import ROOM, Lesson
 from tests.state.snapshot_checks import check_frozen, check_restored, whole
@@ -180,6 +181,32 @@ def test_watchers_learn_of_the_deletion_and_no_byte_of_a_student_stays():
     assert woken <= set(lesson.machine.take_touched())
     assert [event.change for event in lesson.events().events] == [alert_pb2.ALERT_CHANGE_ERASED]
     assert name.encode() not in whole(lesson.machine)
+
+
+def test_the_detector_forgets_a_student_whose_alert_is_no_longer_retained():
+    name = "pupil-7f3a91"
+    lesson = Lesson(("alert.retained_events", "100"))
+    lesson.do(put_classroom=room(ROOM))
+    for _ in range(12):
+        samples = [(kind, 1, lesson.now_ms) for kind in ("error", "error", "hint")]
+        lesson.publish(samples, student=name, app="math", source_id="tablet")
+        lesson.advance(20_000)
+    for alert in lesson.alerts():
+        lesson.apply_fields(resolve_alert={"alert_id": alert.alert_id, "teacher_id": "kim"})
+    for number in range(100):
+        lesson.errors(2, 1, 0, student=f"s{number}", classroom_id="room-2")
+    assert lesson.do(delete_classroom={"classroom_id": ROOM}).classroom_data.alerts == 0
+    assert name.encode() not in whole(lesson.machine)
+
+
+def test_the_risk_of_a_student_goes_with_the_classroom():
+    lesson = known_app()
+    lesson.do(put_classroom=room(ROOM))
+    struggle(lesson, 300)
+    lesson.do(delete_classroom={"classroom_id": ROOM})
+    lesson.publish([("correct", 1, lesson.now_ms)])
+    lesson.advance(10_000)
+    assert lesson.alerts() == []
 
 
 @pytest.mark.parametrize("seed", range(4))
