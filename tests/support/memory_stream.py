@@ -136,7 +136,9 @@ class MemoryStream:
                 servers.put(data, identity)
 
     async def flush(self) -> None:
-        await asyncio.sleep(self._free_s - asyncio.get_running_loop().time())
+        is_free = asyncio.Event()
+        asyncio.get_running_loop().call_at(self._free_s, is_free.set)
+        await is_free.wait()
 
     async def follow(self, first: int, on_entry: Callable[[StreamEntry], None]) -> None:
         self._next, self._on_entry = first, on_entry
