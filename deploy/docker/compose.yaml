@@ -1,4 +1,5 @@
 # Three peers and the web pages on one machine:  docker compose -f deploy/docker/compose.yaml up
+# The first start needs GAIA_BOOTSTRAP=true before that command; it creates the cluster.
 # Only this machine reaches the ports. In the network of the containers there is no TLS.
 name: gaia
 
@@ -27,7 +28,9 @@ x-environment: &environment
   GAIA_PEER_LISTEN: 0.0.0.0:50151
   GAIA_METRICS_LISTEN: 0.0.0.0:9464
   GAIA_PEERS: n1=n1:50151,n2=n2:50151,n3=n3:50151
-  GAIA_BOOTSTRAP: "true"
+  # Never "true" in this file: peers that have lost their volumes would create an empty cluster.
+  GAIA_BOOTSTRAP: ${GAIA_BOOTSTRAP:-false}
+  GAIA_JOIN: ${GAIA_JOIN:-false}
   GAIA_INSECURE: "true"
 
 services:

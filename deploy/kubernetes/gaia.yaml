@@ -62,6 +62,12 @@ spec:
       containers:
         - name: peer
           image: gaia
+          # Exists only while a cluster is created (GAIA_BOOTSTRAP=true) or a peer is replaced
+          # (GAIA_JOIN=true). Otherwise peers that have lost their volumes would create an empty one.
+          envFrom:
+            - configMapRef:
+                name: gaia-first-start
+                optional: true
           env:
             - name: GAIA_NODE_ID
               valueFrom:
@@ -77,8 +83,6 @@ spec:
               value: 0.0.0.0:9464
             - name: GAIA_PEERS
               value: gaia-0=gaia-0.gaia-peers:50151,gaia-1=gaia-1.gaia-peers:50151,gaia-2=gaia-2.gaia-peers:50151
-            - name: GAIA_BOOTSTRAP
-              value: "true"
             - name: GAIA_INSECURE
               value: "true"
             - name: GAIA_LOG_FORMAT

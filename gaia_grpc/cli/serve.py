@@ -9,6 +9,7 @@ from typing import Annotated
 import typer
 
 from gaia_grpc.cli.options import parse_pairs, run_async
+from gaia_grpc.errors import ConfigError
 
 FILE = "FILE"
 PLACE = "HOST:PORT"
@@ -64,7 +65,7 @@ DataDir = Annotated[
     Path | None, typer.Option("--data-dir", metavar="DIR", help="Directory of this peer's data.")
 ]
 Bootstrap = Annotated[
-    bool, typer.Option("--bootstrap", help="Create the cluster; ignored if data exists.")
+    bool, typer.Option("--bootstrap", help="Create the cluster; for the first start only.")
 ]
 Join = Annotated[bool, typer.Option("--join", help="Wait to be added to a cluster.")]
 Insecure = Annotated[
@@ -155,6 +156,7 @@ def serve(
 def _run_peer(flags: Mapping[str, object], config_file: Path | None) -> int:
     from gaia_grpc.config import load_peer_config
     from gaia_grpc.config.loading import given_options
+    from gaia_grpc.config.saved import DATA_DIR
     from gaia_grpc.server.process import run
 
     given = given_options(flags, config_file=config_file)
@@ -162,6 +164,12 @@ def _run_peer(flags: Mapping[str, object], config_file: Path | None) -> int:
         from gaia_grpc.cli.secure.joining import join as join_cluster
 
         return run(run_async(join_cluster(flags, config_file)))
+    if given.keys() <= {"data_dir"}:  # how a secure peer restarts, but its saved options are gone
+        raise ConfigError(
+            f"--node-id (or GAIA_NODE_ID) is missing, and {given.get('data_dir', DATA_DIR)} has no "
+            "saved options. If a secure peer has lost its data, run the line of `gaia peers "
+            "invite`, or `gaia restore` if no other peer is left"
+        )
     config = load_peer_config(flags, config_file=config_file)
     if config.secure and not config.engine and not (Path(config.data_dir) / "tls").exists():
         from gaia_grpc.cli.secure.invitation import tell_others

@@ -29,6 +29,7 @@ from gaia_grpc.errors import (
     StartupError,
 )
 from gaia_grpc.node.clock import Clock
+from gaia_grpc.node.members.founding import check_first_start
 from gaia_grpc.server.embedded import host_embedded
 from gaia_grpc.server.hosted import Hosted, HostedLog
 from gaia_grpc.server.streamed import host_streamed
@@ -73,6 +74,7 @@ class PeerServer:
     async def run(self, stop: asyncio.Event) -> None:
         """Serves until `stop` is set; raises if the peer can't start or go on."""
         config = self.config
+        check_first_start(config)
         if not config.client_address:
             log.warning(
                 "no address is announced to clients: they use only those that they were given. "

@@ -86,6 +86,7 @@ async def test_a_secure_cluster_of_one_goes_on_without_options(tmp_path: Path) -
     async with secure_peer(load(data_dir=place)) as client:
         assert (await client.cluster.status()).cluster_id == before.cluster_id
         assert (await client.tasks.enqueue("grade", idempotency_key="k-1")).existing
+    assert not load(data_dir=place).bootstrap, "the saved options may outlive the log"
     (tmp_path / "data" / "tls").rename(tmp_path / "lost")
     error = await refused(load(data_dir=place))
     assert isinstance(error, StartupError)

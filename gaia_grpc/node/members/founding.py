@@ -16,6 +16,7 @@ from __future__ import annotations
 import asyncio
 import uuid
 from dataclasses import dataclass
+from pathlib import Path
 
 import structlog
 from gaia.cluster.v1 import cluster_pb2
@@ -28,7 +29,7 @@ from gaia_grpc.node.members.feature_levels import announced_level
 from gaia_grpc.node.members.membership import encode_configuration
 from gaia_grpc.raft.types import Entry, EntryKind, HardState, Index, NodeId, Term
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, stamp
-from gaia_grpc.storage.directory import DataDirectory
+from gaia_grpc.storage.directory import DATABASE_NAME, MARK_NAME, SNAPSHOTS_NAME, DataDirectory
 from gaia_grpc.transport.api import (
     Founding,
     IdentifyRequest,
@@ -42,6 +43,29 @@ _ASK_AGAIN_S = 0.05
 _REPORT_EVERY_S = 5.0
 
 log = structlog.get_logger("gaia.node")
+
+
+def check_first_start(config: PeerConfig) -> None:
+    """Raises `StartupError` if the directory is empty, and the peer may neither found nor join.
+
+    Call it before the directory is opened: a restore and a join token need it empty.
+    """
+    if config.engine or config.bootstrap or config.join:
+        return
+    try:
+        names = {path.name for path in Path(config.data_dir).iterdir()}
+    except FileNotFoundError:
+        names = set()
+    except OSError:
+        return  # opening the directory names the cause
+    if names.isdisjoint((DATABASE_NAME, MARK_NAME, SNAPSHOTS_NAME)):
+        join = "the join token of `gaia peers invite`" if config.secure else "--join"
+        raise StartupError(
+            f"{config.data_dir}: holds no data. If the other peers run, remove this one with "
+            f"`gaia peers remove` and start it with {join}. If all data is lost, run `gaia restore "
+            f"BACKUP --data-dir {config.data_dir}`. To create a new, empty cluster, start once "
+            "with --bootstrap (GAIA_BOOTSTRAP=true)"
+        )
 
 
 def founding_command(cluster_id: str, level: int, config: PeerConfig, clock: Clock) -> bytes:

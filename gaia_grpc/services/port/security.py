@@ -105,7 +105,7 @@ def keep_start(config: PeerConfig, tls: PeerCredentials, *, is_new: bool) -> Non
     """
     operator = Path(config.data_dir) / OPERATOR_FILE
     try:
-        save_options(config)
+        save_options(config if is_new else replace(config, bootstrap=False))
         if config.bootstrap and is_new and not operator.exists():
             address = config.client_address or config.listen
             ca = tls.folder.current.ca
@@ -139,6 +139,8 @@ async def _enter_cluster(
             log.error("operator_file_refused", reason=error.message)
             return
         await appoint_first_operator(replicated, token)
+        if config.secure and config.bootstrap and is_new:
+            await asyncio.to_thread(_forget_bootstrap, config)
     elif config.join_token and is_new:
         from gaia_grpc.tls.join_token import JoinToken
         from gaia_grpc.tls.joining import become_member
@@ -149,6 +151,14 @@ async def _enter_cluster(
             peer_uuid=peer_uuid,
         )
         await become_member(JoinToken.parse(config.join_token), request)
+
+
+def _forget_bootstrap(config: PeerConfig) -> None:
+    """Takes the order to found out of the saved options, which may outlive the log."""
+    try:
+        save_options(replace(config, bootstrap=False))
+    except OSError as error:
+        log.error("options_not_written", path=config.data_dir, reason=str(error))
 
 
 async def _name_all_machines(replicated: ReplicatedLog, operator: Path) -> None:
