@@ -13,17 +13,20 @@ import hashlib
 import tempfile
 import uuid
 from collections.abc import Iterable, Iterator
+from contextlib import closing
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
+from itertools import tee
 from pathlib import Path
 
 from gaia.command.v1 import command_pb2
 
 from gaia_grpc.config.loading import load_stream_config
-from gaia_grpc.errors import ConfigError, StartupError, StorageDamagedError
+from gaia_grpc.errors import ConfigError, GaiaError, StartupError, StorageDamagedError
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.clock import SystemClock
 from gaia_grpc.node.members.membership import encode_configuration
+from gaia_grpc.node.snapshots.contents import Contents, Principal, count_contents, first_header
 from gaia_grpc.node.stream.opening import make_stream
 from gaia_grpc.node.stream.patience import insist
 from gaia_grpc.node.stream.replica import TERM
@@ -32,13 +35,21 @@ from gaia_grpc.state.base.commands import stamp
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.restore import SnapshotDecoder
 from gaia_grpc.storage.api import SnapshotStore
-from gaia_grpc.storage.backup_file import check_backup, read_backup, write_backup
+from gaia_grpc.storage.backup_file import check_backup, read_backup, read_label, write_backup
 from gaia_grpc.storage.directory import DataDirectory
 from gaia_grpc.storage.stopped import read_stopped
 from gaia_grpc.transport.api import Member
 
+__all__ = [
+    "CellTarget", "Contents", "Principal", "Recovered", "back_up_directory", "find_cluster_id",
+    "read_contents", "restore_directory", "restore_stream", "save_backup", "verify_backup",
+]  # fmt: skip
+
 _RECORDS_A_CHUNK = 500
 _CHUNK_BYTES = 256 << 10
+_LABEL_LEVEL = 14
+"""Sealed backups name their cluster from this feature level on. Older releases read no label, and
+must open the backups of a cluster that can still be rolled back."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +63,7 @@ class Recovered:
     size_bytes: int
     sha256: bytes
     state_hash: bytes
+    contents: Contents
     secure: bool = False
     """Whether the cluster has principals, so that its peers need certificates."""
 
@@ -66,8 +78,43 @@ def save_backup(
 ) -> Recovered:
     """Stores a downloaded snapshot as a backup, and verifies the file. A passphrase seals it."""
     meta = SnapshotMeta(Index(index), Term(term), b"")
-    write_backup(path, meta, content, sha256=sha256, passphrase=passphrase)
+    return _write(path, meta, content, sha256, passphrase)
+
+
+def _write(
+    path: Path, meta: SnapshotMeta, content: Iterable[bytes], sha256: bytes, passphrase: bytes
+) -> Recovered:
+    chunks, ahead = tee(content)
+    header = first_header(ahead)
+    del ahead  # or `tee` would keep all chunks for it
+    label = header.cluster_id.encode() if header.feature_level >= _LABEL_LEVEL else b""
+    write_backup(path, meta, chunks, sha256=sha256, passphrase=passphrase, label=label)
     return verify_backup(path, passphrase)
+
+
+def find_cluster_id(path: Path, passphrase: bytes = b"") -> str | None:
+    """Returns the id of a backup's cluster from the start of the file; None if it does not tell.
+
+    Only a sealed backup without a label needs its passphrase.
+    """
+    try:
+        label = read_label(path)
+        if label:
+            return label.decode(errors="replace")
+        with closing(read_backup(path, b"" if label is None else passphrase)) as content:
+            return first_header(content).cluster_id or None
+    except (GaiaError, OSError):
+        return None
+
+
+def read_contents(path: Path, passphrase: bytes = b"") -> Contents | None:
+    """Returns what a backup holds; None if it is sealed and there is no passphrase.
+
+    It is much cheaper than `verify_backup`, and finds only damaged bytes. Raises `GaiaError`.
+    """
+    if read_label(path) is None:
+        return count_contents(read_backup(path))
+    return count_contents(read_backup(path, passphrase)) if passphrase else None
 
 
 def verify_backup(path: Path, passphrase: bytes = b"") -> Recovered:
@@ -95,6 +142,7 @@ def _verify(path: Path, passphrase: bytes) -> tuple[Recovered, StateMachine]:
         size_bytes=info.size_bytes,
         sha256=info.sha256,
         state_hash=_state_hash(machine),
+        contents=count_contents(read_backup(path, passphrase)),
         secure=machine.secure,
     )
     return found, machine
@@ -122,8 +170,7 @@ def back_up_directory(data_dir: Path, path: Path, passphrase: bytes = b"") -> Re
     if not machine.cluster_id:
         raise StorageDamagedError(f"{data_dir}: holds no cluster's state")
     meta = SnapshotMeta(Index(machine.applied_index), term, b"")
-    write_backup(path, meta, _encode(machine), passphrase=passphrase)
-    return verify_backup(path, passphrase)
+    return _write(path, meta, _encode(machine), b"", passphrase)
 
 
 def restore_directory(

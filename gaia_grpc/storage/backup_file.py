@@ -7,14 +7,15 @@ from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Iterable, Iterator
+from collections.abc import Generator, Iterable, Iterator
+from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 
 from gaia_grpc.errors import ConfigError, NotFoundError, StorageDamagedError
 from gaia_grpc.raft.types import SnapshotMeta
 from gaia_grpc.storage.api import SnapshotInfo
 from gaia_grpc.storage.files import ReadableFile, SystemFiles, WritableFile, translate_os_error
-from gaia_grpc.storage.sealed_file import SealedFile, SealingFile, is_sealed
+from gaia_grpc.storage.sealed_file import SealedFile, SealingFile, is_sealed, read_head
 from gaia_grpc.storage.snapshot_file import (
     BLOCK_BYTES,
     BlockWriter,
@@ -33,8 +34,9 @@ def write_backup(
     *,
     sha256: bytes = b"",
     passphrase: bytes = b"",
+    label: bytes = b"",
 ) -> SnapshotInfo:
-    """Writes a backup; `path` is either complete or does not exist.
+    """Writes a backup; `path` is either complete or does not exist. `label` is for a sealed one.
 
     Raises `StorageDamagedError` if the content does not fit `sha256` (if given), `StorageFullError`
     and `StorageFailedError`. An older file at `path` stays then.
@@ -45,7 +47,7 @@ def write_backup(
         file: WritableFile = files.create(name)
         try:
             if passphrase:
-                file = SealingFile(file, passphrase)
+                file = SealingFile(file, passphrase, label)
             blocks = BlockWriter(file, layout_for(meta, BLOCK_BYTES), hashlib.sha256(), 0)
             for data in chunks:
                 blocks.append(data)
@@ -79,7 +81,7 @@ def check_backup(path: Path, passphrase: bytes = b"") -> SnapshotInfo:
         file.close()
 
 
-def read_backup(path: Path, passphrase: bytes = b"") -> Iterator[bytes]:
+def read_backup(path: Path, passphrase: bytes = b"") -> Generator[bytes, None, None]:
     """Yields the content in blocks, each checked; raises like `check_backup`."""
     file = _open(path, passphrase)
     try:
@@ -94,20 +96,34 @@ def read_backup(path: Path, passphrase: bytes = b"") -> Iterator[bytes]:
         file.close()
 
 
+def read_label(path: Path) -> bytes | None:
+    """Returns the label of a sealed backup, which may be empty; None if it is not sealed."""
+    with _opening(path) as file, closing(file):
+        return read_head(file, str(path)).label if is_sealed(file) else None
+
+
 def _open(path: Path, passphrase: bytes) -> ReadableFile:
-    try:
-        file = SystemFiles(path.parent).open(path.name)
+    with _opening(path) as file:
         sealed = is_sealed(file)
-        if sealed and passphrase:
-            return SealedFile(file, passphrase, str(path))
+        if sealed and not passphrase:
+            raise ConfigError(
+                f"{path} is encrypted: add --passphrase-file with the file of its passphrase"
+            )
+        if passphrase and not sealed:
+            raise ConfigError(f"{path} is not encrypted: leave out --passphrase-file")
+        return SealedFile(file, passphrase, str(path)) if sealed else file
+
+
+@contextmanager
+def _opening(path: Path) -> Iterator[ReadableFile]:
+    """Yields the open file, and closes it only after an error."""
+    try:
+        with ExitStack() as undo:
+            file = SystemFiles(path.parent).open(path.name)
+            undo.callback(file.close)
+            yield file
+            undo.pop_all()
     except FileNotFoundError as error:
         raise NotFoundError(f"{path}: no such file") from error
     except OSError as error:
         raise translate_os_error(error, str(path), "opening the backup") from error
-    if sealed:
-        raise ConfigError(
-            f"{path} is encrypted: add --passphrase-file with the file of its passphrase"
-        )
-    if passphrase:
-        raise ConfigError(f"{path} is not encrypted: leave out --passphrase-file")
-    return file

@@ -1,9 +1,10 @@
 """A file that only its passphrase opens, so that it may lie on a disk of others.
 
-Format 1, integers big-endian:
+Integers are big-endian:
 
-    magic `GAIASEAL`, format u32, salt of 16 bytes
-    tag of 16 bytes that only the right key gives
+    magic `GAIASEAL`, format u32 (1 or 2), salt of 16 bytes
+    in format 2: size of the label u16, and the label, which anybody can read
+    tag of 16 bytes that only the right key gives, and that covers the label
     CRC-32 of all of the above
     frames: up to 64 KiB of content each, encrypted with AES-256-GCM, and their tag of 16 bytes
 
@@ -18,6 +19,7 @@ import os
 import struct
 import zlib
 from functools import lru_cache
+from typing import NamedTuple
 
 from gaia_grpc.errors import StorageDamagedError, StorageError, invariant
 from gaia_grpc.storage.files import ReadableFile, WritableFile
@@ -25,12 +27,15 @@ from gaia_grpc.storage.snapshot_file import damaged_file
 
 MAGIC = b"GAIASEAL"
 FORMAT = 1
+LABELED_FORMAT = 2
 FRAME_BYTES = 64 * 1024
 TAG_BYTES = 16
 _SALT_BYTES = 16
 _HEAD = struct.Struct(f">8sI{_SALT_BYTES}s")
 _CRC = struct.Struct(">I")
+_LABEL_SIZE = struct.Struct(">H")
 HEAD_BYTES = _HEAD.size + TAG_BYTES + _CRC.size
+"""Size of a head without a label."""
 _NONCE = struct.Struct(">QI")
 _OF_HEAD = _NONCE.pack(2**64 - 1, 0)
 """Nonce of the tag in the head; no frame has this number."""
@@ -38,6 +43,36 @@ _OF_HEAD = _NONCE.pack(2**64 - 1, 0)
 
 def is_sealed(file: ReadableFile) -> bool:
     return file.read(0, len(MAGIC)) == MAGIC
+
+
+class Head(NamedTuple):
+    """The part of a sealed file that needs no passphrase. `label` is empty in format 1."""
+
+    salt: bytes
+    label: bytes
+    tag: bytes
+    size_bytes: int
+
+
+def read_head(file: ReadableFile, where: str) -> Head:
+    """Raises `StorageDamagedError` unless the head is complete and has a known format."""
+    start = file.read(0, _HEAD.size + _LABEL_SIZE.size)
+    if len(start) < _HEAD.size + _LABEL_SIZE.size:
+        raise damaged_file(where, "its head fails its check")
+    _, version, salt = _HEAD.unpack_from(start)
+    label_at = tag_at = _HEAD.size
+    if version == LABELED_FORMAT:
+        label_at = len(start)
+        tag_at = label_at + _LABEL_SIZE.unpack_from(start, _HEAD.size)[0]
+    crc_at = tag_at + TAG_BYTES
+    head = file.read(0, crc_at + _CRC.size)
+    if head[crc_at:] != _CRC.pack(zlib.crc32(head[:crc_at])):
+        raise damaged_file(where, "its head fails its check")
+    if version not in (FORMAT, LABELED_FORMAT):
+        raise StorageDamagedError(
+            f"{where}: was encrypted in format {version}, this version reads up to {LABELED_FORMAT}"
+        )
+    return Head(salt, head[label_at:tag_at], head[tag_at:crc_at], len(head))
 
 
 @lru_cache(
@@ -57,15 +92,15 @@ class _Cipher:
 
         self._cipher = AESGCM(_key(passphrase, salt))
 
-    def seal(self, nonce: bytes, data: bytes) -> bytes:
-        return self._cipher.encrypt(nonce, data, None)
+    def seal(self, nonce: bytes, data: bytes, label: bytes = b"") -> bytes:
+        return self._cipher.encrypt(nonce, data, label)
 
-    def open(self, nonce: bytes, data: bytes) -> bytes | None:
-        """Returns the content, or None if key, nonce or data are not those of the seal."""
+    def open(self, nonce: bytes, data: bytes, label: bytes = b"") -> bytes | None:
+        """Returns the content, or None if key, nonce, data or label are not those of the seal."""
         from cryptography.exceptions import InvalidTag
 
         try:
-            return self._cipher.decrypt(nonce, data, None)
+            return self._cipher.decrypt(nonce, data, label)
         except InvalidTag:
             return None
 
@@ -77,10 +112,15 @@ class SealingFile:
     written last. No frame is sealed twice, since two texts with one nonce give each other away.
     """
 
-    def __init__(self, file: WritableFile, passphrase: bytes) -> None:
+    def __init__(self, file: WritableFile, passphrase: bytes, label: bytes = b"") -> None:
         self._file = file
-        self._salt = os.urandom(_SALT_BYTES)
-        self._cipher = _Cipher(passphrase, self._salt)
+        salt = os.urandom(_SALT_BYTES)
+        self._cipher = _Cipher(passphrase, salt)
+        head = _HEAD.pack(MAGIC, LABELED_FORMAT if label else FORMAT, salt)
+        if label:
+            head += _LABEL_SIZE.pack(len(label)) + label
+        head += self._cipher.seal(_OF_HEAD, b"", label)
+        self._head = head + _CRC.pack(zlib.crc32(head))
         self._first = bytearray()
         self._newest = bytearray()
         self._number = 1
@@ -108,8 +148,7 @@ class SealingFile:
         if self._newest:
             self._seal(self._number, self._newest, last=True)
         self._seal(0, self._first, last=not self._newest)
-        head = _HEAD.pack(MAGIC, FORMAT, self._salt) + self._cipher.seal(_OF_HEAD, b"")
-        self._file.write(0, head + _CRC.pack(zlib.crc32(head)))
+        self._file.write(0, self._head)
         self._file.sync()
 
     def close(self) -> None:
@@ -117,7 +156,7 @@ class SealingFile:
 
     def _seal(self, number: int, data: bytearray, *, last: bool = False) -> None:
         sealed = self._cipher.seal(_NONCE.pack(number, last), bytes(data))
-        self._file.write(_offset_bytes(number), sealed)
+        self._file.write(_offset_bytes(len(self._head), number), sealed)
 
 
 class SealedFile:
@@ -127,19 +166,12 @@ class SealedFile:
         """Raises `StorageDamagedError`, and `StorageError` for another passphrase."""
         self._file = file
         self._where = where
-        head = file.read(0, HEAD_BYTES)
-        checked = head[: -_CRC.size]
-        if len(head) < HEAD_BYTES or head[-_CRC.size :] != _CRC.pack(zlib.crc32(checked)):
-            raise damaged_file(where, "its head fails its check")
-        _, version, salt = _HEAD.unpack_from(head)
-        if version != FORMAT:
-            raise StorageDamagedError(
-                f"{where}: was encrypted in format {version}, this version reads {FORMAT} only"
-            )
-        self._cipher = _Cipher(passphrase, salt)
-        if self._cipher.open(_OF_HEAD, checked[_HEAD.size :]) is None:
+        head = read_head(file, where)
+        self._head_bytes = head.size_bytes
+        self._cipher = _Cipher(passphrase, head.salt)
+        if self._cipher.open(_OF_HEAD, head.tag, head.label) is None:
             raise StorageError(f"{where}: was encrypted with another passphrase")
-        stored_bytes = file.size_bytes - HEAD_BYTES
+        stored_bytes = file.size_bytes - head.size_bytes
         if stored_bytes < TAG_BYTES:
             raise damaged_file(where, "its content is missing")
         self._frames = -(-stored_bytes // (FRAME_BYTES + TAG_BYTES))
@@ -163,7 +195,8 @@ class SealedFile:
 
     def _frame(self, number: int) -> bytes:
         if self._opened[0] != number:
-            sealed = self._file.read(_offset_bytes(number), FRAME_BYTES + TAG_BYTES)
+            offset_bytes = _offset_bytes(self._head_bytes, number)
+            sealed = self._file.read(offset_bytes, FRAME_BYTES + TAG_BYTES)
             data = self._cipher.open(_NONCE.pack(number, number == self._frames - 1), sealed)
             if not data:
                 raise damaged_file(self._where, f"frame {number} fails its check")
@@ -171,5 +204,5 @@ class SealedFile:
         return self._opened[1]
 
 
-def _offset_bytes(number: int) -> int:
-    return HEAD_BYTES + number * (FRAME_BYTES + TAG_BYTES)
+def _offset_bytes(head_bytes: int, number: int) -> int:
+    return head_bytes + number * (FRAME_BYTES + TAG_BYTES)

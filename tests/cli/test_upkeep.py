@@ -66,6 +66,16 @@ def test_each_fault_of_a_peer_says_where_it_is_and_what_to_do() -> None:
     assert full["disk of n1"].startswith("90.0 GB free for 50.0 GB of data")
 
 
+def test_a_single_peer_is_a_warning_unless_others_keep_its_log() -> None:
+    def check(**fields: Any) -> Finding:
+        return next(check_peers({"a": answer(**fields)}, NOW_MS, NOW_MS))
+
+    alone = [{"node_id": "n1", "reachable": True}]
+    assert (check(peers=alone).well, check(peers=alone).warning) == (True, True)
+    assert not check().warning
+    assert not check(peers=alone, engine="jetstream").warning
+
+
 def test_ports_that_the_system_may_give_away_are_named(tmp_path: Path) -> None:
     (tmp_path / "ip_local_port_range").write_text("32768\t60999\n")
     reserved = tmp_path / "ip_local_reserved_ports"
@@ -96,9 +106,9 @@ def test_only_the_newest_backups_are_kept_and_nothing_else_is_deleted(tmp_path: 
     made = [backups.new_file(tmp_path, NOW + timedelta(days=day)) for day in range(5)]
     for path in (*made, tmp_path / "school.backup", tmp_path / "gaia-.backup"):
         path.touch()
-    assert backups.drop_old(tmp_path, 3, made[-1]) == made[:2]
+    assert backups.drop_old(sorted(tmp_path.iterdir()), 3, made[-1]) == made[:2]
     # The clock was set back: the file that was made now is the oldest by its name.
-    assert backups.drop_old(tmp_path, 1, made[2]) == made[3:]
+    assert backups.drop_old(sorted(tmp_path.iterdir()), 1, made[2]) == made[3:]
     assert backups.find_newest(tmp_path) == made[2]
     assert len(list(tmp_path.iterdir())) == 3
 
@@ -120,7 +130,7 @@ def test_a_timer_keeps_backups_and_one_command_tries_the_newest(
     gaia: Gaia, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for name in ("gaia-20260101T000000Z.backup", "gaia-20260102T000000Z.backup"):
-        (tmp_path / name).touch()
+        assert gaia("backup", str(tmp_path / name))[0] == 0
     code, _, noted = gaia("backup", str(tmp_path), "--keep", "2")
     assert (code, noted.count("deleted")) == (0, 1)
     assert not (tmp_path / "gaia-20260101T000000Z.backup").exists()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import zlib
 from pathlib import Path
 
 import pytest
@@ -16,6 +17,7 @@ from gaia_grpc.storage.sealed_file import (
     SealedFile,
     SealingFile,
     is_sealed,
+    read_head,
 )
 
 SECRET = b"four words of mine"
@@ -27,9 +29,9 @@ def content(size: int) -> bytes:
     return os.urandom(size)
 
 
-def seal(folder: Path, data: bytes, piece: int = 50_000) -> Path:
+def seal(folder: Path, data: bytes, piece: int = 50_000, label: bytes = b"") -> Path:
     """Writes the begin of the data last, as a backup does with its header."""
-    file = SealingFile(SystemFiles(folder).create(NAME), SECRET)
+    file = SealingFile(SystemFiles(folder).create(NAME), SECRET, label)
     for at in range(100, len(data), piece):
         file.write(at, data[at : at + piece])
     file.write(0, data[:100])
@@ -93,6 +95,21 @@ def test_a_cut_or_reordered_file_is_damaged(tmp_path: Path) -> None:
     path.write_bytes(head + b"".join([frames[0], frames[2], frames[1], frames[3]]))
     with pytest.raises(StorageDamagedError, match="frame 1"):
         everything(path)
+
+
+def test_anybody_reads_the_label_and_nobody_changes_it(tmp_path: Path) -> None:
+    data = content(2 * FRAME_BYTES)
+    path = seal(tmp_path, data, label=b"north")
+    head = read_head(SystemFiles(tmp_path).open(NAME), NAME)
+    assert (head.label, everything(path)) == (b"north", data)
+    whole = path.read_bytes()
+    forged = whole[: head.size_bytes - 4].replace(b"north", b"south")
+    path.write_bytes(forged + whole[len(forged) :])
+    with pytest.raises(StorageDamagedError):
+        opened(path)
+    path.write_bytes(forged + zlib.crc32(forged).to_bytes(4) + whole[head.size_bytes :])
+    with pytest.raises(StorageError):
+        opened(path)
 
 
 def test_each_flipped_byte_is_found(tmp_path: Path) -> None:

@@ -5,6 +5,7 @@ doctor.py      `gaia doctor`: runs all checks and prints a line for each
 finding.py     the result of a check
 peers.py       checks of what the peers tell: leader, versions, clocks, disks
 machine.py     checks of this machine: disk, open files, ports
-backups.py     a folder of backups: which files are kept, and whether the newest is old
+backups.py     a folder of backups: which files are kept, their age and their clusters
+contents.py    words for what a backup holds, and for what a restore brings back
 drill.py       `gaia restore --drill`: starts a peer from a backup, and deletes it again
 """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+import time
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from datetime import UTC, datetime
@@ -18,9 +19,10 @@ from gaia_grpc.cli.options import (
     parse_cluster,
     run_async,
 )
-from gaia_grpc.cli.output import print_note, print_plain_json
+from gaia_grpc.cli.output import print_note, print_plain_json, printable
 from gaia_grpc.cli.serve import Engine, EngineCredentials
-from gaia_grpc.cli.upkeep import backups
+from gaia_grpc.cli.upkeep import backups, contents
+from gaia_grpc.cli.upkeep.backups import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.drill import run_drill
 from gaia_grpc.common.addresses import split_address
 from gaia_grpc.errors import ConfigError, GaiaError, StorageDamagedError, UnavailableError
@@ -31,15 +33,6 @@ if TYPE_CHECKING:
     from gaia_grpc.recovery import CellTarget, Recovered
 
 TIMEOUT_S = 600.0
-
-PassphraseOption = Annotated[
-    Path | None,
-    typer.Option(
-        "--passphrase-file",
-        metavar="P",
-        help="Encrypt the backup with the passphrase in the file P, or open such a backup.",
-    ),
-]
 
 
 def backup(
@@ -58,7 +51,10 @@ def backup(
     keep: Annotated[
         int | None,
         typer.Option(
-            "--keep", min=1, metavar="N", help="Add a backup to the folder, and keep the newest N."
+            "--keep",
+            min=1,
+            metavar="N",
+            help="Add a backup to the folder; keep this cluster's newest N.",
         ),
     ] = None,
     force: Annotated[bool, typer.Option("--force", help="Replace FILE if it exists.")] = False,
@@ -75,7 +71,7 @@ def backup(
         raise ConfigError(f"{file} exists; --force replaces it")
     if not file.absolute().parent.is_dir():
         raise ConfigError(f"{file.absolute().parent} is not a directory")
-    passphrase = _read_passphrase(passphrase_file)
+    passphrase = read_passphrase(passphrase_file)
     if data_dir is not None:
         from gaia_grpc.recovery import back_up_directory
 
@@ -85,8 +81,11 @@ def backup(
     _print_result("backup", found, file, json_output)
     if keep is not None:
         # Only now, when the new file is complete and was read again.
-        for old in backups.drop_old(folder, keep, file):
+        groups = backups.group_by_cluster(folder, passphrase)
+        for old in backups.drop_old(groups.get(found.cluster_id, []), keep, file):
             print_note(f"deleted {old}")
+        for finding in backups.check_others(groups, found.cluster_id):
+            print_note(printable(f"warning: {finding.text}"))
 
 
 BackupFile = Annotated[
@@ -128,9 +127,9 @@ def restore(
 
     if bool(data_dir or engine) + check + drill != 1:
         raise ConfigError("give either --data-dir DIR, --engine URL, --check or --drill")
+    passphrase = read_passphrase(passphrase_file)
     if file.is_dir():
-        file = backups.find_newest(file)
-    passphrase = _read_passphrase(passphrase_file)
+        file = _choose_newest(file, passphrase)
     if drill:
         _try(file, passphrase, json_output)
         return
@@ -146,7 +145,7 @@ def restore(
     split_address(peer_listen)
     with _advise_on_damage():
         found = restore_directory(file.absolute(), data_dir, node_id, peer_listen, tls, passphrase)
-    _print_result("restored", found, file, json_output)
+    _print_restored(found, file, json_output)
     if json_output:
         return
     if found.secure:
@@ -158,6 +157,20 @@ def restore(
         "then start the others with --join and an empty --data-dir, and add each with "
         "`gaia peers add ID=HOST:PORT`"
     )
+
+
+def _choose_newest(folder: Path, passphrase: bytes) -> Path:
+    """Returns the newest backup, with a warning if the folder holds those of several clusters."""
+    newest = backups.find_newest(folder)
+    for cluster_id, files in backups.group_by_cluster(folder, passphrase).items():
+        if cluster_id is not None and newest not in files:
+            print_note(
+                printable(
+                    f"warning: {newest.name} is the newest, but {files[-1]} is of another "
+                    f"cluster, {cluster_id}: name that file if you mean it"
+                )
+            )
+    return newest
 
 
 def _restore_cell(
@@ -174,7 +187,7 @@ def _restore_cell(
     configure_logs("warning", "text")
     with _advise_on_damage():
         found = run_async(restore_stream(file.absolute(), target, data_dir, tls, passphrase))
-    _print_result("restored", found, file, json_output)
+    _print_restored(found, file, json_output)
     if json_output:
         return
     words = ["--engine", target.engine, "--cell", target.cell]
@@ -201,19 +214,6 @@ def _print_secure_start(data_dir: Path, node_id: str, peer_listen: str, *, new_c
             "gaia access renew NAME"
         )
     print("`gaia peers invite` prints how the others join, each with an empty --data-dir")
-
-
-def _read_passphrase(path: Path | None) -> bytes:
-    """Returns the content of the file without the line end that editors add."""
-    if path is None:
-        return b""
-    try:
-        passphrase = path.read_bytes().rstrip(b"\r\n")
-    except OSError as error:
-        raise ConfigError(f"--passphrase-file {path}: {error.strerror}") from error
-    if not passphrase:
-        raise ConfigError(f"--passphrase-file {path}: the file is empty")
-    return passphrase
 
 
 @contextmanager
@@ -293,14 +293,39 @@ def _pieces(stream: Any) -> Iterator[bytes]:
 
 def _try(file: Path, passphrase: bytes, json_output: bool) -> None:
     with _advise_on_damage():
-        took_s = run_drill(file.absolute(), passphrase)
+        found, took_s = run_drill(file.absolute(), passphrase)
     if json_output:
-        print_plain_json({"file": str(file), "secondsUntilWrites": round(took_s, 3)})
-    else:
-        print(f"the drill went well: {file} became a cluster that takes writes in {took_s:.1f} s")
+        print_plain_json(
+            {
+                "file": str(file),
+                "secondsUntilWrites": round(took_s, 3),
+                "sourceClusterId": found.source_cluster_id,
+                **contents.to_json(found.contents),
+            }
+        )
+        return
+    verdict = "the drill proves little" if found.contents.is_empty else "the drill went well"
+    print(f"{verdict}: {file} became a cluster that takes writes in {took_s:.1f} s")
+    _print_contents(found)
 
 
-def _print_result(what: str, found: Recovered, file: Path, json_output: bool) -> None:
+def _print_contents(found: Recovered) -> None:
+    print(f"it holds {contents.describe(found.contents)}")
+    if found.contents.is_empty:
+        print(f"warning: {contents.DOUBT}")
+
+
+def _print_restored(found: Recovered, file: Path, json_output: bool) -> None:
+    valid = found.contents.find_valid_tokens(time.time_ns() // 1_000_000)
+    names = [each.principal_id for each in valid]
+    _print_result("restored", found, file, json_output, principalsWithValidToken=names)
+    if not json_output:
+        print(f"\n{contents.advise_after_restore(found.contents, valid)}\n")
+
+
+def _print_result(
+    what: str, found: Recovered, file: Path, json_output: bool, **more: object
+) -> None:
     if json_output:
         print_plain_json(
             {
@@ -312,6 +337,8 @@ def _print_result(what: str, found: Recovered, file: Path, json_output: bool) ->
                 "stateHash": found.state_hash.hex(),
                 "sha256": found.sha256.hex(),
                 "sizeBytes": str(found.size_bytes),
+                **contents.to_json(found.contents),
+                **more,
             }
         )
         return
@@ -319,5 +346,6 @@ def _print_result(what: str, found: Recovered, file: Path, json_output: bool) ->
         f"{what} {file}: cluster {found.source_cluster_id} up to entry {found.index} of term "
         f"{found.term}, {found.size_bytes:,} bytes, state hash {found.state_hash.hex()[:16]}"
     )
+    _print_contents(found)
     if found.cluster_id != found.source_cluster_id:
         print(f"the new cluster is {found.cluster_id}")

@@ -1,19 +1,46 @@
-"""A folder of backups: the names of its files, which of them are kept, and their age."""
+"""A folder of backups: the names of its files, which are kept, their age and their clusters."""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from typing import Annotated
+
+import typer
 
 from gaia_grpc.cli.output import counted
+from gaia_grpc.cli.upkeep.contents import DOUBT, describe
 from gaia_grpc.cli.upkeep.finding import Finding
-from gaia_grpc.errors import ConfigError
+from gaia_grpc.errors import ConfigError, GaiaError
 
 TOO_OLD = timedelta(hours=36)
 """A daily backup that failed once is older."""
 _NAME = re.compile(r"gaia-(\d{8}T\d{6}Z)\.backup")
 _TIME = "%Y%m%dT%H%M%SZ"
+
+PassphraseOption = Annotated[
+    Path | None,
+    typer.Option(
+        "--passphrase-file",
+        metavar="P",
+        help="Encrypt the backup with the passphrase in the file P, or open such a backup.",
+    ),
+]
+
+
+def read_passphrase(path: Path | None) -> bytes:
+    """Returns the content of the file without the line end that editors add."""
+    if path is None:
+        return b""
+    try:
+        passphrase = path.read_bytes().rstrip(b"\r\n")
+    except OSError as error:
+        raise ConfigError(f"--passphrase-file {path}: {error.strerror}") from error
+    if not passphrase:
+        raise ConfigError(f"--passphrase-file {path}: the file is empty")
+    return passphrase
 
 
 def new_file(folder: Path, now: datetime) -> Path:
@@ -37,9 +64,26 @@ def find_newest(folder: Path) -> Path:
     return found[-1]
 
 
-def drop_old(folder: Path, keep: int, newest: Path) -> list[Path]:
-    """Deletes all backups but `keep`, never `newest`; returns the deleted ones."""
-    others = [path for path in find_backups(folder) if path != newest]
+def group_by_cluster(folder: Path, passphrase: bytes) -> dict[str | None, list[Path]]:
+    """Returns all `*.backup` files by the id of their cluster, each list in the order of names.
+
+    The key of files that do not tell their cluster is None.
+    """
+    from gaia_grpc.recovery import find_cluster_id
+
+    groups: dict[str | None, list[Path]] = {}
+    for path in sorted(folder.glob("*.backup")):
+        if path.is_file():
+            groups.setdefault(find_cluster_id(path, passphrase), []).append(path)
+    return groups
+
+
+def drop_old(files: Sequence[Path], keep: int, newest: Path) -> list[Path]:
+    """Deletes all backups of one cluster but `keep`; returns the deleted ones.
+
+    It never deletes `newest`, or a file that somebody has named.
+    """
+    others = [path for path in files if _NAME.fullmatch(path.name) and path != newest]
     old = others[: max(len(others) - (keep - 1), 0)]
     for path in old:
         path.unlink(missing_ok=True)
@@ -61,3 +105,61 @@ def check_backups(folder: Path | None, now: datetime) -> Finding:
     return Finding(
         "backups", True, f"{len(found)}, the newest is {counted(round(max(hours, 0)), 'hour')} old"
     )
+
+
+def check_files(folder: Path, cluster_id: str | None, passphrase: bytes) -> Iterator[Finding]:
+    """Says what the newest backup holds, and lists those of other clusters.
+
+    `cluster_id` is that of the running cluster. If none answers, that of the newest backup counts.
+    """
+    groups = group_by_cluster(folder, passphrase)
+    for newest in find_backups(folder)[-1:]:
+        its_id = next((key for key, files in groups.items() if newest in files), None)
+        cluster_id = cluster_id or its_id
+        if its_id not in (None, cluster_id):
+            text = (
+                f"{newest.name} is of cluster {its_id}, but the peers run {cluster_id}. After a "
+                "restore, make a backup now. Otherwise the peers have lost their data: restore it"
+            )
+            yield Finding("cluster of the backups", True, text, warning=True)
+        yield _check_contents(newest, passphrase)
+    yield from check_others(groups, cluster_id)
+
+
+def _check_contents(file: Path, passphrase: bytes) -> Finding:
+    from gaia_grpc.recovery import read_contents
+
+    subject = "newest backup"
+    try:
+        contents = read_contents(file, passphrase)
+    except GaiaError as error:
+        # The advice after the semicolon is meant for the directory of a peer.
+        return Finding(subject, True, error.message.partition("; ")[0], warning=True)
+    if contents is None:
+        text = f"{file.name} is encrypted: add --passphrase-file to see what it holds"
+        return Finding(subject, True, text, warning=True)
+    text = f"{file.name} holds {describe(contents)}"
+    if contents.is_empty:
+        return Finding(subject, True, f"{text}; {DOUBT}", warning=True)
+    return Finding(subject, True, text)
+
+
+def check_others(
+    groups: Mapping[str | None, Sequence[Path]], cluster_id: str | None
+) -> Iterator[Finding]:
+    """Warns of the files that `--keep` never deletes, with one finding for each cluster."""
+    for key, files in groups.items():
+        if key is None:
+            subject = "unknown backups"
+            whose = "an unknown cluster (unreadable, or encrypted and not opened)"
+        elif key != cluster_id:
+            subject, whose = f"backups of {key}", f"another cluster, {key}"
+        else:
+            continue
+        names = files[0].name if len(files) == 1 else f"{files[0].name} to {files[-1].name}"
+        text = (
+            f"{counted(len(files), 'file')} of {whose}: {names}. --keep deletes only what it "
+            "knows to be this cluster's. They may hold students' data: delete them yourself once "
+            "you are sure not to need them"
+        )
+        yield Finding(subject, True, text, warning=True)

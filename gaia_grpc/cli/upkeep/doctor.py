@@ -20,7 +20,12 @@ from gaia_grpc.cli.options import (
     run_async,
 )
 from gaia_grpc.cli.output import counted, print_plain_json, printable
-from gaia_grpc.cli.upkeep.backups import check_backups
+from gaia_grpc.cli.upkeep.backups import (
+    PassphraseOption,
+    check_backups,
+    check_files,
+    read_passphrase,
+)
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.machine import check_directory, check_open_files, check_ports
 from gaia_grpc.cli.upkeep.peers import check_peers
@@ -42,23 +47,29 @@ def doctor(
         Path | None,
         typer.Option("--backups", metavar="DIR", help="The folder of `gaia backup --keep`."),
     ] = None,
+    passphrase_file: PassphraseOption = None,
     timeout: TimeoutOption = 2.0,
     json_output: JsonOption = False,
 ) -> int:
     """Check a cluster and this machine, and say what to do. Exits with 1 on a problem."""
     found: list[Finding] = []
-    for finding in _check_all(parse_cluster(cluster), data_dir, backups, timeout):
+    passphrase = read_passphrase(passphrase_file)
+    for finding in _check_all(parse_cluster(cluster), data_dir, backups, passphrase, timeout):
         found.append(finding)
         if not json_output:
-            mark = "ok " if finding.well else "FIX"
-            print(f"{mark}  {printable(f'{finding.subject}: {finding.text}')}", flush=True)
+            mark = "warn" if finding.warning else "ok" if finding.well else "FIX"
+            print(f"{mark:4} {printable(f'{finding.subject}: {finding.text}')}", flush=True)
     if json_output:
         print_plain_json([asdict(finding) for finding in found])
     return 0 if all(finding.well for finding in found) else 1
 
 
 def _check_all(
-    addresses: list[str], data_dir: Path | None, backups: Path | None, timeout_s: float
+    addresses: list[str],
+    data_dir: Path | None,
+    backups: Path | None,
+    passphrase: bytes,
+    timeout_s: float,
 ) -> Iterator[Finding]:
     from gaia_grpc.cli.connect import peer_statuses
 
@@ -73,6 +84,9 @@ def _check_all(
     if data_dir is not None:
         yield check_directory(data_dir)
     yield check_backups(backups, datetime.now(UTC))
+    if backups is not None:
+        running = (each.cluster_id for each in answers.values() if each and each.cluster_id)
+        yield from check_files(backups, next(running, None), passphrase)
 
 
 def _addresses(members: Iterable[cluster_pb2.PeerStatus]) -> Iterator[str]:

@@ -6,17 +6,20 @@ import signal
 import tempfile
 import time
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from gaia_grpc.errors import StartupError
+
+if TYPE_CHECKING:
+    from gaia_grpc.recovery import Recovered
 
 START_TIMEOUT_S = 120.0
 STOP_TIMEOUT_S = 30.0
 LOOK_S = 0.1
 
 
-def run_drill(file: Path, passphrase: bytes) -> float:
-    """Returns how many seconds it took until the new cluster accepted writes.
+def run_drill(file: Path, passphrase: bytes) -> tuple[Recovered, float]:
+    """Returns the backup's description, and the seconds until the new cluster accepted writes.
 
     Raises `StartupError`, and the errors of `restore_directory`.
     """
@@ -27,7 +30,7 @@ def run_drill(file: Path, passphrase: bytes) -> float:
     first, second = free_ports(2)
     with tempfile.TemporaryDirectory(prefix="gaia-drill-") as root:
         peer = PeerProcess("n1", Path(root), (first, second))
-        restore_directory(file, peer.data_dir, "n1", peer.peer_address, None, passphrase)
+        found = restore_directory(file, peer.data_dir, "n1", peer.peer_address, None, passphrase)
         peer.spawn(["--peer", f"n1={peer.peer_address}"], peer_environment())
         try:
             _wait_for_writes(peer, began_s + START_TIMEOUT_S)
@@ -37,7 +40,7 @@ def run_drill(file: Path, passphrase: bytes) -> float:
                 raise StartupError(f"the restored peer did not stop cleanly: {_last_line(peer)}")
         finally:
             peer.kill()
-    return took_s
+    return found, took_s
 
 
 def _wait_for_writes(peer: Any, until_s: float) -> None:

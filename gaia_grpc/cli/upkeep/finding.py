@@ -7,8 +7,12 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """`text` says how it is or, unless `well`, what to do."""
+    """`text` says how it is or, unless `well`, what to do.
+
+    A `warning` deserves a look, but may be as intended: it is `well`, so the exit code stays 0.
+    """
 
     subject: str
     well: bool
     text: str
+    warning: bool = False

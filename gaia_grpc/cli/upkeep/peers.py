@@ -53,6 +53,12 @@ def _check_leader(answers: Answers, living: Living) -> Finding:
         names = ", ".join(sorted(lost))
         text = f"the leader does not reach {names}: check the network between the peers"
         return Finding("peers", False, text)
+    if all(len(answer.peers) == 1 and answer.engine != "jetstream" for answer in living):
+        text = (
+            "the cluster has a single peer, so its disk holds the only copy: add two more. If it "
+            "had more, this is another cluster: compare it with the backups"
+        )
+        return Finding("peers", True, text, warning=True)
     return Finding("peers", True, f"all {len(living)} answer, and the leader reaches them")
 
 

@@ -5,4 +5,5 @@ compacting.py   shortens it, but not for followers that still need it
 transfer.py     sends and receives snapshot files
 restoring.py    replaces the state by a snapshot's
 discarding.py   frees the replaced state without blocking the loop
+contents.py     tells what a snapshot holds, without building its state
 """

@@ -1,0 +1,120 @@
+"""A folder with backups of several clusters: what is deleted, and what is said about the rest."""
+
+from __future__ import annotations
+
+import tarfile
+from pathlib import Path
+
+import pytest
+from gaia.command.v1 import snapshot_pb2
+
+from gaia_grpc.cli.upkeep import backups, contents
+from gaia_grpc.node.snapshots.contents import count_contents
+from gaia_grpc.raft.types import Index, SnapshotMeta, Term
+from gaia_grpc.recovery import find_cluster_id, read_contents, save_backup, verify_backup
+from gaia_grpc.state.base.snapshot_codec import varint
+from gaia_grpc.storage.backup_file import read_backup, read_label, write_backup
+from tests.cli.conftest import Gaia
+
+META = SnapshotMeta(Index(1), Term(1), b"")
+NOON_MS = 1_788_264_000_000
+DAY_MS = 86_400_000
+
+
+def name(day: int) -> str:
+    return f"gaia-202601{day:02}T023000Z.backup"
+
+
+def snapshot(*records: dict) -> bytes:
+    encoded = [snapshot_pb2.SnapshotRecord(**each).SerializeToString() for each in records]
+    return b"".join(varint(len(each)) + each for each in encoded)
+
+
+@pytest.fixture
+def released(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A backup that release 0.1.0 wrote."""
+    path = tmp_path_factory.mktemp("released") / "school.backup"
+    with tarfile.open(Path(__file__).parents[1] / "compat/0.1.0/stored.tar.xz") as archive:
+        path.write_bytes(archive.extractfile(path.name).read())
+    return path
+
+
+@pytest.mark.slow
+def test_keep_deletes_the_backups_of_this_cluster_and_no_others(
+    gaia: Gaia, tmp_path: Path, released: Path
+) -> None:
+    old, new = tmp_path / "old.txt", tmp_path / "new.txt"
+    old.write_text("old")
+    new.write_text("new")
+    assert gaia("backup", str(tmp_path / name(1)))[0] == 0
+    assert gaia("backup", str(tmp_path / name(2)), "--passphrase-file", str(old))[0] == 0
+    content = list(read_backup(tmp_path / name(1)))
+    write_backup(tmp_path / name(3), META, content, passphrase=b"new")  # no label, as in 0.2.0
+    kept = [name(4), name(5), name(6), name(7), "mine.backup"]
+    write_backup(tmp_path / name(4), META, content, passphrase=b"old")
+    write_backup(tmp_path / name(5), META, [b""], passphrase=b"old", label=b"north")
+    (tmp_path / name(6)).write_bytes(released.read_bytes())
+    (tmp_path / name(7)).touch()
+    write_backup(tmp_path / "mine.backup", META, content)
+    code, _, noted = gaia("backup", str(tmp_path), "--keep", "1", "--passphrase-file", str(new))
+    assert (code, noted.count("deleted "), noted.count("students' data")) == (0, 3, 3)
+    left = {path.name for path in tmp_path.glob("*.backup")}
+    assert left > set(kept)
+    assert len(left) == len(kept) + 1
+
+
+@pytest.mark.slow
+def test_a_cluster_that_can_be_rolled_back_seals_without_a_label(
+    tmp_path: Path, released: Path
+) -> None:
+    found, path = verify_backup(released), tmp_path / name(1)
+    assert find_cluster_id(released) == found.cluster_id
+    save_backup(path, found.index, found.term, found.sha256, read_backup(released), b"secret")
+    assert read_label(path) == b""
+    assert (find_cluster_id(path), find_cluster_id(path, b"secret")) == (None, found.cluster_id)
+    assert (read_contents(path), read_contents(path, b"secret")) == (None, found.contents)
+    assert not found.contents.is_empty
+
+
+def test_the_cluster_is_read_from_the_start_and_damage_behind_it_is_a_warning(
+    tmp_path: Path,
+) -> None:
+    path = tmp_path / name(1)
+    large = snapshot({"header": {"cluster_id": "north"}}, {"task": {"payload": bytes(200_000)}})
+    write_backup(path, META, [large])
+    [whole] = backups.check_files(tmp_path, "north", b"")
+    assert (whole.warning, "1 task" in whole.text) == (False, True)
+    path.write_bytes(path.read_bytes()[:100_000])
+    assert find_cluster_id(path) == "north"
+    [cut] = backups.check_files(tmp_path, None, b"")
+    assert (cut.well, cut.warning, "block 1" in cut.text) == (True, True, True)
+
+
+def test_contents_count_each_thing_once_and_go_by_the_calendar() -> None:
+    def teacher(who: str, *ends_ms: int) -> dict:
+        tokens = [{"expire_ms": each} for each in ends_ms]
+        return {"principal": {"principal_id": who, "role": "ROLE_TEACHER", "credentials": tokens}}
+
+    log_ms = NOON_MS - 30 * DAY_MS
+    data = snapshot(
+        {"header": {"elapsed_ms": log_ms, "wall_ms": NOON_MS}},
+        {"classroom": {"classroom_id": "5b", "student_ids": ["ana"]}},
+        {"classroom": {"further_piece": True, "student_ids": ["ben"]}},
+        {"window": {"student_id": "ana"}},
+        {"window": {"student_id": "cem"}},
+        {"history": {"student_id": "dia"}},
+        {"alert": {"number": 1}},
+        teacher("kim", 0),
+        teacher("lee", log_ms + 1, log_ms + 2 * DAY_MS),
+        teacher("ended", log_ms + 1),
+        teacher("revoked"),
+    )
+    found = count_contents(data[at : at + 7] for at in range(0, len(data), 7))
+    assert contents.to_json(found) == {
+        "lastChangeTime": "2026-09-01T12:00:00Z",
+        "counts": {"classrooms": 1, "students": 4, "tasks": 0, "alerts": 1, "principals": 4},
+        "empty": False,
+    }
+    advice = contents.advise_after_restore(found, found.find_valid_tokens(NOON_MS + DAY_MS))
+    assert "2026-09-01 12:00:00" in advice
+    assert "teacher: kim, lee\n" in advice
