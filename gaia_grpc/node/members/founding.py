@@ -59,7 +59,9 @@ def check_first_start(config: PeerConfig) -> None:
     except OSError:
         return  # opening the directory names the cause
     if names.isdisjoint((DATABASE_NAME, MARK_NAME, SNAPSHOTS_NAME)):
-        join = "the join token of `gaia peers invite`" if config.secure else "--join"
+        join = "--join (GAIA_JOIN=true), then run `gaia peers add`"
+        if config.secure:
+            join = "the join token of `gaia peers invite`"
         raise StartupError(
             f"{config.data_dir}: holds no data. If the other peers run, remove this one with "
             f"`gaia peers remove` and start it with {join}. If all data is lost, run `gaia restore "
