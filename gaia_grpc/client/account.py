@@ -29,6 +29,8 @@ class Account:
         self.gaps = gaps.GapLedger()
         self.settled_batches = 0
         self.last_refusal = ""
+        self.held_because = ""
+        """The cluster's message, if the latest answer was that a batch may not be sent yet."""
         self._logged_reasons: set[str] = set()
         """Each reason is logged once: an app that repeats its mistake must not fill the log."""
         self._clock = clock
@@ -51,6 +53,11 @@ class Account:
             self.counters.dropped += given_up
             self.counters.spooled += self.counters.pending - given_up
             self.counters.pending = 0
+
+    @property
+    def gave_up(self) -> bool:
+        """Whether the buffer has ended with batches that nobody will send."""
+        return self._ended and not self._spooled and self.settled_batches < self.counters.batches
 
     def recovered(self, metrics: int) -> None:
         """Counts metrics that an earlier process left on disk."""
@@ -83,6 +90,7 @@ class Account:
 
     def held(self, reason: str, detail: str) -> None:
         with self.lock:
+            self.held_because = detail
             new_reasons = self._new_reason(reason, detail)
         for text in new_reasons:
             LOG.warning("metrics wait until they may be sent: %s", text)
@@ -102,6 +110,7 @@ class Account:
         now_ms = self._clock()
         with self.lock:
             self.settled_batches += 1
+            self.held_because = ""
             if not self._ended:
                 self.counters.pending -= metrics
             elif self._spooled:

@@ -13,6 +13,7 @@ from typing import Self
 
 from gaia.alert.v1 import alert_pb2
 
+from gaia_grpc.client.calls._arguments import Seconds, check_argument, checked_api, to_seconds
 from gaia_grpc.client.calls._text import clean_text
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
@@ -35,9 +36,9 @@ class AlertListener(Subscription[alert_pb2.AlertEvent]):
         *,
         after_sequence: int | None = None,
         cluster_id: str = "",
-        progress_interval: float = 5.0,
+        progress_interval: Seconds = 5.0,
         address: str | None = None,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> None:
         """Made by `client.alerts.listen(...)`.
 
@@ -51,6 +52,8 @@ class AlertListener(Subscription[alert_pb2.AlertEvent]):
             address: the peer to ask first.
             timeout: seconds without an answer from any peer before an error; None never gives up.
         """
+        check_argument("cluster_id", "str", cluster_id)
+        progress_interval = to_seconds(progress_interval)
         self._filter = alert_filter
         self._cursor = after_sequence
         self._cluster_id = cluster_id
@@ -95,7 +98,7 @@ class AlertListener(Subscription[alert_pb2.AlertEvent]):
             await self._receive(None)
         return self
 
-    async def next(self, timeout: float | None = None) -> alert_pb2.AlertEvent | None:
+    async def next(self, timeout: Seconds | None = None) -> alert_pb2.AlertEvent | None:
         """Returns the next event, or None if none arrived within `timeout` seconds.
 
         Raises:
@@ -104,7 +107,7 @@ class AlertListener(Subscription[alert_pb2.AlertEvent]):
             DomainError: the peer rejected the subscription.
         """
         loop_time = self._stream.time
-        deadline = None if timeout is None else loop_time() + timeout
+        deadline = None if timeout is None else loop_time() + to_seconds(timeout)
         while True:
             left = None if deadline is None else deadline - loop_time()
             if left is not None and left < 0:
@@ -130,6 +133,7 @@ class AlertListener(Subscription[alert_pb2.AlertEvent]):
         return await self.open()
 
 
+@checked_api
 class AlertsApi:
     """Calls of AlertService: alerts, and what teachers do about them."""
 
@@ -147,9 +151,9 @@ class AlertsApi:
         kind: alert_pb2.AlertKind.ValueType = alert_pb2.ALERT_KIND_UNSPECIFIED,
         after_sequence: int | None = None,
         cluster_id: str = "",
-        progress_interval: float = 5.0,
+        progress_interval: Seconds = 5.0,
         address: str | None = None,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> AlertListener:
         """Returns a listener for matching alert events; see `AlertListener`."""
         return AlertListener(
@@ -204,7 +208,7 @@ class AlertsApi:
         *,
         teacher_id: str,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> alert_pb2.AcknowledgeAlertResponse:
         """Records that a teacher saw the alert, and mutes it for 5 minutes."""
         return await self._connection.call(
@@ -220,9 +224,9 @@ class AlertsApi:
         alert_id: str,
         *,
         teacher_id: str,
-        seconds: float,
+        seconds: Seconds,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> alert_pb2.SnoozeAlertResponse:
         """Mutes an alert for at most a day. If it is still open then, teachers get it again."""
         return await self._connection.call(
@@ -243,7 +247,7 @@ class AlertsApi:
         teacher_id: str,
         note: str = "",
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> alert_pb2.ResolveAlertResponse:
         """Closes an alert."""
         return await self._connection.call(
@@ -268,7 +272,7 @@ class AlertsApi:
         app_name: str = "",
         timeline_id: str = "",
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> alert_pb2.RecordInterventionResponse:
         """Records a teacher's intervention. If it names an alert, that is acknowledged and muted.
 

@@ -93,7 +93,7 @@ class TaskHandler:
         try:
             return self.codec.encode(result)
         except Exception as error:
-            raise TypeError(f"the handler's codec does not take its result: {error}") from error
+            raise TypeError(f"the handler's codec can't encode its result: {error}") from error
 
     @property
     def is_async(self) -> bool:

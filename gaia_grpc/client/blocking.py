@@ -27,6 +27,7 @@ from gaia_grpc.client.blocking_handles import (
     BlockingLock,
     watching,
 )
+from gaia_grpc.client.calls._arguments import Seconds
 from gaia_grpc.client.cells.api import SchoolsApi
 from gaia_grpc.client.classrooms import ClassroomsApi
 from gaia_grpc.client.client import Client
@@ -90,16 +91,16 @@ class BlockingTasks(Facade[TasksApi]):
     policies = listing(TasksApi.policies)
 
     @overload
-    def result(self, task: TaskRef, *, timeout: float | None = None) -> bytes: ...
+    def result(self, task: TaskRef, *, timeout: Seconds | None = None) -> bytes: ...
 
     @overload
     def result(
-        self, task: TaskRef, *, codec: Codec[Result], timeout: float | None = None
+        self, task: TaskRef, *, codec: Codec[Result], timeout: Seconds | None = None
     ) -> Result: ...
 
     @functools.wraps(TasksApi.result)
     def result(
-        self, task: TaskRef, *, codec: Codec[Any] = BYTES, timeout: float | None = None
+        self, task: TaskRef, *, codec: Codec[Any] = BYTES, timeout: Seconds | None = None
     ) -> Any:
         """See `TasksApi.result`."""
         return self._portal.run(self._inner.result(task, codec=codec, timeout=timeout))
@@ -206,14 +207,14 @@ class BlockingWorker(Closing[Worker]):
 
     @overload
     def task(
-        self, *task_types: str, codec: Codec[Any] = BYTES, timeout: float | None = None
+        self, *task_types: str, codec: Codec[Any] = BYTES, timeout: Seconds | None = None
     ) -> Callable[[AnyHandler], AnyHandler]: ...
 
     @overload
     def task(self, function: AnyHandler, /) -> AnyHandler: ...
 
     def task(
-        self, *task_types: Any, codec: Codec[Any] = BYTES, timeout: float | None = None
+        self, *task_types: Any, codec: Codec[Any] = BYTES, timeout: Seconds | None = None
     ) -> Any:
         """See `Worker.task`."""
         return self._inner.task(*task_types, codec=codec, timeout=timeout)

@@ -13,6 +13,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client.alerts import AlertListener
 from gaia_grpc.client.buffer import MetricsBuffer
+from gaia_grpc.client.calls._arguments import Seconds
 from gaia_grpc.client.counters import MetricsCounters
 from gaia_grpc.client.locks import HeldLock
 from gaia_grpc.client.portal import Closing, Facade, Items, Portal, blocking, direct, plain, wrapped
@@ -29,6 +30,7 @@ class BlockingBuffer(Closing[MetricsBuffer]):
     """See `MetricsBuffer`. Any thread may call `record`; it does not wait for the loop."""
 
     record = direct(MetricsBuffer.record)
+    answer = direct(MetricsBuffer.answer)
     tick = direct(MetricsBuffer.tick)
     seal = direct(MetricsBuffer.seal)
     now_ms = direct(MetricsBuffer.now_ms)
@@ -49,7 +51,7 @@ class BlockingBuffer(Closing[MetricsBuffer]):
         """Why the cluster rejected the latest batch or metric; empty if it rejected none."""
         return self._inner.last_refusal
 
-    def close(self, timeout: float | None = None) -> None:
+    def close(self, timeout: Seconds | None = None) -> None:
         """See `MetricsBuffer.close`."""
         self._portal.run(self._inner.close(timeout))
 
@@ -108,7 +110,7 @@ class BlockingWatch(Items[Change]):
         super().__init__(portal, inner)
         self._watch = inner
 
-    def next(self, timeout: float | None = None) -> Change | None:
+    def next(self, timeout: Seconds | None = None) -> Change | None:
         """Returns the next message, or None if none arrived within `timeout` seconds."""
         return self._portal.run(self._watch.next(timeout))
 

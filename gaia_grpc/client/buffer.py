@@ -24,12 +24,15 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import gaps
 from gaia_grpc.client.account import Account
+from gaia_grpc.client.calls._answers import RIGHT, WRONG, Answers, answer_kind
+from gaia_grpc.client.calls._arguments import Seconds, check_argument, to_seconds
+from gaia_grpc.client.calls._text import counted
 from gaia_grpc.client.clock import Clock, wall_clock_ms
 from gaia_grpc.client.counters import MetricsCounters
 from gaia_grpc.client.process.home import require_home
 from gaia_grpc.client.publisher import MetricsPublisher
 from gaia_grpc.client.source import SealedBatch, Source
-from gaia_grpc.errors import GaiaError, UnavailableError
+from gaia_grpc.errors import GaiaError, InvalidArgumentError, UnavailableError
 
 FLUSH_SIZE = 100
 FLUSH_INTERVAL_S = 1.0
@@ -57,7 +60,7 @@ class MetricsBuffer:
         timeline_id: str = "",
         clock: Clock = wall_clock_ms,
         flush_size: int = FLUSH_SIZE,
-        flush_interval: float = FLUSH_INTERVAL_S,
+        flush_interval: Seconds = FLUSH_INTERVAL_S,
         max_pending: int = MAX_PENDING,
         urgent_types: frozenset[str] = URGENT_TYPES,
         on_close: Callable[[MetricsBuffer], None] | None = None,
@@ -76,7 +79,7 @@ class MetricsBuffer:
         )
         self._clock = clock
         self._flush_size = flush_size
-        self._flush_interval = flush_interval
+        self._flush_interval = to_seconds(flush_interval)
         self._max_pending = max_pending
         self._urgent_types = urgent_types
         self._timer: asyncio.TimerHandle | None = None
@@ -88,6 +91,7 @@ class MetricsBuffer:
         self._opened_at_s = 0.0
         self._complete: list[Ripe] = []
         self._gaps = self._account.gaps
+        self._answers = Answers(app_name)
         self._unsealed = 0
         self._advance_requested = False
         self._closed = False
@@ -119,23 +123,45 @@ class MetricsBuffer:
 
         Args:
             metric_type: name of the measurement.
-            value: its value.
+            value: its value; for events such as `correct` and `error` their number. `correct` with
+                False is recorded as one `error`.
             event_time_ms: its time by the buffer's clock; None is now.
 
         Raises:
+            InvalidArgumentError: an argument has a wrong type.
             UnavailableError: the buffer is closed, or its loop has ended.
             FailedPreconditionError: the process was forked after the buffer was made.
         """
+        return self._record(metric_type, value, event_time_ms, adjust=True)
+
+    def answer(self, correct: bool, event_time_ms: int | None = None) -> bool:
+        """Records one answer of the student, as `correct` or as `error`; see `record`."""
+        if correct not in (True, False):  # "false" would be right, and None wrong
+            raise InvalidArgumentError(f"correct must be True or False, not {correct!r}")
+        return self._record(RIGHT if correct else WRONG, 1.0, event_time_ms, adjust=False)
+
+    def _record(
+        self, metric_type: str, value: float, event_time_ms: int | None, *, adjust: bool
+    ) -> bool:
         require_home(self._loop)
         now_ms = self._clock()
-        metric = metrics_pb2.Metric(
-            metric_type=metric_type,
-            value=value,
-            event_time_ms=now_ms if event_time_ms is None else event_time_ms,
-        )
+        try:
+            metric = metrics_pb2.Metric(
+                metric_type=metric_type,
+                value=value,
+                event_time_ms=now_ms if event_time_ms is None else event_time_ms,
+            )
+        except (TypeError, ValueError):
+            check_argument("metric_type", "str", metric_type)
+            check_argument("value", "float", value)
+            check_argument("event_time_ms", "int", event_time_ms)
+            raise
+        kind = answer_kind(metric.metric_type) if adjust else ""
         with self._lock:
             if self._closed:
                 raise UnavailableError("the metrics buffer is closed")
+            if kind:
+                self._answers.adjust(metric, kind, value)
             self._complete_if_old(now_ms)
             taken = self._has_room()
             self._counters.recorded += 1
@@ -143,11 +169,13 @@ class MetricsBuffer:
                 self._take(metric, now_ms)
             else:
                 self._counters.dropped += 1
-                self._gaps.add(metric_type, metric.event_time_ms, gaps.BUFFER_FULL)
+                self._gaps.add(metric.metric_type, metric.event_time_ms, gaps.BUFFER_FULL)
             wake = not self._advance_requested and (
                 bool(self._complete) or (taken and len(self._open) == 1)
             )
             self._advance_requested |= wake
+        if kind:
+            self._answers.warn_of_zeros(least=2)  # after the first, the other kind may follow
         if wake:
             self._wake()
         return taken
@@ -236,27 +264,35 @@ class MetricsBuffer:
         self._timer = None
         self.seal()
 
-    async def flush(self, timeout: float = 30.0) -> None:
+    async def flush(self, timeout: Seconds = 30.0) -> None:
         """Sends all buffered metrics and waits until everything recorded so far has an outcome.
 
         Raises:
             UnavailableError: some have none within `timeout` seconds. Nothing is lost: the buffer
-                keeps these batches and sends them again.
+                keeps these batches and sends them again, unless it is closed and has no spool.
         """
+        if self._account.gave_up:
+            raise UnavailableError("the buffer is closed, and dropped what it had not delivered")
+        if undelivered := await self._deliver(to_seconds(timeout)):
+            raise UnavailableError(f"{undelivered}; kept for another try")
+
+    async def _deliver(self, timeout_s: float) -> str:
+        """Flushes; returns how many metrics have no outcome in time and why, or "" if all have."""
         self.seal()
         target = self._counters.batches
         try:
-            async with asyncio.timeout(timeout):
+            async with asyncio.timeout(timeout_s):
                 while self._account.settled_batches < target:
                     await self._publisher.wait_call()
-        except TimeoutError as error:
+        except TimeoutError:
             counts, last = self.counters, self._publisher.last_error
-            raise UnavailableError(
-                f"{counts.pending + counts.spooled} metrics not delivered within {timeout:g} s; "
-                f"kept for another try ({last.message if last else 'no answer yet'})"
-            ) from error
+            # The publisher's last error may be about another buffer.
+            cause = self._account.held_because or (last.message if last else "no answer yet")
+            metrics = counted(counts.pending + counts.spooled, "metric")
+            return f"{metrics} not delivered within {timeout_s:g} s ({cause})"
+        return ""
 
-    async def close(self, timeout: float | None = None) -> None:
+    async def close(self, timeout: Seconds | None = None) -> None:
         """Flushes for at most `timeout` seconds (by default 30, or 2 with a spool), then ends.
 
         The rest counts as dropped, or stays in the spool for the next start.
@@ -264,18 +300,20 @@ class MetricsBuffer:
         Raises:
             UnavailableError: metrics were dropped.
         """
+        timeout = to_seconds(timeout)
         with self._lock:
             if self._closed:
                 return
             self._closed = True
+        self._answers.warn_of_zeros(least=1)
         spooled = self._source.spool is not None
         if timeout is None:
             timeout = SPOOLED_CLOSE_TIMEOUT_S if spooled else CLOSE_TIMEOUT_S
         try:
-            await self.flush(timeout)
-        except UnavailableError:
-            if not spooled:
-                raise
+            if (undelivered := await self._deliver(timeout)) and not spooled:
+                raise UnavailableError(
+                    f"{undelivered}; dropped, because the buffer closes and has no spool"
+                )
         finally:
             if self._timer is not None:
                 self._timer.cancel()

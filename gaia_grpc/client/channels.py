@@ -27,7 +27,7 @@ Status = cluster_pb2.GetStatusResponse
 CHECK_TIMEOUT_S = 5.0
 """Time for a new connection and its first answer, also on a slow line."""
 CHECK_WAIT_S = 1.0
-"""A call waits so long for a check, and then tries another peer. The check goes on."""
+"""A call waits this long for a check, and then tries another peer. The check goes on."""
 GIVEN_TIMEOUT_S = 0.25
 """A given peer that does not answer in this time counts with its last answer."""
 
@@ -36,9 +36,9 @@ class PeerSet:
     """The known peers, in the order of discovery."""
 
     SUSPECT_S = 1.0
-    """A peer that did not answer is not asked for so long, if there is another one."""
+    """A peer that did not answer is not asked for this long, if there is another one."""
     RECHECK_S = 10.0
-    """A leader whose address failed the check is not checked for so long, as others forward."""
+    """A leader whose address failed the check is not checked for this long, as others forward."""
 
     def __init__(self, addresses: Iterable[str], credentials: Credentials | None = None) -> None:
         self._credentials = credentials

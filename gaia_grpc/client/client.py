@@ -8,6 +8,13 @@ from types import TracebackType
 from typing import Any, Self
 
 from gaia_grpc.client.alerts import AlertsApi
+from gaia_grpc.client.calls._arguments import (
+    Seconds,
+    check_argument,
+    checked_api,
+    names_bad_arguments,
+    to_seconds,
+)
 from gaia_grpc.client.cells.api import SchoolsApi
 from gaia_grpc.client.classrooms import ClassroomsApi
 from gaia_grpc.client.clock import Clock
@@ -23,16 +30,18 @@ from gaia_grpc.errors import GaiaError
 
 CONNECT_TIMEOUT_S = 10.0
 
+checked_api(ClassroomsApi)
+
 
 class Client:
     """A client of one cluster. Use `Client.connect`."""
 
     def __init__(
-        self, connection: Connection, *, connect_timeout: float, clock: Clock | None
+        self, connection: Connection, *, connect_timeout: Seconds, clock: Clock | None
     ) -> None:
         """Use `Client.connect`."""
         self.connection = connection
-        self._connect_timeout = connect_timeout
+        self._connect_timeout = to_seconds(connect_timeout)
         self.sessions = SessionsApi(connection)
         self.tasks = TasksApi(connection)
         self.locks = LocksApi(connection)
@@ -43,6 +52,7 @@ class Client:
         self.cluster = ClusterApi(connection)
 
     @classmethod
+    @names_bad_arguments
     def connect(
         cls,
         targets: str | Iterable[str] | None = None,
@@ -50,9 +60,9 @@ class Client:
         credentials: str | os.PathLike[str] | None = None,
         school: str | None = None,
         client_id: str | None = None,
-        timeout: float = DEFAULT_TIMEOUT_S,
-        attempt_timeout: float = DEFAULT_ATTEMPT_TIMEOUT_S,
-        connect_timeout: float = CONNECT_TIMEOUT_S,
+        timeout: Seconds = DEFAULT_TIMEOUT_S,
+        attempt_timeout: Seconds = DEFAULT_ATTEMPT_TIMEOUT_S,
+        connect_timeout: Seconds = CONNECT_TIMEOUT_S,
         clock: Clock | None = None,
     ) -> Client:
         """Returns a client; `async with` or `await` connects it.
@@ -80,6 +90,8 @@ class Client:
             UnavailableError: no peer answers; raised by `async with` and `await`.
             WrongCellError: no cell serves the school; raised by them too.
         """
+        # It travels in a header, so it would fail only at the first call.
+        check_argument("client_id", "str", client_id or None)
         found = find_credentials(credentials)
         if targets is None:
             targets = os.environ.get("GAIA_CLUSTER") or (found.addresses if found else ())
@@ -130,8 +142,8 @@ class Client:
         method: UnaryMethod[Request, Response],
         request: Request,
         *,
-        timeout: float | None = None,
-        attempt_timeout: float | None = None,
+        timeout: Seconds | None = None,
+        attempt_timeout: Seconds | None = None,
         before_attempt: Callable[[Request], None] | None = None,
     ) -> Response:
         """Calls any unary RPC, with redirects and retries; see `Connection.call`."""

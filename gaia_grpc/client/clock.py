@@ -21,7 +21,7 @@ class SteadyClock:
 
     The cluster chooses the window of a live metric by its age, `sent_at_ms` minus `event_time_ms`.
     If the clock were set between the two (a tablet reaches its time server), a new metric would
-    look an hour old, or lie in the future.
+    look an hour old, or be in the future.
     """
 
     def __init__(

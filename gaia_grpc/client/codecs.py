@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any, Protocol, TypeVar
 
+from gaia_grpc.client.calls._text import counted
 from gaia_grpc.errors import InvalidArgumentError, UndecodableError
 
 Value = TypeVar("Value")
@@ -47,7 +48,7 @@ class _Json:
             )
             return text.encode()
         except (TypeError, ValueError, RecursionError) as error:
-            raise InvalidArgumentError(f"this has no JSON: {error}") from error
+            raise InvalidArgumentError(f"the value can't be encoded as JSON: {error}") from error
 
     def decode(self, data: bytes, /) -> Any:
         if not data:
@@ -55,7 +56,9 @@ class _Json:
         try:
             return json.loads(data)
         except (ValueError, RecursionError) as error:
-            raise UndecodableError(f"{len(data)} bytes are no JSON: {error}") from error
+            raise UndecodableError(
+                f"not valid JSON ({counted(len(data), 'byte')}): {error}"
+            ) from error
 
 
 BYTES: Codec[bytes] = _Bytes()

@@ -19,6 +19,7 @@ import grpc
 from gaia.cluster.v1 import cluster_pb2
 from google.protobuf.message import Message
 
+from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.calls.groups import METHODS
 from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.peer import Peer
@@ -48,7 +49,7 @@ MIN_RETRY_S = 0.25
 """With less time than this left, a call is not repeated. A peer reserves 100 ms for its answer, so
 the attempt would only turn "definitely not applied" into an unknown outcome."""
 LEADER_WAIT_S = 0.3
-"""A new client waits so long for the leader; meanwhile and after that, other peers forward."""
+"""A new client waits this long for the leader; meanwhile and after that, other peers forward."""
 READ_PREFIXES = ("Get", "List", "Score", "Explain", "Find", "Watch")
 
 
@@ -75,15 +76,15 @@ class Connection:
         targets: str | Iterable[str],
         *,
         client_id: str | None = None,
-        timeout: float = DEFAULT_TIMEOUT_S,
-        attempt_timeout: float = DEFAULT_ATTEMPT_TIMEOUT_S,
+        timeout: Seconds = DEFAULT_TIMEOUT_S,
+        attempt_timeout: Seconds = DEFAULT_ATTEMPT_TIMEOUT_S,
         draw: Callable[[], float] = random.random,
         credentials: Credentials | None = None,
     ) -> None:
         """Does no I/O; channels connect on first use. Times are in seconds."""
         self.client_id = client_id or f"client-{uuid.uuid4().hex}"
-        self.timeout = timeout
-        self.attempt_timeout = attempt_timeout
+        self.timeout = to_seconds(timeout)
+        self.attempt_timeout = to_seconds(attempt_timeout)
         self.draw = draw
         self.seeds = parse_targets(targets)
         self._credentials = credentials
@@ -105,8 +106,8 @@ class Connection:
     def with_token(self, token: str) -> Connection:
         """Returns a connection over the same channels whose calls have another token.
 
-        A program that serves several people calls for each with the own token. Close only the first
-        connection.
+        A program that serves several people calls for each with their own token. Close only the
+        first connection.
         """
         others = [each for each in self.metadata if each[0] != HEADER]
         return self.with_metadata((*others, (HEADER, f"Bearer {token}")))
@@ -197,8 +198,8 @@ class Connection:
         method: UnaryMethod[Request, Response],
         request: Request,
         *,
-        timeout: float | None = None,
-        attempt_timeout: float | None = None,
+        timeout: Seconds | None = None,
+        attempt_timeout: Seconds | None = None,
         before_attempt: Callable[[Request], None] | None = None,
     ) -> Response:
         """Performs one unary call at any peer that can answer it.
@@ -215,8 +216,8 @@ class Connection:
             UnavailableError, OverloadedError: the request was not applied.
             OutcomeUnknownError: it may have been applied; repeat it with the same request_id.
         """
-        total = min(self.timeout if timeout is None else timeout, MAX_TIMEOUT_S)
-        each = self.attempt_timeout if attempt_timeout is None else attempt_timeout
+        total = min(self.timeout if timeout is None else to_seconds(timeout), MAX_TIMEOUT_S)
+        each = self.attempt_timeout if attempt_timeout is None else to_seconds(attempt_timeout)
         given_up: list[grpc.aio.Call] = []
         try:
             return await self._perform(method, request, total, each, before_attempt, given_up)

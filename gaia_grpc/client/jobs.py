@@ -8,6 +8,7 @@ from typing import Any, TypeAlias
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client.calls._arguments import Seconds, names_bad_arguments, to_seconds
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.held_claim import HeldClaim
 from gaia_grpc.errors import FailedPreconditionError, InvalidArgumentError
@@ -33,11 +34,13 @@ class Retry(Exception):  # noqa: N818 - as above
     A handler that knows better says so: `Retry("busy", after=30)`.
     """
 
+    @names_bad_arguments
     def __init__(
-        self, *arguments: object, after: float | None = None, error_type: str = ""
+        self, *arguments: object, after: Seconds | None = None, error_type: str = ""
     ) -> None:
         """`after` is the wait in seconds, at most 30 days; for `error_type` see `Fail`."""
         super().__init__(*arguments)
+        after = to_seconds(after)
         if after is not None and not 0 <= after <= MAX_RETRY_DELAY_S:
             raise InvalidArgumentError(f"after is not within 0 to 30 days: {after:g} s")
         self.after = after
@@ -142,6 +145,7 @@ class JobView:
         """Raises `StaleClaimError` if the claim is lost."""
         self._claim.raise_if_lost()
 
+    @names_bad_arguments
     def progress(self, fraction: float) -> None:
         """Reports the progress, 0 to 1. The cluster gets it within about a second."""
         self._claim.set_progress(fraction)
@@ -150,6 +154,7 @@ class JobView:
 class Job(JobView):
     """The job of an `async` handler."""
 
+    @names_bad_arguments
     async def checkpoint(self, data: bytes, *, progress: float | None = None) -> None:
         """Stores `data` (at most 1 MiB) for the next attempt, and renews the claim.
 
@@ -166,6 +171,7 @@ class Job(JobView):
 class BlockingJob(JobView):
     """The job of a plain function, which runs in a thread."""
 
+    @names_bad_arguments
     def checkpoint(self, data: bytes, *, progress: float | None = None) -> None:
         """See `Job.checkpoint`. Blocks until the data is stored."""
         self.raise_if_lost()
@@ -174,9 +180,9 @@ class BlockingJob(JobView):
         storing = self._claim.extend(data, timeout=CHECKPOINT_TIMEOUT_S)
         asyncio.run_coroutine_threadsafe(storing, self._claim.loop).result()
 
-    def wait(self, seconds: float) -> bool:
+    def wait(self, seconds: Seconds) -> bool:
         """Sleeps until the time is over or the claim is lost; returns whether it is lost."""
-        return self._claim.lost.wait(seconds)
+        return self._claim.lost.wait(to_seconds(seconds))
 
 
 AnyJob: TypeAlias = Job | BlockingJob

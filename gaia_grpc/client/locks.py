@@ -13,6 +13,7 @@ from typing import Self
 
 from gaia.lock.v1 import lock_pb2
 
+from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency, duration
@@ -33,6 +34,7 @@ RETRY_PAUSE_S = 0.1
 MIN_RELEASE_S = 1.0
 
 
+@checked_api
 class LocksApi:
     """Calls of LockService. `hold` does all that a lock needs; the others are single calls."""
 
@@ -44,8 +46,8 @@ class LocksApi:
         name: str,
         *,
         owner: str,
-        lease: float | None = None,
-        wait: float | None = 0.0,
+        lease: Seconds | None = None,
+        wait: Seconds | None = 0.0,
     ) -> HeldLock:
         """Returns a lock that is held during an `async with` block.
 
@@ -54,7 +56,7 @@ class LocksApi:
 
         Args:
             name: the lock.
-            owner: name of the owner, for people and error messages. It is no identity: a second
+            owner: name of the owner, for people and error messages. It is not an identity: a second
                 `hold` with the same owner has to wait too.
             lease: seconds after which the lock is free if this process dies; by default the
                 setting lock.lease (30 s). The SDK renews it three times in that time.
@@ -72,12 +74,13 @@ class LocksApi:
         name: str,
         *,
         owner: str,
-        lease: float | None = None,
-        wait: float = 0.0,
+        lease: Seconds | None = None,
+        wait: Seconds = 0.0,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> lock_pb2.AcquireLockResponse:
         """Tries for `wait` seconds (at most 60) to get a lock; the answer has `acquired`."""
+        wait, timeout = to_seconds(wait), to_seconds(timeout)
         request = lock_pb2.AcquireLockRequest(
             name=name,
             holder=owner,
@@ -93,7 +96,7 @@ class LocksApi:
         )
 
     async def renew(
-        self, lock: lock_pb2.Lock, *, lease: float | None = None, timeout: float | None = None
+        self, lock: lock_pb2.Lock, *, lease: Seconds | None = None, timeout: Seconds | None = None
     ) -> lock_pb2.RenewLockResponse:
         """Renews the lease; raises `StaleLockError` if the lock is no longer held."""
         request = lock_pb2.RenewLockRequest(
@@ -107,7 +110,7 @@ class LocksApi:
         )
 
     async def release(
-        self, lock: lock_pb2.Lock, *, request_id: str = "", timeout: float | None = None
+        self, lock: lock_pb2.Lock, *, request_id: str = "", timeout: Seconds | None = None
     ) -> lock_pb2.ReleaseLockResponse:
         """Releases a lock; raises `StaleLockError` if it is no longer held."""
         request = lock_pb2.ReleaseLockRequest(
@@ -121,7 +124,7 @@ class LocksApi:
         )
 
     async def get(
-        self, name: str, *, consistency: Consistency = LINEARIZABLE, timeout: float | None = None
+        self, name: str, *, consistency: Consistency = LINEARIZABLE, timeout: Seconds | None = None
     ) -> lock_pb2.GetLockResponse:
         """Reads one lock. Its `holder` is empty if it is free."""
         return await self._connection.call(
@@ -159,8 +162,8 @@ class HeldLock:
         name: str,
         *,
         owner: str,
-        lease: float | None,
-        wait: float | None,
+        lease: Seconds | None,
+        wait: Seconds | None,
     ) -> None:
         """Use `LocksApi.hold`."""
         self.name = name
@@ -171,8 +174,8 @@ class HeldLock:
         """The latest error of a renewal or of the release."""
         self._connection = self._granting = connection
         self._api = api
-        self._lease = lease
-        self._wait = wait
+        self._lease = to_seconds(lease)
+        self._wait = to_seconds(wait)
         self._lock: lock_pb2.Lock | None = None
         self._held_until_s = 0.0
         self._renewal: asyncio.Task[None] | None = None

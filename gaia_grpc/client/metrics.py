@@ -16,6 +16,7 @@ from gaia_grpc.client.buffer import (
     URGENT_TYPES,
     MetricsBuffer,
 )
+from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.clock import Clock, SteadyClock
 from gaia_grpc.client.connection import Connection
@@ -43,12 +44,13 @@ class BufferOptions(TypedDict, total=False):
     timeline_id: str
     clock: Clock | None
     flush_size: int
-    flush_interval: float
+    flush_interval: Seconds
     max_pending: int
     urgent_types: frozenset[str]
     spool: Spool | None
 
 
+@checked_api
 class MetricsApi:
     """Calls of MetricsService, buffers and spools."""
 
@@ -83,7 +85,7 @@ class MetricsApi:
         timeline_id: str = "",
         clock: Clock | None = None,
         flush_size: int = FLUSH_SIZE,
-        flush_interval: float = FLUSH_INTERVAL_S,
+        flush_interval: Seconds = FLUSH_INTERVAL_S,
         max_pending: int = MAX_PENDING,
         urgent_types: frozenset[str] = URGENT_TYPES,
         spool: Spool | None = None,
@@ -101,7 +103,7 @@ class MetricsApi:
             clock: returns milliseconds, for a timeline its simulated time.
             flush_size: number of metrics that seals a batch.
             flush_interval: seconds after which a batch is sealed.
-            max_pending: the buffer drops new metrics while so many have no outcome.
+            max_pending: the buffer drops new metrics while this many have no outcome.
             urgent_types: metric types that seal their batch at once.
             spool: keeps batches on disk until they have an outcome, and sets the source.
 
@@ -267,7 +269,7 @@ class MetricsApi:
         return spool
 
     async def publish(
-        self, batches: Iterable[metrics_pb2.MetricBatch], *, timeout: float | None = None
+        self, batches: Iterable[metrics_pb2.MetricBatch], *, timeout: Seconds | None = None
     ) -> metrics_pb2.PublishMetricsResponse:
         """Publishes batches as they are. Source, epoch and sequence make a repeat safe."""
         return await self._connection.call(
@@ -284,7 +286,7 @@ class MetricsApi:
         timeline_id: str = "",
         at_ms: int = 0,
         consistency: Consistency = LINEARIZABLE,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> metrics_pb2.GetAggregateResponse:
         """Reads the rolling window of one student in one app."""
         return await self._connection.call(
@@ -346,7 +348,7 @@ class MetricsApi:
         classroom_id: str,
         *,
         timeline_id: str = "",
-        interval: float = 5.0,
+        interval: Seconds = 5.0,
         with_answers: bool = False,
         address: str | None = None,
     ) -> AsyncGenerator[metrics_pb2.WatchClassroomResponse, None]:
@@ -354,6 +356,7 @@ class MetricsApi:
 
         With `with_answers` each window also has its answers over time.
         """
+        interval = to_seconds(interval)
         return watch(
             self._connection,
             lambda peer: peer.metrics.WatchClassroom,

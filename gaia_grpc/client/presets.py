@@ -5,20 +5,22 @@
         app.error()
         app.words_per_minute(62)
 
-Each method records one metric of its own name and returns at once. Any thread may call it. The
-detector reads the events (`EVENTS`) only. The five figures of each app (`FIGURES`) are for the
-teacher's board, so an app may send both and nothing counts twice. Metrics never say which text or
-notes a student typed, read or played: `keypress` has no argument.
+Each method but `answer` records one metric of its own name. It returns at once, and any thread may
+call it. The detector reads the events (`EVENTS`) only. The five figures of each app (`FIGURES`) are
+for the teacher's board, so an app may send both and nothing counts twice. Metrics never say which
+text or notes a student typed, read or played: `keypress` has no argument.
 """
 
 from __future__ import annotations
 
 from collections.abc import Coroutine
+from datetime import timedelta
 from types import TracebackType
 from typing import Any, ClassVar, Generic, Self, TypeVar, overload
 
 from gaia_grpc.client.blocking_handles import BlockingBuffer
 from gaia_grpc.client.buffer import MetricsBuffer
+from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.counters import MetricsCounters
 
 Buffer = TypeVar("Buffer", MetricsBuffer, BlockingBuffer)
@@ -53,6 +55,10 @@ class App(Generic[Buffer]):
         """Records any other metric; see `MetricsBuffer.record`."""
         return self.buffer.record(metric_type, value, event_time_ms)
 
+    def answer(self, correct: bool, event_time_ms: int | None = None) -> bool:
+        """The student gave an answer; records `correct` or `error`."""
+        return self.buffer.answer(correct, event_time_ms)
+
     def correct(self) -> bool:
         """An answer, word or note was right."""
         return self.record("correct")
@@ -69,16 +75,18 @@ class App(Generic[Buffer]):
         """The student asked for help; sent at once."""
         return self.record("help")
 
-    def hesitation(self, seconds: float) -> bool:
+    def hesitation(self, seconds: Seconds) -> bool:
         """A pause within the work has ended; sent at once."""
-        return self.record("hesitation", seconds)
+        return self.record("hesitation", to_seconds(seconds))
 
-    def idle(self, seconds: float) -> bool:
+    def idle(self, seconds: Seconds) -> bool:
         """The student did nothing for this time."""
-        return self.record("idle", seconds)
+        return self.record("idle", to_seconds(seconds))
 
-    def response_time(self, milliseconds: float) -> bool:
+    def response_time(self, milliseconds: float | timedelta) -> bool:
         """Time from the question to the answer."""
+        if isinstance(milliseconds, timedelta):
+            milliseconds = milliseconds.total_seconds() * 1000
         return self.record("response_time", milliseconds)
 
     def attempts(self, count: float) -> bool:
@@ -99,20 +107,20 @@ class App(Generic[Buffer]):
         return self.buffer.counters
 
     @overload
-    def flush(self: App[MetricsBuffer], timeout: float = 30.0) -> Coroutine[Any, Any, None]: ...
+    def flush(self: App[MetricsBuffer], timeout: Seconds = 30.0) -> Coroutine[Any, Any, None]: ...
     @overload
-    def flush(self: App[BlockingBuffer], timeout: float = 30.0) -> None: ...
-    def flush(self, timeout: float = 30.0) -> Coroutine[Any, Any, None] | None:
+    def flush(self: App[BlockingBuffer], timeout: Seconds = 30.0) -> None: ...
+    def flush(self, timeout: Seconds = 30.0) -> Coroutine[Any, Any, None] | None:
         """See `MetricsBuffer.flush`."""
         return self.buffer.flush(timeout)
 
     @overload
     def close(
-        self: App[MetricsBuffer], timeout: float | None = None
+        self: App[MetricsBuffer], timeout: Seconds | None = None
     ) -> Coroutine[Any, Any, None]: ...
     @overload
-    def close(self: App[BlockingBuffer], timeout: float | None = None) -> None: ...
-    def close(self, timeout: float | None = None) -> Coroutine[Any, Any, None] | None:
+    def close(self: App[BlockingBuffer], timeout: Seconds | None = None) -> None: ...
+    def close(self, timeout: Seconds | None = None) -> Coroutine[Any, Any, None] | None:
         """See `MetricsBuffer.close`."""
         return self.buffer.close(timeout)  # type: ignore[func-returns-value]  # None if blocking
 
@@ -174,9 +182,9 @@ class TypingApp(App[Buffer]):
         """Corrections in the exercise so far."""
         return self.record("correction_count", value)
 
-    def session_duration(self, seconds: float) -> bool:
+    def session_duration(self, seconds: Seconds) -> bool:
         """Duration of the exercise so far."""
-        return self.record("session_duration", seconds)
+        return self.record("session_duration", to_seconds(seconds))
 
 
 class MathApp(App[Buffer]):
@@ -202,9 +210,9 @@ class MathApp(App[Buffer]):
         """Percentage of correct answers, 0 to 100."""
         return self.record("accuracy_percentage", value)
 
-    def time_per_problem(self, seconds: float) -> bool:
+    def time_per_problem(self, seconds: Seconds) -> bool:
         """Time for one problem."""
-        return self.record("time_per_problem", seconds)
+        return self.record("time_per_problem", to_seconds(seconds))
 
     def difficulty_level(self, value: float) -> bool:
         """Level of the problem, on the app's scale."""
@@ -234,9 +242,9 @@ class ReadingApp(App[Buffer]):
         """Score of the questions on the text, 0 to 100."""
         return self.record("comprehension_score", value)
 
-    def focus_time(self, seconds: float) -> bool:
+    def focus_time(self, seconds: Seconds) -> bool:
         """Time with the text in the foreground."""
-        return self.record("focus_time", seconds)
+        return self.record("focus_time", to_seconds(seconds))
 
     def page_completion_rate(self, value: float) -> bool:
         """Percentage of the page that was read, 0 to 100."""

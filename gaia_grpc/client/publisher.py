@@ -4,8 +4,8 @@ A source (one installation of an app) numbers its batches; several buffers may s
 them in order, in one call at a time, and many sources share a call. If a batch was not delivered,
 the source sends it again with the same sequence until it arrives. The cluster counts it only once.
 
-A secure cluster may refuse a sender whose rights come later, like an app whose pupil is missing in
-the roster. Nothing is lost then: such batches wait, and others pass them.
+A secure cluster may refuse a sender whose rights come later, like an app whose student is missing
+in the roster. Nothing is lost then: such batches wait, and others pass them.
 """
 
 from __future__ import annotations
@@ -196,7 +196,7 @@ class MetricsPublisher:
             self._call_failed(taken, batches, error)
             return
         if len(response.results) != len(batches):
-            self._retry_later(taken, GaiaError("the answer has another number of results"))
+            self._retry_later(taken, GaiaError("the answer has a wrong number of results"))
             return
         self.last_error = None
         results = iter(response.results)

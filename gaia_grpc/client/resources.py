@@ -16,6 +16,8 @@ from gaia.common.v1 import common_pb2
 from gaia.session.v1 import session_pb2
 from google.protobuf.duration_pb2 import Duration
 
+from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
+from gaia_grpc.client.calls._responses import offer_id
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
 from gaia_grpc.client.peer import Peer
@@ -28,18 +30,20 @@ Consistency: TypeAlias = "common_pb2.Consistency.ValueType"
 LINEARIZABLE = common_pb2.CONSISTENCY_LINEARIZABLE
 LOCAL = common_pb2.CONSISTENCY_LOCAL
 
+offer_id("session", session_pb2.RegisterSessionResponse, session_pb2.GetSessionResponse)
 
-def duration(seconds: float) -> Duration:
+
+def duration(seconds: Seconds) -> Duration:
     """Returns seconds as a protobuf Duration, rounded to milliseconds.
 
     Raises:
         InvalidArgumentError: `seconds` is not a number, or too large.
     """
-    value = Duration()
+    value, number = Duration(), to_seconds(seconds)
     try:
-        value.FromMilliseconds(round(seconds * 1000))
+        value.FromMilliseconds(round(number * 1000))
     except (TypeError, ValueError, OverflowError) as error:
-        raise InvalidArgumentError(f"{seconds!r} is no number of seconds") from error
+        raise InvalidArgumentError(f"{seconds!r} is not a finite number of seconds") from error
     return value
 
 
@@ -50,6 +54,7 @@ def session_labels(labels: Mapping[str, str] | None) -> list[session_pb2.Label]:
     ]
 
 
+@checked_api
 class SessionsApi:
     """Calls of SessionService: workers that are registered with the cluster."""
 
@@ -66,7 +71,7 @@ class SessionsApi:
         provider: str = "",
         labels: Mapping[str, str] | None = None,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> session_pb2.RegisterSessionResponse:
         """Registers a session; raises `AlreadyExistsError` if a live session has the name."""
         request = session_pb2.RegisterSessionRequest(
@@ -83,7 +88,7 @@ class SessionsApi:
         )
 
     async def heartbeat(
-        self, session_id: str, *, incarnation: int = 0, timeout: float | None = None
+        self, session_id: str, *, incarnation: int = 0, timeout: Seconds | None = None
     ) -> session_pb2.HeartbeatResponse:
         """Keeps a session alive. After `FailedPreconditionError`, register it again."""
         return await self._connection.call(
@@ -98,7 +103,7 @@ class SessionsApi:
         *,
         incarnation: int = 0,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> session_pb2.DeregisterSessionResponse:
         """Removes a session. Its tasks go back to the queue, and the attempts do not count."""
         return await self._connection.call(
@@ -114,7 +119,7 @@ class SessionsApi:
         session_id: str,
         *,
         consistency: Consistency = LINEARIZABLE,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> session_pb2.GetSessionResponse:
         """Reads one session."""
         return await self._connection.call(
@@ -155,7 +160,7 @@ class SessionsApi:
         *,
         page_size: int = 100,
         consistency: Consistency = LINEARIZABLE,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> session_pb2.ScoreSessionsResponse:
         """Returns how well each session fits an affinity, the best first."""
         return await self._connection.call(
@@ -174,9 +179,9 @@ class SessionsApi:
         health: session_pb2.Health.ValueType = session_pb2.HEALTH_UNSPECIFIED,
         specialty: str = "",
         labels: Mapping[str, str] | None = None,
-        interval: float = DEFAULT_INTERVAL_S,
+        interval: Seconds = DEFAULT_INTERVAL_S,
         address: str | None = None,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> SessionWatch:
         """Returns a watch: all matching sessions, then each change; see `StateWatch`."""
         request = session_pb2.WatchSessionsRequest(
@@ -191,6 +196,7 @@ class SessionsApi:
         )
 
 
+@checked_api
 class ClusterApi:
     """Calls of ClusterService: status, log and settings."""
 
@@ -198,7 +204,7 @@ class ClusterApi:
         self._connection = connection
 
     async def status(
-        self, *, address: str | None = None, at_index: int = 0, timeout: float | None = None
+        self, *, address: str | None = None, at_index: int = 0, timeout: Seconds | None = None
     ) -> cluster_pb2.GetStatusResponse:
         """Returns the status of the peer at `address`, or of any peer that answers."""
         request = cluster_pb2.GetStatusRequest(at_index=at_index)
@@ -213,20 +219,20 @@ class ClusterApi:
         address: str,
         method: UnaryMethod[Request, Response],
         request: Request,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> Response:
         """Calls only the peer at `address`, without redirects and retries."""
         try:
             return await method(self._connection.peers.hand_out(address))(
                 request,
-                timeout=timeout or self._connection.attempt_timeout,
+                timeout=to_seconds(timeout) or self._connection.attempt_timeout,
                 metadata=self._connection.metadata,
             )
         except grpc.aio.AioRpcError as error:
             raise to_gaia_error(error) from error
 
     async def statuses(
-        self, *, at_index: int = 0, timeout: float = 2.0
+        self, *, at_index: int = 0, timeout: Seconds = 2.0
     ) -> dict[str, cluster_pb2.GetStatusResponse | Exception]:
         """Returns the status, or the error, of every peer by its client address.
 
@@ -260,9 +266,10 @@ class ClusterApi:
         return found
 
     def watch_status(
-        self, *, interval: float = 5.0, address: str | None = None
+        self, *, interval: Seconds = 5.0, address: str | None = None
     ) -> AsyncGenerator[cluster_pb2.WatchStatusResponse, None]:
         """Yields the status when role, term or leader change, and every `interval` seconds."""
+        interval = to_seconds(interval)
         return watch(
             self._connection,
             lambda peer: peer.cluster.WatchStatus,
@@ -285,7 +292,7 @@ class ClusterApi:
             request.page_token = page.next_page_token
 
     async def settings(
-        self, *, consistency: Consistency = LINEARIZABLE, timeout: float | None = None
+        self, *, consistency: Consistency = LINEARIZABLE, timeout: Seconds | None = None
     ) -> cluster_pb2.GetSettingsResponse:
         """Reads the replicated settings."""
         return await self._connection.call(
@@ -300,7 +307,7 @@ class ClusterApi:
         *,
         expected_version: int | None = None,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> cluster_pb2.UpdateSettingsResponse:
         """Changes all given settings, or none: `{"task.retry_base": "200ms"}`."""
         return await self._connection.call(

@@ -10,6 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
+from gaia_grpc.client.calls._text import counted
 from gaia_grpc.client.rpc_errors import UNREACHABLE
 from gaia_grpc.errors import (
     DomainError,
@@ -112,7 +113,8 @@ class Attempts:
     def final_error(self, *, read: bool, timeout_s: float, request_id: str) -> GaiaError:
         """Returns the error of a call that ran out of time."""
         last = self.last or UnavailableError("no attempt was made")
-        text = f"gave up after {timeout_s:g} s and {self.failed} attempts; last: {last.message}"
+        attempts = counted(self.failed, "attempt")
+        text = f"gave up after {timeout_s:g} s and {attempts}; last: {last.message}"
         if self.outcome_unknown and not read:
             metadata = {"request_id": request_id} if request_id else {}
             return OutcomeUnknownError(text, metadata=metadata)

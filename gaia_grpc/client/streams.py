@@ -17,6 +17,7 @@ from typing import Any, Generic, Self, TypeVar, cast
 import grpc
 from google.protobuf.message import Message
 
+from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.connection import Connection, Way
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.retry import Attempts, Next
@@ -41,7 +42,7 @@ class ResumableStream(Generic[Request, Response]):
         make_request: Callable[[], Request],
         *,
         silence: float,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
         address: str | None = None,
     ) -> None:
         """Does no I/O.
@@ -60,7 +61,7 @@ class ResumableStream(Generic[Request, Response]):
         self._method = method
         self._make_request = make_request
         self._silence = silence
-        self._timeout = timeout
+        self._timeout = to_seconds(timeout)
         self._address = address
         self._rpc: grpc.aio.UnaryStreamCall[Request, Response] | None = None
         self._read: asyncio.Task[Response | None] | None = None
@@ -241,7 +242,7 @@ class Subscription(ABC, Generic[Item]):
         return self._stream.address
 
     @abstractmethod
-    async def next(self, timeout: float | None = None) -> Item | None:
+    async def next(self, timeout: Seconds | None = None) -> Item | None:
         """Returns the next item, or None if none arrived within `timeout` seconds."""
 
     def __aiter__(self) -> AsyncIterator[Item]:

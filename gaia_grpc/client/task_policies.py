@@ -6,12 +6,14 @@ from collections.abc import AsyncIterator, Sequence
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 from gaia_grpc.client.task_specs import optional_duration
 
 
+@checked_api
 class TaskPolicies:
     """The part of `TasksApi` for policies."""
 
@@ -23,14 +25,14 @@ class TaskPolicies:
         task_type: str,
         *,
         max_retries: int | None = None,
-        retry_base: float | None = None,
-        retry_max_delay: float | None = None,
+        retry_base: Seconds | None = None,
+        retry_max_delay: Seconds | None = None,
         retry_jitter: float | None = None,
-        claim_timeout: float | None = None,
+        claim_timeout: Seconds | None = None,
         final_error_types: Sequence[str] = (),
-        retention: float | None = None,
+        retention: Seconds | None = None,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.PutTaskPolicyResponse:
         """Sets the policy of a task type; replaces the one that it had.
 
@@ -66,7 +68,7 @@ class TaskPolicies:
         )
 
     async def delete_policy(
-        self, task_type: str, *, request_id: str = "", timeout: float | None = None
+        self, task_type: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> task_pb2.DeleteTaskPolicyResponse:
         """Deletes the policy of a type; raises `NotFoundError` if it has none."""
         return await self._connection.call(

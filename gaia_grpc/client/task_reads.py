@@ -6,6 +6,7 @@ from collections.abc import AsyncIterator
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 from gaia_grpc.client.task_policies import TaskPolicies
@@ -13,6 +14,7 @@ from gaia_grpc.client.task_specs import TaskRef, task_id_of
 from gaia_grpc.client.watches import DEFAULT_INTERVAL_S, TaskWatch, watch_tasks
 
 
+@checked_api
 class TaskReads(TaskPolicies):
     """The part of `TasksApi` that only reads."""
 
@@ -21,7 +23,7 @@ class TaskReads(TaskPolicies):
         task_id: TaskRef,
         *,
         consistency: Consistency = LINEARIZABLE,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.GetTaskResponse:
         """Reads one task, with payload, result and history."""
         return await self._connection.call(
@@ -54,7 +56,7 @@ class TaskReads(TaskPolicies):
         *,
         by_type: bool = False,
         consistency: Consistency = LINEARIZABLE,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.GetQueueStatsResponse:
         """Returns the number of tasks by state, and of events since the cluster was created.
 
@@ -72,7 +74,7 @@ class TaskReads(TaskPolicies):
         *,
         page_size: int = 100,
         consistency: Consistency = LINEARIZABLE,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.ExplainAssignmentResponse:
         """Returns why each session would or would not get the task, the best match first."""
         return await self._connection.call(
@@ -86,17 +88,20 @@ class TaskReads(TaskPolicies):
     def watch(
         self,
         *,
-        task_id: str = "",
+        task_id: TaskRef = "",
         task_type: str = "",
         affinity: str = "",
         state: task_pb2.TaskState.ValueType = task_pb2.TASK_STATE_UNSPECIFIED,
-        interval: float = DEFAULT_INTERVAL_S,
+        interval: Seconds = DEFAULT_INTERVAL_S,
         address: str | None = None,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> TaskWatch:
         """Returns a watch: all matching tasks, then each change; see `StateWatch`."""
         request = task_pb2.WatchTasksRequest(
-            task_id=task_id, task_type=task_type, affinity=affinity, state=state
+            task_id=task_id_of(task_id) if task_id else "",
+            task_type=task_type,
+            affinity=affinity,
+            state=state,
         )
         return watch_tasks(
             self._connection, request, interval=interval, address=address, timeout=timeout

@@ -45,7 +45,7 @@ async def finished(get: Get, watch: Watch, task_id: str, timeout: float | None) 
     except TimeoutError as error:
         if not limit.expired():
             raise
-        state = state_word(last[0]) if last else "unknown: no peer said"
+        state = state_word(last[0]) if last else "in an unknown state: no peer answered"
         raise TaskNotDoneError(
             f"task {task_id} is not done after {timeout:g} s (it is {state}): wait again, or ask "
             f"`gaia tasks explain {task_id}` what it waits for",
@@ -98,7 +98,7 @@ def outcome_error(task: task_pb2.Task) -> TaskOutcomeError:
     why = task.last_error.removeprefix(kind) or "no reason was given"
     return TaskFailedError(
         f"{named} failed for good after {task.retry_count} failed attempts: {kind}{why}; see its "
-        f"history (`gaia tasks get {task.task_id}`), put right what failed, then {again}",
+        f"history (`gaia tasks get {task.task_id}`), fix the cause, then {again}",
         **_fields(task),
     )
 

@@ -8,6 +8,8 @@ from typing import Any, TypeAlias
 from gaia.task.v1 import task_pb2
 from google.protobuf.duration_pb2 import Duration
 
+from gaia_grpc.client.calls._arguments import Seconds, names_bad_arguments
+from gaia_grpc.client.calls._responses import offer_id
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.resources import duration
 from gaia_grpc.errors import InvalidArgumentError
@@ -15,17 +17,25 @@ from gaia_grpc.errors import InvalidArgumentError
 TaskRef: TypeAlias = "str | task_pb2.Task | task_pb2.EnqueueTaskResponse"
 """A task: its id, its message, or the answer of `enqueue`."""
 
+offer_id(
+    "task",
+    task_pb2.EnqueueTaskResponse,
+    task_pb2.GetTaskResponse,
+    task_pb2.CancelTaskResponse,
+    task_pb2.RequeueTaskResponse,
+)
 
-def optional_duration(seconds: float | None) -> Duration | None:
+
+def optional_duration(seconds: Seconds | None) -> Duration | None:
     """Returns seconds as a protobuf Duration, or None for None."""
     return None if seconds is None else duration(seconds)
 
 
-def task_id_of(task: TaskRef) -> str:
-    """Returns the id of a task; raises `InvalidArgumentError` if it has none."""
-    if isinstance(task, task_pb2.EnqueueTaskResponse):
-        task = task.task
-    task_id = task if isinstance(task, str) else task.task_id
+def task_id_of(task: TaskRef, name: str = "task_id") -> str:
+    """Returns the id of a task; raises `InvalidArgumentError` if the argument `name` has none."""
+    task_id = task if isinstance(task, str) else getattr(task, "task_id", None)
+    if task_id is None:
+        raise InvalidArgumentError(f"{name} must be a task or its id, not {type(task).__name__}")
     if not task_id:
         raise InvalidArgumentError("the task has no id: enqueue it first")
     return task_id
@@ -33,11 +43,12 @@ def task_id_of(task: TaskRef) -> str:
 
 def task_ids_of(tasks: TaskRef | Iterable[TaskRef]) -> list[str]:
     """Returns the ids of one or several tasks. A string is one id."""
-    if isinstance(tasks, str | task_pb2.Task | task_pb2.EnqueueTaskResponse):
+    if isinstance(tasks, str) or not isinstance(tasks, Iterable):
         tasks = [tasks]
-    return [task_id_of(task) for task in tasks]
+    return [task_id_of(task, "depends_on") for task in tasks]
 
 
+@names_bad_arguments
 def new_task(
     task_type: str,
     payload: Any = b"",
@@ -47,8 +58,8 @@ def new_task(
     priority: int = 0,
     idempotency_key: str = "",
     max_retries: int | None = None,
-    delay: float | None = None,
-    deadline: float | None = None,
+    delay: Seconds | None = None,
+    deadline: Seconds | None = None,
     depends_on: TaskRef | Iterable[TaskRef] = (),
 ) -> task_pb2.NewTask:
     """Returns a task for `enqueue_batch`; see `TasksApi.enqueue` for the arguments.

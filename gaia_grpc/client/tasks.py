@@ -8,6 +8,7 @@ from typing import Any, TypeVar, overload
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls._text import clean_name, clean_text
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.resources import duration
@@ -27,6 +28,7 @@ MAX_ERROR_TYPE_CHARACTERS = 128
 Result = TypeVar("Result")
 
 
+@checked_api
 class TasksApi(TaskReads):
     """Calls of TaskService: for apps that enqueue tasks, and for workers that claim them."""
 
@@ -40,11 +42,11 @@ class TasksApi(TaskReads):
         priority: int = 0,
         idempotency_key: str = "",
         max_retries: int | None = None,
-        delay: float | None = None,
-        deadline: float | None = None,
+        delay: Seconds | None = None,
+        deadline: Seconds | None = None,
         depends_on: TaskRef | Iterable[TaskRef] = (),
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.EnqueueTaskResponse:
         """Adds one task. If a task with the same `idempotency_key` and content exists, returns
         that.
@@ -81,15 +83,15 @@ class TasksApi(TaskReads):
         )
 
     @overload
-    async def result(self, task: TaskRef, *, timeout: float | None = None) -> bytes: ...
+    async def result(self, task: TaskRef, *, timeout: Seconds | None = None) -> bytes: ...
 
     @overload
     async def result(
-        self, task: TaskRef, *, codec: Codec[Result], timeout: float | None = None
+        self, task: TaskRef, *, codec: Codec[Result], timeout: Seconds | None = None
     ) -> Result: ...
 
     async def result(
-        self, task: TaskRef, *, codec: Codec[Any] = BYTES, timeout: float | None = None
+        self, task: TaskRef, *, codec: Codec[Any] = BYTES, timeout: Seconds | None = None
     ) -> Any:
         """Waits for a task and returns its result, decoded by `codec`.
 
@@ -112,8 +114,8 @@ class TasksApi(TaskReads):
         priority: int = 0,
         idempotency_key: str = "",
         max_retries: int | None = None,
-        deadline: float | None = None,
-        timeout: float | None = None,
+        deadline: Seconds | None = None,
+        timeout: Seconds | None = None,
     ) -> Any:
         """Enqueues a task and returns its result; raises the same errors as `enqueue` and `result`.
 
@@ -121,7 +123,7 @@ class TasksApi(TaskReads):
         an `idempotency_key` if you may request the same work again.
         """
         loop = asyncio.get_running_loop()
-        began = loop.time()
+        began, timeout = loop.time(), to_seconds(timeout)
         enqueued = await self.enqueue(
             task_type,
             payload,
@@ -136,7 +138,7 @@ class TasksApi(TaskReads):
         left = None if timeout is None else max(began + timeout - loop.time(), 0.0)
         return await self.result(enqueued, codec=codec, timeout=left)
 
-    async def wait(self, task: TaskRef, *, timeout: float | None = None) -> task_pb2.Task:
+    async def wait(self, task: TaskRef, *, timeout: Seconds | None = None) -> task_pb2.Task:
         """Waits until a task is COMPLETED, FAILED or CANCELLED; returns it with result and history.
 
         Raises:
@@ -144,20 +146,22 @@ class TasksApi(TaskReads):
             NotFoundError: it never existed, or the cluster no longer keeps it.
             UnavailableError: no peer answers.
         """
-        task_id = task_id_of(task)
+        task_id = task_id_of(task, "task")
 
         async def get() -> task_pb2.Task:
             # The caller's timeout, since the default of the connection would end during an outage.
             return (await self.get(task_id, timeout=timeout)).task
 
-        return await finished(get, lambda: self.watch(task_id=task_id), task_id, timeout)
+        return await finished(
+            get, lambda: self.watch(task_id=task_id), task_id, to_seconds(timeout)
+        )
 
     async def enqueue_batch(
         self,
         tasks: Iterable[task_pb2.NewTask | str],
         *,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.BatchEnqueueTasksResponse:
         """Adds up to 1,000 tasks in one log entry. After an error, none of them was added."""
         return await self._connection.call(
@@ -171,17 +175,18 @@ class TasksApi(TaskReads):
         session_id: str,
         *,
         max_tasks: int = 1,
-        wait: float = 0.0,
+        wait: Seconds = 0.0,
         task_types: Sequence[str] = (),
         include_unmatched: bool = False,
         incarnation: int = 0,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.ClaimTasksResponse:
         """Claims up to `max_tasks` tasks; waits up to `wait` seconds (at most 60) for the first.
 
         With `incarnation`, the call gets no tasks if the session has registered again since.
         """
+        wait, timeout = to_seconds(wait), to_seconds(timeout)
         request = task_pb2.ClaimTasksRequest(
             session_id=session_id,
             max_tasks=max_tasks,
@@ -204,7 +209,7 @@ class TasksApi(TaskReads):
         *,
         progress: float = 0.0,
         checkpoint: bytes = b"",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.ExtendClaimResponse:
         """Renews a claim; raises `StaleClaimError` if it is no longer valid."""
         return await self._connection.call(
@@ -220,7 +225,7 @@ class TasksApi(TaskReads):
         )
 
     async def complete(
-        self, task: task_pb2.Task, result: bytes = b"", *, timeout: float | None = None
+        self, task: task_pb2.Task, result: bytes = b"", *, timeout: Seconds | None = None
     ) -> task_pb2.CompleteTaskResponse:
         """Completes a claimed task; raises `StaleClaimError` if the claim is no longer valid."""
         return await self._connection.call(
@@ -239,7 +244,7 @@ class TasksApi(TaskReads):
         session_id: str,
         completions: Iterable[task_pb2.Completion],
         *,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.BatchCompleteTasksResponse:
         """Completes up to 1,000 tasks in one log entry. Each has its own outcome."""
         return await self._connection.call(
@@ -257,8 +262,8 @@ class TasksApi(TaskReads):
         *,
         permanent: bool = False,
         error_type: str = "",
-        retry_delay: float | None = None,
-        timeout: float | None = None,
+        retry_delay: Seconds | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.FailTaskResponse:
         """Reports a failed attempt. A retry follows, unless `permanent` is set or none is left.
 
@@ -280,7 +285,7 @@ class TasksApi(TaskReads):
         )
 
     async def release(
-        self, task: task_pb2.Task, *, timeout: float | None = None
+        self, task: task_pb2.Task, *, timeout: Seconds | None = None
     ) -> task_pb2.ReleaseTaskResponse:
         """Gives a claimed task back to the queue. The attempt does not count."""
         return await self._connection.call(
@@ -297,7 +302,7 @@ class TasksApi(TaskReads):
         reason: str = "",
         *,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.CancelTaskResponse:
         """Cancels a task."""
         return await self._connection.call(
@@ -314,7 +319,7 @@ class TasksApi(TaskReads):
         *,
         include_dependents: bool = False,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> task_pb2.RequeueTaskResponse:
         """Puts a FAILED or CANCELLED task back into the queue, with all its retries.
 

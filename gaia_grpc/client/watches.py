@@ -14,6 +14,7 @@ from typing import Generic, TypeVar
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.streams import ResumableStream, StreamMethod, Subscription
 
@@ -49,9 +50,9 @@ class StateWatch(Subscription[Response], Generic[Request, Response]):
         identify: Callable[[Response], str],
         resync: Callable[[], Response],
         *,
-        interval: float,
+        interval: Seconds,
         address: str | None,
-        timeout: float | None,
+        timeout: Seconds | None,
     ) -> None:
         """Use `client.tasks.watch(...)` or `client.sessions.watch(...)`.
 
@@ -66,6 +67,7 @@ class StateWatch(Subscription[Response], Generic[Request, Response]):
             timeout: seconds without an answer from any peer before an error; None never gives up.
         """
         self._base_request = request
+        interval = to_seconds(interval)
         self._base_request.interval_ms = round(interval * 1000)
         self._identify = identify
         self._resync = resync
@@ -92,14 +94,14 @@ class StateWatch(Subscription[Response], Generic[Request, Response]):
         """The caller has all changes up to this log entry; 0 before COMPLETE."""
         return self._through_index
 
-    async def next(self, timeout: float | None = None) -> Response | None:
+    async def next(self, timeout: Seconds | None = None) -> Response | None:
         """Returns the next message, or None if none arrived within `timeout` seconds.
 
         Raises:
             DomainError: the peer rejected the watch.
             UnavailableError: the watch is closed, or no peer answered within its own timeout.
         """
-        deadline = None if timeout is None else self._stream.time() + timeout
+        deadline = None if timeout is None else self._stream.time() + to_seconds(timeout)
         while True:
             if self._held_back is not None:
                 held, self._held_back = self._held_back, None
@@ -157,9 +159,9 @@ def watch_tasks(
     connection: Connection,
     request: task_pb2.WatchTasksRequest,
     *,
-    interval: float,
+    interval: Seconds,
     address: str | None,
-    timeout: float | None,
+    timeout: Seconds | None,
 ) -> TaskWatch:
     """See `TasksApi.watch`."""
     return TaskWatch(
@@ -178,9 +180,9 @@ def watch_sessions(
     connection: Connection,
     request: session_pb2.WatchSessionsRequest,
     *,
-    interval: float,
+    interval: Seconds,
     address: str | None,
-    timeout: float | None,
+    timeout: Seconds | None,
 ) -> SessionWatch:
     """See `SessionsApi.watch`."""
     return SessionWatch(

@@ -26,6 +26,12 @@ from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client.attempts import LOG, Attempt, TaskHandler, WorkerCounters, cancel
+from gaia_grpc.client.calls._arguments import (
+    Seconds,
+    check_argument,
+    names_bad_arguments,
+    to_seconds,
+)
 from gaia_grpc.client.calls._text import counted
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import BYTES, Codec
@@ -107,6 +113,7 @@ class Worker:
         draw: returns a random number in [0, 1), to spread workers that started together.
     """
 
+    @names_bad_arguments
     def __init__(
         self,
         client: Client,
@@ -120,31 +127,30 @@ class Worker:
         labels: Mapping[str, str] | None = None,
         task_types: Sequence[str] = (),
         include_unmatched: bool = False,
-        claim_wait: float = CLAIM_WAIT_S,
-        heartbeat_interval: float | None = None,
-        grace: float = GRACE_S,
-        name_wait: float = 0.0,
+        claim_wait: Seconds = CLAIM_WAIT_S,
+        heartbeat_interval: Seconds | None = None,
+        grace: Seconds = GRACE_S,
+        name_wait: Seconds = 0.0,
         max_abandoned: int = MAX_ABANDONED,
         draw: Callable[[], float] = random.random,
     ) -> None:
-        """Does no I/O; raises `ConfigError` if `concurrency` or `max_abandoned` is too low."""
+        """Does no I/O; raises `ConfigError` if `concurrency` is less than 1."""
         if concurrency < 1:
             raise ConfigError(f"concurrency is {concurrency}; a worker needs at least 1")
-        if max_abandoned < 0:
-            raise ConfigError(f"max_abandoned is {max_abandoned}; it must be at least 0")
         self._client = client
         self.name = name
         self._default_handler = None if handler is None else TaskHandler(handler, True)
         self._handlers: dict[str, TaskHandler] = {}
         self._concurrency = concurrency
         self._task_types = tuple(task_types)
+        check_argument("task_types", "Sequence[str]", self._task_types)
         self._include_unmatched = include_unmatched
-        self._claim_wait = claim_wait
-        self._grace = grace
+        self._claim_wait = to_seconds(claim_wait)
+        self._grace = to_seconds(grace)
         self._draw = draw
         self._running: dict[asyncio.Task[None], Attempt] = {}
         self._abandoned: set[asyncio.Future[Any]] = set()
-        self._max_abandoned = max_abandoned
+        self._max_abandoned = max(max_abandoned, 0)
         self._open_claim: ClaimCall | None = None
         self._slot_free = asyncio.Event()
         self._stopping = asyncio.Event()
@@ -162,8 +168,8 @@ class Worker:
                 labels=session_labels(labels),
             ),
             self.counters,
-            interval_s=heartbeat_interval,
-            name_wait_s=name_wait,
+            interval_s=to_seconds(heartbeat_interval),
+            name_wait_s=to_seconds(name_wait),
             attempts=lambda: list(self._running.values()),
             draw=draw,
             paused=lambda: self._is_stuck and not self._running,
@@ -171,14 +177,14 @@ class Worker:
 
     @overload
     def task(
-        self, *task_types: str, codec: Codec[Any] = BYTES, timeout: float | None = None
+        self, *task_types: str, codec: Codec[Any] = BYTES, timeout: Seconds | None = None
     ) -> Callable[[AnyHandler], AnyHandler]: ...
 
     @overload
     def task(self, function: AnyHandler, /) -> AnyHandler: ...
 
     def task(
-        self, *task_types: Any, codec: Codec[Any] = BYTES, timeout: float | None = None
+        self, *task_types: Any, codec: Codec[Any] = BYTES, timeout: Seconds | None = None
     ) -> Any:
         """Returns a decorator that makes a function the handler of these task types.
 
@@ -194,6 +200,7 @@ class Worker:
         Raises:
             ConfigError: there is no type, or one of them already has a handler.
         """
+        check_argument("timeout", "Seconds", timeout)
         if len(task_types) == 1 and callable(task_types[0]):
             name = getattr(task_types[0], "__name__", "")
             if is_plain_id(name):
@@ -204,8 +211,8 @@ class Worker:
         def register(function: AnyHandler) -> AnyHandler:
             for task_type in task_types:
                 if task_type in self._handlers:
-                    raise ConfigError(f"task type {task_type} has a handler already")
-                self._handlers[task_type] = TaskHandler(function, False, timeout, codec)
+                    raise ConfigError(f"task type {task_type} already has a handler")
+                self._handlers[task_type] = TaskHandler(function, False, to_seconds(timeout), codec)
             return function
 
         return register
@@ -227,7 +234,7 @@ class Worker:
         if self._default_handler is None and not self._handlers:
             raise ConfigError('the worker has no handler: write @worker.task("...") on one')
         if self._main is not None:
-            raise FailedPreconditionError(f"worker {self.name} works already")
+            raise FailedPreconditionError(f"worker {self.name} is already running")
         for task_type, handler in (*self._handlers.items(), ("other", self._default_handler)):
             if handler is not None and handler.mistake:
                 LOG.warning(

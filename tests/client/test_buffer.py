@@ -372,7 +372,7 @@ async def test_closing_without_a_cluster_says_what_was_lost(peers: Peers, connec
     for peer in peers:
         await peer.stop()
     buffer.record("keypress")
-    with pytest.raises(UnavailableError, match=r"1 metrics not delivered within 0\.2 s"):
+    with pytest.raises(UnavailableError, match=r"1 metric not delivered within 0\.2 s"):
         await buffer.close(timeout=0.2)
     assert buffer.counters.dropped == 1
     assert_adds_up(buffer)

@@ -44,7 +44,12 @@ class Roster(Store):
         known = [batch for batch in request.batches if batch.student_id in self.pupils]
         if not known and len(request.batches) == 1:
             self.denied += 1
-            await refuse(context, grpc.StatusCode.PERMISSION_DENIED, "NOT_YOUR_CLASS")
+            await refuse(
+                context,
+                grpc.StatusCode.PERMISSION_DENIED,
+                "NOT_YOUR_CLASS",
+                message=f"no right for {request.batches[0].student_id}",
+            )
         if self.leaves_after_the_first in self.pupils:
             self.pupils.discard(self.leaves_after_the_first)
             self.leaves_after_the_first = ""
@@ -101,6 +106,28 @@ async def test_23_a_pupil_whom_the_roster_misses_loses_nothing_and_holds_up_nobo
     assert min(late) > max(
         key[2] for key, batch in roster.batches.items() if batch.student_id == "ana"
     )
+
+
+async def test_errors_name_the_cause_of_their_own_buffer_and_the_fate_of_its_metrics(
+    peers, connect, monkeypatch
+):
+    monkeypatch.setattr(publisher_module, "DENIED_PAUSE_S", 3_600)
+    Roster(*peers)
+    client = await connect(peers[0])
+    cem, ana = (client.metrics.buffer(student_id=each, app_name="math") for each in ("cem", "ana"))
+    record(cem, 100)
+    await eventually(lambda: cem.last_refusal)
+    record(ana, 1)
+    await ana.flush()
+    with pytest.raises(UnavailableError, match=r"no right for cem.*kept"):
+        await cem.flush(timeout=0.01)
+    assert (cem.counters.pending, cem.counters.dropped) == (100, 0)
+    with pytest.raises(UnavailableError, match=r"no right for cem.*dropped") as closed:
+        await cem.close(timeout=0.01)
+    assert "kept" not in closed.value.message
+    assert (cem.counters.pending, cem.counters.dropped) == (0, 100)
+    with pytest.raises(UnavailableError, match="dropped"):
+        await cem.flush()
 
 
 async def test_a_batch_that_may_have_arrived_keeps_its_sequence(

@@ -33,7 +33,7 @@ INPUT_OF_THE_DETECTOR = {
     *("backspace", "correction", "keypress", "hint", "help", "idle", "hesitation", "pause"),
     *("attempts", "blur", "rapid_repeat"),
 }
-OTHER = {"record", "flush", "close", "buffer", "counters", "FIGURES"}
+OTHER = {"record", "answer", "flush", "close", "buffer", "counters", "FIGURES"}
 
 
 @pytest.mark.parametrize("name", FIGURES)

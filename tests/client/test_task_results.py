@@ -136,7 +136,7 @@ async def test_a_dead_letter_says_what_failed_and_what_to_do(
     assert error.last_error == "ValueError: no answer key"
     assert error.message == (
         "task t1 (grade) failed for good after 4 failed attempts: ValueError: no answer key; see "
-        "its history (`gaia tasks get t1`), put right what failed, then requeue it "
+        "its history (`gaia tasks get t1`), fix the cause, then requeue it "
         "(tasks.requeue, `gaia tasks requeue t1`)"
     )
     assert isinstance(error, FailedPreconditionError)
@@ -227,9 +227,9 @@ async def test_what_the_codec_cannot_read(peers: Peers, connect: Connect) -> Non
     one = OneTask(peers[0])
     one.set(state=COMPLETED, result=b"\xff")
     client = await connect(peers[0])
-    with pytest.raises(UndecodableError, match="1 bytes are no JSON"):
+    with pytest.raises(UndecodableError, match="not valid JSON"):
         await client.tasks.result("t1", codec=JSON)
-    with pytest.raises(InvalidArgumentError, match="has no JSON"):
+    with pytest.raises(InvalidArgumentError, match="encoded as JSON"):
         await client.tasks.enqueue("grade", object(), codec=JSON)
     with pytest.raises(InvalidArgumentError, match=r"dict is not bytes: .*codec=JSON"):
         await client.tasks.enqueue("grade", {"essay": 7})
@@ -266,7 +266,7 @@ async def test_dependencies_are_named_by_what_enqueueing_returned(
     for one in ("t1", first, first.task):  # and not "t" and "1"
         assert list(new_task("grade", depends_on=one).depends_on) == ["t1"]
     for delay in ("10s", float("nan"), float("inf")):
-        with pytest.raises(InvalidArgumentError, match="is no number of seconds"):
+        with pytest.raises(InvalidArgumentError, match="number of seconds"):
             await client.tasks.enqueue("grade", delay=delay)  # type: ignore[arg-type]  # on purpose
     task = new_task("grade", {"a": 1}, codec=JSON, depends_on=["#0"], delay=0)
     assert (task.payload, list(task.depends_on)) == (b'{"a":1}', ["#0"])

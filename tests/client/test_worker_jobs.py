@@ -94,7 +94,7 @@ async def test_a_worker_that_can_do_nothing_says_what_is_missing(
     with pytest.raises(ConfigError, match="name the task types"):
         worker.task()
     worker.task("essay")(essay_handler)
-    with pytest.raises(ConfigError, match="essay has a handler"):
+    with pytest.raises(ConfigError, match="essay already has"):
         worker.task("essay")(essay_handler)
 
 
@@ -335,7 +335,7 @@ async def test_a_worker_starts_once_and_again_after_its_stop(
     worker = Worker(await connect(peers[0]), name="w")
     worker.task("grade")(essay_handler)
     async with worker:
-        with pytest.raises(FailedPreconditionError, match="works already"):
+        with pytest.raises(FailedPreconditionError, match="already running"):
             await worker.start()
     queue.waiting.append("t1")
     async with worker:
@@ -469,7 +469,7 @@ async def test_a_result_without_bytes_is_a_failed_attempt(
     async with worker:
         await queue.until(lambda: bool(queue.lines("failed")))
     [failure] = queue.failures
-    assert failure.error.startswith("TypeError: the handler's codec does not take its result")
+    assert failure.error.startswith("TypeError: the handler's codec can't encode its result")
     assert failure.permanent == permanent
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Sequence
 from typing import TYPE_CHECKING
 
+from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
@@ -13,6 +14,7 @@ if TYPE_CHECKING:
     from gaia.school.v1 import school_pb2
 
 
+@checked_api
 class SchoolsApi:
     """Calls of SchoolService. "This cell" is the one that the client's calls go to."""
 
@@ -20,7 +22,7 @@ class SchoolsApi:
         self._connection = connection
 
     async def put(
-        self, school_id: str, *, request_id: str = "", timeout: float | None = None
+        self, school_id: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> school_pb2.PutSchoolResponse:
         """Makes this cell serve a school; raises `AlreadyExistsError` if another one does."""
         from gaia.school.v1.school_pb2 import PutSchoolRequest
@@ -32,7 +34,7 @@ class SchoolsApi:
         )
 
     async def close(
-        self, school_id: str, *, to: str = "", request_id: str = "", timeout: float | None = None
+        self, school_id: str, *, to: str = "", request_id: str = "", timeout: Seconds | None = None
     ) -> school_pb2.CloseSchoolResponse:
         """Ends this cell's service for a school. Its clients go on in the cell `to`."""
         from gaia.school.v1.school_pb2 import CloseSchoolRequest
@@ -43,7 +45,7 @@ class SchoolsApi:
             timeout=timeout,
         )
 
-    async def find(self, school_id: str, *, timeout: float | None = None) -> school_pb2.Cell:
+    async def find(self, school_id: str, *, timeout: Seconds | None = None) -> school_pb2.Cell:
         """Returns the cell in which a school lives, or to which it moves.
 
         Raises `NotFoundError` if there is none.
@@ -57,8 +59,8 @@ class SchoolsApi:
         )
         return answer.cell
 
-    async def cells(self, *, timeout: float | None = None) -> Sequence[school_pb2.Cell]:
-        """Returns all cells by name; none if the peers have no file of cells."""
+    async def cells(self, *, timeout: Seconds | None = None) -> Sequence[school_pb2.Cell]:
+        """Returns all cells by name; none if the peers have no cells file."""
         from gaia.school.v1.school_pb2 import ListCellsRequest
 
         answer = await self._connection.call(

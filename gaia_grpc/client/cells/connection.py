@@ -16,6 +16,7 @@ from gaia.lock.v1 import lock_pb2
 from gaia.metrics.v1 import metrics_pb2
 from google.protobuf.message import Message
 
+from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.cells.doubts import Doubts
 from gaia_grpc.client.cells.ids import add_cell, take_cell
 from gaia_grpc.client.cells.route import Cell, Route
@@ -146,13 +147,13 @@ class SchoolConnection(Connection):
         method: UnaryMethod[Request, Response],
         request: Request,
         *,
-        timeout: float | None = None,
-        attempt_timeout: float | None = None,
+        timeout: Seconds | None = None,
+        attempt_timeout: Seconds | None = None,
         before_attempt: Callable[[Request], None] | None = None,
     ) -> Response:
         """See `Connection.call`. Raises `WrongCellError` if no cell takes the call in time."""
-        total_s = min(self.timeout if timeout is None else timeout, MAX_TIMEOUT_S)
-        each_s = self.attempt_timeout if attempt_timeout is None else attempt_timeout
+        total_s = min(self.timeout if timeout is None else to_seconds(timeout), MAX_TIMEOUT_S)
+        each_s = self.attempt_timeout if attempt_timeout is None else to_seconds(attempt_timeout)
         deadline_s = asyncio.get_running_loop().time() + total_s
         call = _Call(method, request, deadline_s, each_s, before_attempt)
         if isinstance(request, metrics_pb2.PublishMetricsRequest) and request.batches:

@@ -65,7 +65,7 @@ class Route:
                 return await (self._find_named(cell_id) if cell_id else self._find_school())
         except TimeoutError as error:
             raise UnavailableError(
-                f"no peer said in time where the school {self._school_id} lives"
+                f"no peer named the cell of the school {self._school_id} in time"
             ) from error
 
     async def _find_school(self) -> Cell:

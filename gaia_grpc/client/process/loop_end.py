@@ -10,7 +10,7 @@ from gaia_grpc.errors import UnavailableError
 
 LOG = logging.getLogger("gaia_grpc.metrics")
 LAST_FLUSH_S = 5.0
-"""Such a program waits so long for its last metrics."""
+"""Such a program waits this long for its last metrics."""
 
 
 class LoopEnd:
@@ -42,10 +42,11 @@ class LoopEnd:
         try:
             await self._close(LAST_FLUSH_S)
         except UnavailableError:
+            lost = self._count_dropped() - dropped
             LOG.warning(
-                "%d metrics are lost: the program ended without closing its client, and the "
+                "%s lost: the program ended without closing its client, and the "
                 "cluster did not take them within %g s",
-                self._count_dropped() - dropped,
+                "1 metric is" if lost == 1 else f"{lost} metrics are",
                 LAST_FLUSH_S,
             )
 
