@@ -24,7 +24,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import gaps
 from gaia_grpc.client.account import Account
-from gaia_grpc.client.calls._answers import RIGHT, WRONG, Answers, answer_kind
+from gaia_grpc.client.calls._answers import ONE_ANSWER, RIGHT, WRONG, Answers, answer_kind
 from gaia_grpc.client.calls._arguments import Seconds, check_argument, to_seconds
 from gaia_grpc.client.calls._text import counted
 from gaia_grpc.client.clock import Clock, wall_clock_ms
@@ -132,17 +132,6 @@ class MetricsBuffer:
             UnavailableError: the buffer is closed, or its loop has ended.
             FailedPreconditionError: the process was forked after the buffer was made.
         """
-        return self._record(metric_type, value, event_time_ms, adjust=True)
-
-    def answer(self, correct: bool, event_time_ms: int | None = None) -> bool:
-        """Records one answer of the student, as `correct` or as `error`; see `record`."""
-        if correct not in (True, False):  # "false" would be right, and None wrong
-            raise InvalidArgumentError(f"correct must be True or False, not {correct!r}")
-        return self._record(RIGHT if correct else WRONG, 1.0, event_time_ms, adjust=False)
-
-    def _record(
-        self, metric_type: str, value: float, event_time_ms: int | None, *, adjust: bool
-    ) -> bool:
         require_home(self._loop)
         now_ms = self._clock()
         try:
@@ -156,7 +145,7 @@ class MetricsBuffer:
             check_argument("value", "float", value)
             check_argument("event_time_ms", "int", event_time_ms)
             raise
-        kind = answer_kind(metric.metric_type) if adjust else ""
+        kind = answer_kind(metric_type)
         with self._lock:
             if self._closed:
                 raise UnavailableError("the metrics buffer is closed")
@@ -179,6 +168,12 @@ class MetricsBuffer:
         if wake:
             self._wake()
         return taken
+
+    def answer(self, correct: bool, event_time_ms: int | None = None) -> bool:
+        """Records one answer of the student, as `correct` or as `error`; see `record`."""
+        if correct not in (True, False):  # "false" would be right, and None wrong
+            raise InvalidArgumentError(f"correct must be True or False, not {correct!r}")
+        return self.record(RIGHT if correct else WRONG, ONE_ANSWER, event_time_ms)
 
     def _has_room(self) -> bool:
         spool = self._source.spool

@@ -58,13 +58,15 @@ async def test_a_single_zero_is_warned_of_at_the_end(peers, connect, caplog):
     assert "correct with 0" in caplog.text
 
 
-async def test_a_later_error_is_another_answer(peers, connect):
+async def test_a_later_error_or_a_call_of_answer_is_another_answer(peers, connect):
     store = Store(*peers)
     async with (await connect(peers[0])).metrics.math(student_id="ben") as app:
         app.record("correct", False, 1_000)
         assert app.buffer.buffered == 0, "an error is sent at once"
         app.record("error", 1, 3_000)
-    assert sums(store) == (0, 2)
+        app.record("correct", False, 5_000)
+        app.answer(False, 5_000)
+    assert sums(store) == (0, 4)
 
 
 async def test_answer_without_asyncio_takes_only_a_truth_value(peers):

@@ -24,10 +24,18 @@ MAX_PAIR_MS = 500
 """A False and an error that follow each other within this time are the same answer."""
 
 
+class _Exact(float):
+    """A value that means just what it says."""
+
+
+ONE_ANSWER = _Exact(1)
+"""The value that `answer` records. It never pairs with another metric."""
+
+
 @lru_cache(1_000)
 def answer_kind(metric_type: str) -> str:
     """Returns `RIGHT` or `WRONG`, or "" for a type that is no answer."""
-    return SPELLINGS.get(metric_type.lower().replace("_", "").replace("-", ""), "")
+    return SPELLINGS.get(str(metric_type).lower().replace("_", "").replace("-", ""), "")
 
 
 def is_bool(value: object) -> bool:
@@ -55,7 +63,8 @@ class Answers:
         before, self._unpaired = self._unpaired, None
         is_false = not metric.value and is_bool(value)
         self._kinds.add(kind)
-        if is_false if kind == RIGHT else metric.value == 1:
+        is_wrong = is_false if kind == RIGHT else metric.value == 1
+        if is_wrong and value is not ONE_ANSWER:
             at_ms = metric.event_time_ms
             if before and before[0] != kind and abs(at_ms - before[1]) <= MAX_PAIR_MS:
                 metric.metric_type, metric.value = RIGHT, 0.0
