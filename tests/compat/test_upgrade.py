@@ -6,8 +6,9 @@ import json
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
+import grpc
 import pytest
 
 from gaia_grpc import __version__
@@ -76,8 +77,21 @@ def upgrade(cluster, node_id):
 
 
 def lead(cluster, node_id):
-    with Peer(cluster.address(cluster.leader(PATIENCE_S))) as leader:
-        leader.ask("ClusterService/TransferLeadership", {"node_id": node_id})
+    def handed_over():
+        leader = cluster.leader(PATIENCE_S)
+        if leader != node_id:
+            # On a busy machine a transfer may run out of time.
+            with Peer(cluster.address(leader)) as peer, suppress(grpc.RpcError):
+                peer.ask("ClusterService/TransferLeadership", {"node_id": node_id})
+        return leader == node_id
+
+    cluster.wait_until(handed_over, f"{node_id} leads", PATIENCE_S)
+
+
+def assert_all_agree(cluster):
+    cluster.assert_equal_logs_and_hashes(PATIENCE_S)
+    # A peer that finds its own state different ends, and is then left out of that comparison.
+    assert cluster.answering == PEERS, cluster.logs()
 
 
 def assert_nothing_is_lost(cluster, rounds):
@@ -120,10 +134,10 @@ def test_peers_are_upgraded_one_by_one_under_an_app_of_the_release(release, tmp_
         for step in (upgrade, lead):
             step(cluster, first)
             app.wait_for_work()
-            cluster.assert_equal_logs_and_hashes(PATIENCE_S)
+            assert_all_agree(cluster)
         upgrade(cluster, second)
         app.wait_for_work()
-        cluster.assert_equal_logs_and_hashes(PATIENCE_S)
+        assert_all_agree(cluster)
         assert levels(cluster) == {level_of(answers)}
         upgrade(cluster, last)
         wait_for_level_of_today(cluster)
@@ -131,4 +145,4 @@ def test_peers_are_upgraded_one_by_one_under_an_app_of_the_release(release, tmp_
         rounds = app.finish()
         assert {each["sdk"] for each in rounds} == {str(code / "gaia_grpc" / "__init__.py")}
         assert_nothing_is_lost(cluster, rounds)
-        cluster.assert_equal_logs_and_hashes(PATIENCE_S)
+        assert_all_agree(cluster)
