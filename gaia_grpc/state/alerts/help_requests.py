@@ -69,9 +69,13 @@ class HelpRequests:
         # Otherwise it arrived late, and a teacher has been there since.
 
     def end_by_visit(self, visit: alert_pb2.Intervention) -> None:
-        """Ends all requests of a student, in any app."""
+        """Ends all requests of a student, in any app, except those that the teacher can't see."""
+        sight = self._context.sight
         for episode in self._alerts.episodes.of_student(visit.timeline_id, visit.student_id):
-            if episode.is_open and episode.key[3] == HELP_GROUP:
+            if not episode.is_open or episode.key[3] != HELP_GROUP:
+                continue
+            alert = self._store.records[episode.number].message()
+            if sight is None or sight.sees(alert.classroom_id, alert.student_id):
                 at_ms = self._store.clock_ms(visit.timeline_id)
                 self._alerts.end(episode, at_ms, visit.teacher_id)
 

@@ -6,32 +6,36 @@ be an effect of the action.
 
 An intervention that names an alert also acknowledges it, so the alert is muted for
 `alert.acknowledged_mute`. At most `alert.max_interventions` are kept; the oldest are dropped.
+
+In a secure cluster an intervention belongs to one classroom, and holds only figures that were
+measured there. One without a classroom is shown to its author, while the student is the author's.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Final
+from itertools import takewhile
+from typing import Final, Protocol, cast
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2, metrics_record_pb2, query_pb2
 
-from gaia_grpc.state.alerts.log import SCANNED_AT_MOST
 from gaia_grpc.state.alerts.model import ModelSeverities
 from gaia_grpc.state.alerts.notification import AlertNotifier
+from gaia_grpc.state.alerts.queries import newest_first
 from gaia_grpc.state.alerts.record import AlertRecord
 from gaia_grpc.state.alerts.store import AlertStore
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
-from gaia_grpc.state.base import page_tokens
-from gaia_grpc.state.base.context import Context, QueryHandler
+from gaia_grpc.state.base.commands import RECORD_RIGHTS_LEVEL
+from gaia_grpc.state.base.context import Context, QueryHandler, Sight
 from gaia_grpc.state.base.refusal import invalid, not_found
 from gaia_grpc.state.base.snapshot import FrozenInOrder, Part, records_section
 from gaia_grpc.state.base.timestamps import timestamp
 from gaia_grpc.state.detector.channels import CHANNELS, CORRECT, ERROR, PLACES_OF, evidence
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.student_window import StudentWindow
-from gaia_grpc.state.windows.timelines import Timelines
+from gaia_grpc.state.windows.timelines import Timeline, Timelines
 
 ID_PREFIX: Final = "intervention-"
 TIMER: Final = "intervention"
@@ -39,6 +43,16 @@ KINDS: Final = (
     "help", "encouragement", "feedback", "reassign", "referral", "guidance", "technical_help",
 )  # fmt: skip
 MAX_NOTE_CHARACTERS: Final = 4_096
+
+
+class TeacherSight(Sight, Protocol):
+    """A `Sight` that also names the teacher and the classrooms."""
+
+    teacher_id: str
+
+    def classrooms_with(self, student_id: str) -> Sequence[str]:
+        """Returns the teacher's classrooms whose rosters name the student, sorted."""
+        ...
 
 
 @dataclass(slots=True)
@@ -84,6 +98,10 @@ class Interventions:
         timers.register(TIMER, self._due)
         self.queries: Mapping[str, QueryHandler] = {"list_interventions": self.list_page}
         self.parts: Sequence[Part] = (records_section("intervention", self._frozen, self._load),)
+
+    @property
+    def _sight(self) -> TeacherSight | None:
+        return cast("TeacherSight | None", self._context.sight)
 
     def settings_changed(self) -> None:
         """Drops the oldest ones if fewer may be kept now."""
@@ -137,13 +155,28 @@ class Interventions:
             if not found.alert_id:
                 raise not_found("timeline", found.timeline_id)
             return
-        window = timeline.windows.get((found.student_id, found.app_name))
+        if self._sight is not None and not found.alert_id:
+            found.classroom_id = _choose_classroom(timeline, found, self._sight)
+        window = self._window_of(found)
         if window is None:
             return
         found.classroom_id = found.classroom_id or window.classroom_id
         end_ms = self._store.clock_ms(found.timeline_id)
         length_ms = self._context.settings.milliseconds("metrics.window")
         self._measure(found.before, window, found.app_name, end_ms, length_ms)
+
+    def _window_of(self, found: alert_pb2.Intervention) -> StudentWindow | None:
+        """Returns the window whose figures the readers of an intervention may see."""
+        timeline = self._timelines.get(found.timeline_id)
+        if timeline is None:
+            return None
+        window = timeline.windows.get((found.student_id, found.app_name))
+        context = self._context
+        if window is None or not context.secure or context.feature_level < RECORD_RIGHTS_LEVEL:
+            return window
+        # An intervention takes the classroom of the window that it is first measured in.
+        undecided = not found.classroom_id and not found.HasField("before")
+        return window if undecided or window.classroom_id == found.classroom_id else None
 
     def _measure(
         self,
@@ -224,14 +257,11 @@ class Interventions:
         del now_ms
         record = self._records[int(key)]
         found = record.message()
-        timeline = self._timelines.get(timeline_id)
-        window = None
-        if timeline is not None:
-            window = timeline.windows.get((found.student_id, found.app_name))
+        window = self._window_of(found)
         length_ms = found.before.end_ms - found.before.start_ms
         end_ms = found.before.end_ms + length_ms
         if window is None:
-            # The window was dropped after a long time without metrics, so its figures are 0.
+            # The window was dropped after a long silence, or is in another classroom: 0 figures.
             found.after.start_ms, found.after.end_ms = found.before.end_ms, end_ms
         else:
             self._measure(found.after, window, found.app_name, end_ms, length_ms)
@@ -243,23 +273,20 @@ class Interventions:
     def list_page(
         self, body: alert_pb2.ListInterventionsRequest, now_ms: int
     ) -> query_pb2.QueryResult:
-        """Newest first. A page may be short and still have a next one: the scan is limited."""
+        """Newest first."""
         del now_ms
-        size = page_tokens.page_size(body.page_size)
-        token = page_tokens.decode(body, body.page_token)
-        last = int(token) if token else self.last_number + 1
-        answer = alert_pb2.ListInterventionsResponse()
-        sight = self._context.sight
-        for scanned, number in enumerate(self._below(last)):
-            if len(answer.interventions) >= size or scanned >= SCANNED_AT_MOST:
-                answer.next_page_token = page_tokens.encode(body, str(last))
-                break
-            last = number
+        sight = self._sight
+
+        def select(number: int) -> alert_pb2.Intervention | None:
             record = self._records.get(number)
             if record is None or not _matches(record, body):
-                continue
-            if sight is None or sight.sees(record.classroom_id, record.student_id):
-                answer.interventions.append(record.message())
+                return None
+            classroom_ids = _classrooms_seen(record, sight)
+            wanted = body.classroom_id in classroom_ids if body.classroom_id else classroom_ids
+            return record.message() if wanted else None
+
+        found, token = newest_first(body, self._below, select)
+        answer = alert_pb2.ListInterventionsResponse(interventions=found, next_page_token=token)
         return query_pb2.QueryResult(list_interventions=answer)
 
     def _below(self, number: int) -> Iterator[int]:
@@ -282,8 +309,37 @@ def _matches(record: Record, body: alert_pb2.ListInterventionsRequest) -> bool:
         body.student_id in ("", record.student_id)
         and body.alert_id in ("", record.alert_id)
         and body.teacher_id in ("", record.teacher_id)
-        and body.classroom_id in ("", record.classroom_id)
     )
+
+
+def _classrooms_seen(record: Record, sight: TeacherSight | None) -> Sequence[str]:
+    """Returns the classrooms in whose lists the caller finds a record; none if it is hidden."""
+    if sight is None or sight.sees(record.classroom_id, record.student_id):
+        return (record.classroom_id,)
+    if not record.classroom_id and record.teacher_id == sight.teacher_id:
+        return sight.classrooms_with(record.student_id)
+    return ()
+
+
+def _choose_classroom(
+    timeline: Timeline, found: alert_pb2.Intervention, sight: TeacherSight
+) -> str:
+    """Returns the teacher's classroom in which the student has used this app, or any app last.
+
+    Without such a window it is the teacher's first classroom with the student.
+    """
+    student_id = found.student_id
+    classroom_ids = sight.classrooms_with(student_id)
+    ranks = [
+        (key[1] == found.app_name, timeline.windows[key].touched_ms, classroom_id)
+        for classroom_id in classroom_ids
+        for key in takewhile(
+            lambda key: key[0] == student_id, timeline.keys_after(classroom_id, (student_id, ""))
+        )
+    ]
+    if not ranks and not timeline.live:
+        raise not_found("timeline", found.timeline_id)  # it is a replay of other students
+    return max(ranks)[2] if ranks else classroom_ids[0]
 
 
 def _sums(window: StudentWindow, start_ms: int, end_ms: int) -> dict[str, int]:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
+from typing import TypeVar
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import query_pb2
@@ -16,6 +18,38 @@ from gaia_grpc.state.base.refusal import OUT_OF_RANGE, invalid, refused
 DEFAULT_EVENTS, MOST_EVENTS = 100, 1_000
 NOTHING_BELOW = 1 << 62
 """Higher than every number."""
+
+Item = TypeVar("Item")
+
+
+def newest_first(
+    body: alert_pb2.ListAlertsRequest | alert_pb2.ListInterventionsRequest,
+    below: Callable[[int], Iterable[int]],
+    select: Callable[[int], Item | None],
+) -> tuple[list[Item], str]:
+    """Returns a page of numbered records, and the token of the next one.
+
+    A page may be short and still have a next one, because the scan is limited. Short of that
+    limit, the token depends only on selected records, so it tells of no hidden one.
+    """
+    size = page_tokens.page_size(body.page_size)
+    token = page_tokens.decode(body, body.page_token)
+    try:
+        last = int(token) if token else NOTHING_BELOW
+    except ValueError:
+        raise invalid("page_token", "the page_token is not one of this list") from None
+    found: list[Item] = []
+    for scanned, number in enumerate(below(last)):
+        if scanned >= SCANNED_AT_MOST:
+            return found, page_tokens.encode(body, str(number + 1))
+        item = select(number)
+        if item is None:
+            continue
+        if len(found) == size:
+            return found, page_tokens.encode(body, str(last))
+        found.append(item)
+        last = number
+    return found, ""
 
 
 class AlertQueries:
@@ -40,27 +74,23 @@ class AlertQueries:
         }
 
     def list_alerts(self, body: alert_pb2.ListAlertsRequest, now_ms: int) -> query_pb2.QueryResult:
-        """Newest first. A page may be short and still have a next one: the scan is limited."""
+        """Newest first."""
         del now_ms
         selection = select_by(body.filter, self._classrooms_of)
-        size = page_tokens.page_size(body.page_size)
-        token = page_tokens.decode(body, body.page_token)
-        last = int(token) if token else NOTHING_BELOW
-        answer = alert_pb2.ListAlertsResponse()
         sight = self._context.sight
-        for scanned, number in enumerate(self._index.below(selection, last)):
-            if len(answer.alerts) >= size or scanned >= SCANNED_AT_MOST:
-                answer.next_page_token = page_tokens.encode(body, str(last))
-                break
-            last = number
+
+        def select(number: int) -> alert_pb2.Alert | None:
             record = self._records[number]
             if body.state and record.state != body.state:
-                continue
-            if selection.matches(record.student_id, record.severity):
-                alert = answer.alerts.add()
-                alert.MergeFromString(record.body)
-                if sight is not None and not sight.sees(alert.classroom_id, alert.student_id):
-                    del answer.alerts[-1]
+                return None
+            if not selection.matches(record.student_id, record.severity):
+                return None
+            alert = record.message()
+            seen = sight is None or sight.sees(alert.classroom_id, alert.student_id)
+            return alert if seen else None
+
+        alerts, token = newest_first(body, partial(self._index.below, selection), select)
+        answer = alert_pb2.ListAlertsResponse(alerts=alerts, next_page_token=token)
         return query_pb2.QueryResult(list_alerts=answer)
 
     def alert_events(self, body: query_pb2.AlertEventsQuery, now_ms: int) -> query_pb2.QueryResult:

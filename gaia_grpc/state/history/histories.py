@@ -264,7 +264,7 @@ class Histories:
     # --- eviction and expiry
 
     def pack_all(self, window: StudentWindow) -> int:
-        """Packs all metrics of a live window that is about to be dropped; returns how many."""
+        """Packs all metrics of a window that is about to be dropped; returns how many."""
         past = self._timelines.get(window.timeline_id)
         if past is None or window.packed_through_ms is None:
             return 0

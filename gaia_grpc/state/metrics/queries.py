@@ -69,32 +69,28 @@ class WindowQueries:
         if not body.classroom_id:
             raise invalid("classroom_id", "classroom_id is empty")
         size = page_tokens.page_size(body.page_size)
-        token = page_tokens.decode(body, body.page_token)
-        after: Key | None = None
-        if token:
-            student_id, _, app_name = token.partition(KEY_SEPARATOR)
-            after = (student_id, app_name)
+        student_id, _, app_name = page_tokens.decode(body, body.page_token).partition(KEY_SEPARATOR)
+        last = (student_id, app_name)
         answer = metrics_pb2.ListAggregatesResponse()
         timeline = self._timelines.get(body.timeline_id)
         sight = self._context.sight
-        if timeline is not None:
+        if timeline is not None and (sight is None or sight.sees(body.classroom_id, "")):
             end_ms = _clock_ms(timeline, now_ms)
-            keys, more = timeline.page(body.classroom_id, after, size)
             room = PAGE_METRICS
-            for place, key in enumerate(keys):
-                if room <= 0:
-                    keys, more = keys[:place], True
-                    break
+            for key in timeline.keys_after(body.classroom_id, last):
                 if sight is not None and not sight.sees(body.classroom_id, key[0]):
                     continue
+                # Only now, so that a token neither names a hidden window nor tells of one.
+                if len(answer.aggregates) == size or room <= 0:
+                    answer.next_page_token = page_tokens.encode(body, KEY_SEPARATOR.join(last))
+                    break
+                last = key
                 aggregate = answer.aggregates.add()
                 self._fill(aggregate, timeline, key, timeline.windows[key], end_ms)
                 if body.with_answers:
                     start_ms = aggregate.window_start_ms
                     read_answers(timeline.windows[key], start_ms, end_ms, aggregate.answers)
                 room -= len(aggregate.metrics)
-            if more:
-                answer.next_page_token = page_tokens.encode(body, KEY_SEPARATOR.join(keys[-1]))
         return query_pb2.QueryResult(list_aggregates=answer)
 
     def _window_ms(self) -> int:

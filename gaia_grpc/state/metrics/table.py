@@ -21,7 +21,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base import topics
-from gaia_grpc.state.base.commands import HISTORY_LEVEL, OMISSIONS_LEVEL
+from gaia_grpc.state.base.commands import HISTORY_LEVEL, OMISSIONS_LEVEL, RECORD_RIGHTS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, Judge, QueryHandler
 from gaia_grpc.state.base.refusal import Refused
 from gaia_grpc.state.base.snapshot import Part
@@ -209,8 +209,7 @@ class MetricsTable:
         context = self._context
         timeline = self._timelines.open(batch.timeline_id, context.now_ms)
         base_ms = self._advance(timeline, batch.sent_at_ms)
-        known = timeline.windows.get(key)
-        moved_from = known.classroom_id if known is not None else batch.classroom_id
+        moved_from = self._leave_classroom(timeline, key, batch.classroom_id)
         window = self._timelines.place(timeline, key, batch.classroom_id, context.now_ms)
         late_ms = timeline.clock_ms - self._window_ms
         cut_ms = timeline.clock_ms - self._retained_ms
@@ -257,10 +256,28 @@ class MetricsTable:
             self._alerts.observe(timeline, key, window, touched)
         return accepted, late, expired
 
+    def _leave_classroom(self, timeline: Timeline, key: Key, named: str) -> str:
+        """Returns a window's classroom before a batch, and empties a window that is about to move.
+
+        The next teachers must not see its metrics. They go into the history, which knows since
+        when a student is in a classroom.
+        """
+        known = timeline.windows.get(key)
+        if known is None:
+            return named
+        if named not in ("", known.classroom_id) and self._empties_windows:
+            self._history.pack_all(known)
+            timeline.empty(known)
+        return known.classroom_id
+
+    @property
+    def _empties_windows(self) -> bool:
+        return self._context.secure and self._context.feature_level >= RECORD_RIGHTS_LEVEL
+
     def _change_classroom(self, timeline: Timeline, window: StudentWindow, left: str) -> None:
         """Follows a student to the classroom that the last batch named."""
         self._context.touch(topics.classroom_metrics(timeline.timeline_id, left))
-        if self._context.secure:
+        if self._context.secure and not self._empties_windows:
             window.since_ms = timeline.clock_ms + self._window_ms - 1
         self._alerts.change_classroom(timeline, window.key, window)
 

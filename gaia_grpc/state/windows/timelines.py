@@ -95,6 +95,13 @@ class Timeline:
         window.touched_ms = self.touched_ms = now_ms
         return window
 
+    def empty(self, window: StudentWindow) -> None:
+        """Replaces a window by one without metrics; a snapshot in progress keeps the old one."""
+        fresh = StudentWindow(self.timeline_id, window.key, self._spellings)
+        fresh.classroom_id = window.classroom_id
+        self._copies.added(fresh)
+        self.windows[window.key] = fresh
+
     def keep_for(self, retained_ms: int) -> None:
         """Keeps windows for at least this long after their last batch: queries may need them."""
         idle_ms = max(retained_ms, WINDOW_IDLE_MS)
@@ -115,11 +122,11 @@ class Timeline:
             (window.touched_ms + self._idle_ms, key) for key, window in self.windows.items()
         )
 
-    def page(self, classroom_id: str, after: Key | None, size: int) -> tuple[list[Key], bool]:
-        """Up to `size` keys of a classroom after a key, and whether there are more."""
+    def keys_after(self, classroom_id: str, after: Key) -> Iterator[Key]:
+        """Yields the keys of a classroom after a key, in order."""
         keys = self.classrooms.get(classroom_id, [])
-        start = bisect_right(keys, after) if after is not None else 0
-        return keys[start : start + size], start + size < len(keys)
+        for at in range(bisect_right(keys, after), len(keys)):
+            yield keys[at]
 
     def evict_idle(self, now_ms: int, evicting: Evicting) -> list[Key]:
         """Drops up to 64 live windows without a recent batch, the longest idle first."""

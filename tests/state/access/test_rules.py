@@ -251,8 +251,9 @@ def test_22_a_student_who_left_the_roster_is_gone_for_the_teacher_only() -> None
     assert school.windows()
 
 
-def test_a_new_teacher_sees_what_is_measured_from_then_on() -> None:
-    school = with_class()
+@pytest.mark.parametrize(("level", "hidden"), [(13, 4), (14, 3)])
+def test_a_new_teacher_sees_what_is_measured_from_then_on(level: int, hidden: int) -> None:
+    school = with_class(level)
     for _ in range(3):
         school.errors(1, student="ana")
         school.advance(400_000)
@@ -265,9 +266,9 @@ def test_a_new_teacher_sees_what_is_measured_from_then_on() -> None:
         with school.caller("lee"):
             seen = school.ask(get_history=history).get_history.windows
         everything = school.ask(get_history=history).get_history.windows
-        # The fourth is the one in which the student moved.
-        assert list(seen) == list(everything)[4:]
-    assert len(seen) == 3
+        # The fourth is the one in which the student moved. It has no metric from before.
+        assert list(seen) == list(everything)[hidden:]
+    assert len(seen) == 7 - hidden
 
 
 def test_a_teacher_reads_the_own_classrooms() -> None:
