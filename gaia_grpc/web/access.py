@@ -32,7 +32,7 @@ ROLES_OF_PAGES = {
     access_pb2.ROLE_OPERATOR: OPERATOR,
     access_pb2.ROLE_READER: OPERATOR,
 }
-"""Who has a page. The cluster refuses what a reader may not do there."""
+"""Who has a page. A reader can't act there."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,6 +45,7 @@ class Visitor:
     credential: str = ""
     """What the cluster wants to see; empty in an open cluster. Visitors share subscriptions only
     with the same credential."""
+    only_reads: bool = False
 
 
 async def ask_who(client: Client, token: str) -> Visitor | None:
@@ -63,7 +64,8 @@ async def ask_who(client: Client, token: str) -> Visitor | None:
     except UnauthenticatedError:
         return None
     role = ROLES_OF_PAGES.get(answer.principal.role)
-    return None if role is None else Visitor(role, answer.principal.teacher_id, token)
+    only_reads = answer.principal.role == access_pb2.ROLE_READER
+    return None if role is None else Visitor(role, answer.principal.teacher_id, token, only_reads)
 
 
 def client_of(client: Client, token: str) -> Client:

@@ -14,7 +14,12 @@ from gaia.cluster.v1 import cluster_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.errors import DomainError, InvalidArgumentError, PermissionDeniedError
+from gaia_grpc.errors import (
+    FailedPreconditionError,
+    InvalidArgumentError,
+    NotFoundError,
+    PermissionDeniedError,
+)
 from gaia_grpc.web.access import OPERATOR, Visitor
 from gaia_grpc.web.messages import MAX_TEXT, Request, plain
 from gaia_grpc.web.topics.failures import failed_tasks, kind_of
@@ -39,6 +44,8 @@ async def act(client: Client, visitor: Visitor, request: Request) -> dict[str, A
         raise InvalidArgumentError(f"do must be one of {known}")
     if name in OPERATOR_ACTIONS and visitor.role != OPERATOR:
         raise PermissionDeniedError(f"only operators may {name}; use the operators' link")
+    if visitor.only_reads:
+        raise PermissionDeniedError(f"a reader may not {name}", reason="ROLE")
     return await action(client, visitor, request)
 
 
@@ -102,7 +109,7 @@ async def _requeue(client: Client, visitor: Visitor, request: Request) -> dict[s
         async with at_once:
             try:
                 await client.tasks.requeue(task.task_id)
-            except DomainError:
+            except (FailedPreconditionError, NotFoundError):
                 return False  # somebody else was quicker
             return True
 

@@ -154,6 +154,7 @@ class _Conversation:
                 self._beat(),
                 self._site.closing.wait(),
                 self._deny(),
+                self._follow_token(visitor),
             )
         ]
         try:
@@ -226,6 +227,15 @@ class _Conversation:
         """Ends the conversation once the cluster refuses the visitor's token."""
         await self._token_ended.wait()
         raise CloseError(NO_SECRET, "the token was revoked, or it has expired")
+
+    async def _follow_token(self, visitor: Visitor) -> None:
+        """Notices the end of an operator's token: the process reads their feeds with its own."""
+        while visitor.credential and visitor.role == OPERATOR:
+            await asyncio.sleep(HEARTBEAT_S)
+            with suppress(GaiaError):  # operators need their page most when no peer leads
+                if await self._site.identify(visitor.credential) is None:
+                    self._token_ended.set()
+        await self._site.closing.wait()
 
     async def _answer(self, visitor: Visitor) -> None:
         while True:

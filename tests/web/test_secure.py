@@ -14,12 +14,13 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import Client
 from gaia_grpc.web import site as sites
+from gaia_grpc.web import socket as sockets
 from gaia_grpc.web.app import create_app
 from gaia_grpc.web.config import WebConfig
 from gaia_grpc.web.server import _listen
 from tests.services.test_access import BATCH
 from tests.support.secure_peer import add, as_, serve_school
-from tests.support.served_peer import ServedPeer
+from tests.support.served_peer import TIMEOUT_S, ServedPeer
 from tests.web.support import Socket, open_socket
 
 
@@ -49,6 +50,7 @@ async def pages(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Pages]:
         for name, role in (("teacher-kim-token", "TEACHER"), ("operator-pat-token", "OPERATOR")):
             teacher = {"teacher_id": "kim"} if role == "TEACHER" else {}
             await add(peer, name, role=access_pb2.Role.Value(f"ROLE_{role}"), **teacher)
+        await add(peer, "reader-rae-long-token", role=access_pb2.ROLE_READER)
         await add(peer, "worker-w9-long-token", role=access_pb2.ROLE_WORKER)
         config = WebConfig([peer.address], "127.0.0.1:0")
         async with sites.open_site(config, None) as site:
@@ -112,3 +114,20 @@ async def test_a_page_ends_with_its_token(pages: Pages) -> None:
         delete = access_pb2.DeletePrincipalRequest(principal_id="teacher-kim-token")
         await pages.peer.access.DeletePrincipal(delete, **as_("pat"))
         assert await socket.closed_with() == 4401
+
+
+@pytest.mark.parametrize("token", ["operator-pat-token", "reader-rae-long-token"])
+async def test_the_page_of_operators_ends_with_its_token_too(pages, token, monkeypatch):
+    monkeypatch.setattr(sockets, "HEARTBEAT_S", 0.02)
+    async with pages.visit(token) as socket:
+        assert (await subscribed(socket, "sessions"))["type"] == "snapshot"
+        delete = access_pb2.DeletePrincipalRequest(principal_id=token)
+        await pages.peer.access.DeletePrincipal(delete, **as_("pat"))
+        async with asyncio.timeout(TIMEOUT_S):
+            assert await socket.closed_with() == 4401
+
+
+async def test_a_reader_is_refused_a_requeue_of_many_tasks(pages):
+    async with pages.visit("reader-rae-long-token") as socket:
+        await socket.send(type="act", id="a", do="requeue", task_type="grade", error="timeout")
+        assert (await socket.receive("done", "error", name="a"))["code"] == "PERMISSION_DENIED"
