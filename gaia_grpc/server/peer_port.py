@@ -55,7 +55,7 @@ class PeerPort:
         )
         transport.add_to_server(self._server)
         if tls is not None:
-            recovery = RecoveryService(driver, tls.folder.peer_uuid)
+            recovery = RecoveryService(driver, tls.folder.peer_uuid, config.data_dir)
             raft_pb2_grpc.add_RecoveryServiceServicer_to_server(recovery, self._server)
         health_pb2_grpc.add_HealthServicer_to_server(self.health, self._server)
         add_reflection(self._server, (RAFT_NAME, HEALTH_NAME))

@@ -168,6 +168,7 @@ def test_a_lost_operator_gets_a_new_token_on_the_machine_of_a_peer(
     assert found["token"] != lost["token"]
     (data / "operator.json").write_text(recovered.stdout)
     assert "pat" in gaia(first, "access", "list").stdout
+    assert "AppointOperator" in gaia(first, "audit", "--target", "principal:pat").stdout
 
 
 def test_a_restored_cluster_has_a_new_ca_and_the_old_tokens(machines: list[Machine]) -> None:

@@ -155,6 +155,10 @@ async def test_34_an_alert_tells_that_the_schools_certificate_ends(
         assert (await next_alert()).state == alert_pb2.ALERT_STATE_RESOLVED
 
 
+def audit_of(config):
+    return "".join(each.read_text() for each in Path(config.data_dir).glob("audit/*.jsonl"))
+
+
 async def test_only_a_peers_own_certificate_appoints_an_operator_there(
     authority: Authority, tmp_path: Path
 ) -> None:
@@ -167,6 +171,7 @@ async def test_only_a_peers_own_certificate_appoints_an_operator_there(
             stub = raft_pb2_grpc.RecoveryServiceStub(channel)
             failure = await failure_of(stub.AppointOperator(request, timeout=TIMEOUT_S))
         assert failure.code is grpc.StatusCode.PERMISSION_DENIED
+    assert '"target": "principal:pat", "code": "PERMISSION_DENIED"' in audit_of(first)
 
 
 async def test_a_secure_peer_with_files_that_do_not_fit_does_not_start(

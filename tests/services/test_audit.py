@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import structlog
 from gaia.access.v1 import access_pb2
 from gaia.alert.v1 import alert_pb2
 from gaia.classroom.v1 import classroom_pb2
@@ -20,11 +21,13 @@ from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 from gaia.task.v1 import task_pb2
 from google.protobuf import json_format
+from structlog.testing import capture_logs
 
 from gaia_grpc.common.disk_thread import AUDIT_THREAD
 from gaia_grpc.node.api import NodeStatus
 from gaia_grpc.services.access import audit as audits
-from gaia_grpc.services.access.audit import AuditLog, target_of
+from gaia_grpc.services.access.audit import AuditLog
+from gaia_grpc.services.access.audit_subjects import NAME_AGAIN_S, NamedStudents, target_of
 from gaia_grpc.services.port.reading import LARGE_BYTES
 from tests.services.test_access import BATCH
 from tests.support.fake_node import FakeNode
@@ -65,7 +68,7 @@ async def test_35_a_read_is_one_line_without_figures_and_refusals_share_one(
     [line] = [each for each in lines if each.get("principal_id") == "kim"]
     assert line.keys() == {
         "time", "node_id", "principal_id", "method", "target", "code", "address", "count",
-        "credential_id",
+        "credential_id", "student_ids",
     }  # fmt: skip
 
 
@@ -259,7 +262,9 @@ async def test_a_disk_that_hangs_holds_up_no_end(
 def test_a_line_is_what_protobuf_would_write() -> None:
     event = access_pb2.AuditEvent()
     for field in access_pb2.AuditEvent.DESCRIPTOR.fields:
-        if field.name not in ("time", "node_id"):
+        if field.name == "student_ids":
+            event.student_ids.extend(["é", "b"])
+        elif field.name not in ("time", "node_id"):
             is_text = field.type == field.TYPE_STRING
             setattr(event, field.name, 'é"\n' if is_text else 2**40)
     line = audits._line(event, audits._time_text(1_700_000_000_007), "n1")
@@ -285,7 +290,84 @@ def test_the_target_is_what_a_call_is_about() -> None:
         (cluster_pb2.RemovePeerRequest(node_id="n3"), "node:n3"),
         (cluster_pb2.TakeSnapshotRequest(), ""),
         (None, ""),
+        (metrics_pb2.GetHistoryRequest(student_id="Zoe\u0308"), "student:Zo\u00eb"),
+        (metrics_pb2.GetHistoryRequest(student_id="x" * 999), "student:" + "x" * 128),
+        (cluster_pb2.UpdateSettingsRequest(changes=[{"name": "x" * 999}]), "setting:" + "x" * 248),
     ]
     assert [(target_of(request), wanted) for request, wanted in targets] == [
         (wanted, wanted) for _, wanted in targets
     ]
+
+
+async def test_a_caller_without_a_token_adds_a_short_line_and_old_long_ones_are_cut(
+    school, tmp_path
+):
+    wanted = metrics_pb2.GetAggregateRequest(student_id="x" * 200_000, app_name="math")
+    await failure_of(school.metrics.GetAggregate(wanted, **as_("nobody")))
+    await events(school)
+    [file] = (tmp_path / "audit").glob("*.jsonl")
+    assert max(map(len, file.read_text().splitlines())) < 500
+    old = access_pb2.AuditEvent(target="student:" + "x" * 200_000, principal_id="old")
+    audits.append_lines(tmp_path / "audit", "n1", [(school.node.status().elapsed_ms, old)])
+    [event] = await events(school, principal_id="old")
+    assert len(event.target) == 256
+
+
+async def test_whoever_saw_a_student_on_a_board_is_found_by_the_student(school):
+    batches = [
+        {"source_id": name, "source_epoch": 1, "sequence": 1, "student_id": name}
+        | {"app_name": "math", "metrics": [{"metric_type": kind, "value": 1}] * 5}
+        for name, kind in (("ana", "error"), ("ben", "correct"))
+    ]
+    publish = metrics_pb2.PublishMetricsRequest(batches=batches)
+    await school.metrics.PublishMetrics(publish, **as_("tablets"))
+    for _ in range(3):
+        page = metrics_pb2.ListAggregatesRequest(classroom_id="5b")
+        await school.metrics.ListAggregates(page, **as_("kim"))
+    await school.metrics.ListAggregates(page, **as_("lee"))
+    watch = metrics_pb2.WatchClassroomRequest(classroom_id="5b")
+    stream = school.metrics.WatchClassroom(watch, **as_("kim"))
+    await stream.read()
+    stream.cancel()
+    [alert] = (await school.alerts.ListAlerts(alert_pb2.ListAlertsRequest(), **as_("kim"))).alerts
+    acknowledge = alert_pb2.AcknowledgeAlertRequest(alert_id=alert.alert_id)
+    await school.alerts.AcknowledgeAlert(acknowledge, **as_("kim"))
+    board = ["ListAggregates", "WatchClassroom"]
+    for student, calls in (("ana", [*board, "ListAlerts", "AcknowledgeAlert"]), ("ben", board)):
+        found = await events(school, target=f"student:{student}")
+        assert [each.method.rpartition("/")[2] for each in found] == calls
+        assert {(each.principal_id, *each.student_ids) for each in found} == {("kim", student)}
+    assert await events(school, target="student:en") == []
+
+
+def test_a_board_that_stays_open_names_its_students_again():
+    now_s = 0.0
+    named = NamedStudents(lambda: now_s)
+    update = metrics_pb2.WatchClassroomResponse(aggregates=[{"student_id": "ana"}] * 2)
+    assert [named.new_in(update, token, "m") for token in "aab"] == [["ana"], [], ["ana"]]
+    now_s = NAME_AGAIN_S
+    assert named.new_in(update, "a", "m") == ["ana"]
+
+
+async def test_a_page_says_since_when_the_peer_has_lines_and_ends_before_it_is_too_large(tmp_path):
+    node = FakeNode()
+    audit = AuditLog(tmp_path / "audit", node, lambda: 0.0)
+    assert not (await audit.page(access_pb2.ListAuditEventsRequest(), 9)).HasField("oldest_time")
+    for _ in range(9):
+        audit.note(access_pb2.AuditEvent(student_ids=["x" * 128] * 1_000))
+    audit.note(access_pb2.AuditEvent(method="last"))
+    page = await audit.page(access_pb2.ListAuditEventsRequest(), 100)
+    assert (len(page.events), bool(page.next_page_token)) == (9, True)
+    none = await audit.page(access_pb2.ListAuditEventsRequest(principal_id="kim"), 100)
+    assert none.oldest_time.ToMilliseconds() == node.status().elapsed_ms
+    await audit.close()
+
+
+async def test_the_log_of_a_peer_has_no_text_of_a_refusal(school):
+    visit = alert_pb2.RecordInterventionRequest(student_id="pupil-17", kind="help")
+    with capture_logs() as lines:
+        school.port.calls._log = structlog.get_logger("services").bind()
+        refusal = await failure_of(school.alerts.RecordIntervention(visit, **as_("kim")))
+    assert "pupil-17" in refusal.message
+    assert [line["reason"] for line in lines if line["event"] == "call failed"] == ["NOT_FOUND"]
+    assert "pupil-17" not in str(lines)

@@ -11,12 +11,14 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia.school.v1 import school_pb2
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 
+from gaia_grpc.errors import UnauthenticatedError
+from gaia_grpc.services.access.rights import JOIN
 from gaia_grpc.services.monitoring.traces import Traces
 from gaia_grpc.services.port.error_table import CallFailed
-from gaia_grpc.services.registry import PublicServices
+from gaia_grpc.services.registry import METHODS, PublicServices
 from tests.services.test_access import BATCH
 from tests.support.fake_node import FakeNode
-from tests.support.secure_peer import as_, serve_school
+from tests.support.secure_peer import as_, digest, serve_school
 from tests.support.served_peer import TIMEOUT_S, peer_config
 
 GET = "/gaia.classroom.v1.ClassroomService/GetClassroom"
@@ -165,3 +167,25 @@ async def test_a_traced_call_has_a_span_without_the_text_of_its_error():
     assert spans[0].attributes["gaia.reason"] == "NOT_FOUND"
     assert not spans[0].events
     assert not spans[0].status.description
+
+
+async def test_no_call_answers_a_token_that_expired_after_its_last_use(school):
+    """Some calls never reach the state, which judges the others."""
+    services = school.port.services
+    issue = access_pb2.IssueCredentialRequest(
+        principal_id="pat", token_sha256=digest("guest"), lifetime={"seconds": 60}
+    )
+    await school.access.IssueCredential(issue, **as_("pat"))
+    assert await outcome(services, GET, Headers("guest")) == "OK"
+    await school.node.let_pass(60_000)
+    reasons = {}
+    for path, method in METHODS.items():
+        streams = method.descriptor.server_streaming
+        call = services.stream(path) if streams else services.call(path)
+        request = asyncio.StreamReader() if method.descriptor.client_streaming else b""
+        with pytest.raises(CallFailed) as caught:
+            await call(request, Headers("guest"), *([None] if streams else []))
+        reasons[path] = caught.value.wire.reason
+    assert reasons == dict.fromkeys(METHODS, "CREDENTIAL_EXPIRED") | {JOIN: "ROLE"}
+    with pytest.raises(UnauthenticatedError):  # as the page /metrics asks
+        await services.guard.identify(Headers("guest").invocation_metadata())

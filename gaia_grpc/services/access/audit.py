@@ -15,23 +15,24 @@ import json
 import os
 import re
 import time
+import unicodedata
 from collections.abc import Callable, Iterator, Sequence
 from datetime import UTC, datetime
 from functools import lru_cache, partial
 from pathlib import Path
-from typing import Any
 
 import structlog
 from gaia.access.v1 import access_pb2
 from google.protobuf import json_format
-from google.protobuf.message import Message
 
 from gaia_grpc.common.disk_thread import AUDIT_THREAD, DiskThread
 from gaia_grpc.errors import FieldViolation, GaiaError, InvalidArgumentError
 from gaia_grpc.node.api import ReplicatedLog
+from gaia_grpc.services.access.audit_subjects import MAX_TARGET_CHARACTERS, STUDENT
 from gaia_grpc.services.access.last_uses import LastUses
 from gaia_grpc.services.settings_cache import SettingsCache
 
+FOLDER = "audit"
 WRITE_EVERY_S = 1.0
 SAVE_USES_EVERY_S = 60.0
 CLOSE_S = 2.0
@@ -41,18 +42,14 @@ MOST_WAITING = 50_000
 BLOCK_BYTES = 262_144
 BLOCKS_A_PAGE = 256
 """A page ends after so many blocks of lines, even if few of them match."""
-TARGETS = (
-    "student_id", "alert_id", "classroom_id", "task_id", "task_type", "principal_id", "node_id",
-    "teacher_id", "school_id",
-)  # fmt: skip
-"""Fields that say what a call is about; the first one that is set counts."""
-PARTS = ("filter", "policy")
+MAX_PAGE_BYTES = 1 << 20
+"""A page also ends after matching lines of this size: one may name a thousand students."""
 NOTED = tuple(
     name
     for name in access_pb2.AuditEvent.DESCRIPTOR.fields_by_name
-    if name not in ("time", "node_id")
+    if name not in ("time", "node_id", "student_ids")
 )
-"""Fields of an event that are known when it is noted."""
+"""Fields of an event that are known when it is noted, and are written as text."""
 PLACE = re.compile(r"(\d{4}-\d\d-\d\d):(\d{1,15})")
 """A page token: a file, and the offset of the next line."""
 
@@ -153,17 +150,7 @@ class AuditLog:
         return self._last_ms
 
     def _append(self, node_id: str, lines: Sequence[tuple[int, access_pb2.AuditEvent]]) -> None:
-        texts: dict[str, list[str]] = {}
-        for time_ms, event in lines:
-            time_text = _time_text(time_ms)
-            line = _line(event, time_text, node_id)
-            texts.setdefault(time_text[:DATE_LENGTH], []).append(line)
-        self._folder.mkdir(mode=0o700, exist_ok=True)
-        for date, same_day in texts.items():
-            path = self._folder / f"{date}.jsonl"
-            descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
-            with os.fdopen(descriptor, "a", encoding="utf-8") as file:
-                file.writelines(same_day)
+        append_lines(self._folder, node_id, lines)
 
     async def _delete_old(self, kept_ms: int) -> None:
         """Deletes files each day, and when the setting has changed."""
@@ -187,14 +174,18 @@ class AuditLog:
         date, offset = _place(request.page_token)
         if not date and request.HasField("start_time"):
             date = request.start_time.ToDatetime().date().isoformat()
+        request.target = unicodedata.normalize("NFC", request.target)
         return await self._disk.run(partial(self._read, request, size, date, offset))
 
     def _read(
         self, request: access_pb2.ListAuditEventsRequest, size: int, date: str, offset: int
     ) -> access_pb2.ListAuditEventsResponse:
-        answer = access_pb2.ListAuditEventsResponse()
-        filters = filter(None, (request.principal_id, request.target))
-        texts = [json.dumps(text).encode() for text in filters] or [b"\n"]
+        answer = access_pb2.ListAuditEventsResponse(dropped_count=self.dropped)
+        self._set_oldest(answer)
+        room = MAX_PAGE_BYTES
+        # Without the opening quote a student's id is found as a target and in student_ids.
+        filters = filter(None, (request.principal_id, request.target.removeprefix(STUDENT)))
+        texts = [json.dumps(text)[1:].encode() for text in filters] or [b"\n"]
         start = b'{"time": "%s' % _time_text(request.start_time.ToMilliseconds()).encode()
         for read, (day, at, block) in enumerate(self._blocks(date, offset)):
             if read == BLOCKS_A_PAGE:
@@ -203,17 +194,21 @@ class AuditLog:
             for begin, line in _lines_with(texts[0], block):
                 if line < start or not all(text in line for text in texts):
                     continue  # To parse each line would take a hundred times as long.
-                if len(answer.events) == size:
+                if len(answer.events) == size or room <= 0:
                     answer.next_page_token = f"{day}:{at + begin}"
                     return answer
-                event = access_pb2.AuditEvent()
-                try:
-                    json_format.Parse(line, event, ignore_unknown_fields=True)
-                except json_format.ParseError:
-                    continue  # a line that a power failure cut short
-                if _matches(event, request):
+                event = _parse(line)
+                if event is not None and _narrow(event, request):
                     answer.events.append(event)
+                    room -= event.ByteSize()
         return answer
+
+    def _set_oldest(self, answer: access_pb2.ListAuditEventsResponse) -> None:
+        for _, _, block in self._blocks("", 0):
+            for _, line in _lines_with(b"\n", block):
+                if (event := _parse(line)) is not None:
+                    answer.oldest_time.CopyFrom(event.time)
+                    return
 
     def _blocks(self, date: str, offset: int) -> Iterator[tuple[str, int, bytes]]:
         """Yields whole lines from a place on, many at once, with their own place."""
@@ -227,6 +222,33 @@ class AuditLog:
                     at += len(block)
 
 
+def append_lines(
+    folder: Path, node_id: str, lines: Sequence[tuple[int, access_pb2.AuditEvent]]
+) -> None:
+    """Writes events with their log times; raises `OSError`. Several writers may share a folder."""
+    texts: dict[str, list[str]] = {}
+    for time_ms, event in lines:
+        time_text = _time_text(time_ms)
+        line = _line(event, time_text, node_id)
+        texts.setdefault(time_text[:DATE_LENGTH], []).append(line)
+    folder.mkdir(mode=0o700, exist_ok=True)
+    for date, same_day in texts.items():
+        path = folder / f"{date}.jsonl"
+        descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)
+        with os.fdopen(descriptor, "ab") as file:
+            file.write("".join(same_day).encode())  # one write, so no other comes in between
+
+
+def _parse(line: bytes) -> access_pb2.AuditEvent | None:
+    event = access_pb2.AuditEvent()
+    try:
+        json_format.Parse(line, event, ignore_unknown_fields=True)
+    except json_format.ParseError:
+        return None  # a line that a power failure cut short
+    event.target = event.target[:MAX_TARGET_CHARACTERS]  # older versions wrote any length
+    return event
+
+
 def _lines_with(text: bytes, block: bytes) -> Iterator[tuple[int, bytes]]:
     """Yields each line that contains the text, with its place in the block."""
     end = 0
@@ -234,21 +256,6 @@ def _lines_with(text: bytes, block: bytes) -> Iterator[tuple[int, bytes]]:
         begin = block.rfind(b"\n", end, found) + 1 or end
         end = block.find(b"\n", found) + 1 or len(block)
         yield begin, block[begin:end]
-
-
-def target_of(request: Any) -> str:
-    """Returns kind and id of what a request is about, like `student:pupil-17`."""
-    fields = request.DESCRIPTOR.fields_by_name if isinstance(request, Message) else {}
-    for name in TARGETS:
-        value = getattr(request, name) if name in fields else ""
-        if value:
-            return f"{name.removesuffix('_id')}:{value}"
-    for name in PARTS:
-        if name in fields:
-            return target_of(getattr(request, name))
-    if "changes" in fields:
-        return f"setting:{','.join(sorted(change.name for change in request.changes))}"
-    return ""
 
 
 def _time_text(time_ms: int) -> str:
@@ -264,9 +271,13 @@ def _second_text(second: int) -> str:
 def _line(event: access_pb2.AuditEvent, time_text: str, node_id: str) -> str:
     """Returns an event in protobuf's JSON, where an int64 is text.
 
-    All other fields are text, too. `json_format` would take four times as long.
+    All other values are text, too. `json_format` would take four times as long.
     """
-    fields = {name: str(value) for name in NOTED if (value := getattr(event, name))}
+    fields: dict[str, object] = {
+        name: str(value) for name in NOTED if (value := getattr(event, name))
+    }
+    if event.student_ids:
+        fields["student_ids"] = list(event.student_ids)
     return json.dumps({"time": time_text, "node_id": node_id, **fields}) + "\n"
 
 
@@ -280,9 +291,15 @@ def _place(token: str) -> tuple[str, int]:
     return found[1], int(found[2])
 
 
-def _matches(event: access_pb2.AuditEvent, request: access_pb2.ListAuditEventsRequest) -> bool:
+def _narrow(event: access_pb2.AuditEvent, request: access_pb2.ListAuditEventsRequest) -> bool:
+    """Returns whether an event matches. If one student is asked for, it names no other."""
+    named = False
+    if request.target.startswith(STUDENT):
+        student_id = request.target.removeprefix(STUDENT)
+        named = student_id in event.student_ids
+        event.student_ids[:] = [student_id] if named else []
     return (
         request.principal_id in ("", event.principal_id)
-        and request.target in ("", event.target)
+        and (named or request.target in ("", event.target))
         and event.time.ToNanoseconds() >= request.start_time.ToNanoseconds()
     )

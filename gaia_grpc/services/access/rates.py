@@ -1,13 +1,14 @@
 """Limits for each caller, so that a program in a loop costs itself and not the class.
 
-Ten seconds' worth may come at once. Nothing is lost: clients keep what was refused and send it
-again. Operators and open clusters have no such limits. The settings `access.*` change them.
+Ten seconds' worth may come at once. What a limit refuses is not counted, and clients send it again.
+Operators and open clusters have no such limits. The settings `access.*` change them.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
+from collections import Counter
+from collections.abc import Callable, Hashable, Sequence
 from typing import Final
 
 from gaia.access.v1 import access_pb2
@@ -19,60 +20,104 @@ from gaia_grpc.services.settings_cache import SettingsCache
 
 BURST_S: Final = 10.0
 KEPT: Final = 20_000
-"""Callers whose calls are counted; the one that was counted first is forgotten beyond."""
+"""Callers whose calls are counted; beyond, the one that has been quiet longest is forgotten."""
 RATE_LIMITED: Final = "RATE_LIMITED"
 
 
 class Rate:
-    """Counts what each caller did lately."""
+    """Counts what each caller did lately. 0 a second is no limit."""
 
     def __init__(self, now_s: Callable[[], float] = time.monotonic) -> None:
         self._now_s = now_s
-        self._used: dict[str, tuple[float, float]] = {}
+        self._used: dict[Hashable, tuple[float, float]] = {}
         """Caller -> what it has used of its burst, and when that was counted."""
 
-    def missing_s(self, caller: str, per_second: int, amount: int = 1) -> float:
-        """Returns how long the caller must wait; 0 if it need not, and then counts the amount.
+    def missing_s(self, caller: Hashable, per_second: int, amount: int = 1) -> float:
+        """Returns how long the caller must wait; 0 if it need not.
 
-        An amount beyond a whole burst passes if nothing was used. 0 a second is no limit.
+        An amount beyond a whole burst passes if nothing was used.
         """
         if not per_second:
             return 0.0
+        used = self._used_at(caller, per_second, self._now_s())
+        return max(min(used + amount - per_second * BURST_S, used), 0.0) / per_second
+
+    def count(self, caller: Hashable, per_second: int, amount: int = 1) -> None:
+        """Counts what has passed; a negative amount takes that back."""
+        if not per_second:
+            return
         now_s = self._now_s()
-        used, at_s = self._used.get(caller, (0.0, now_s))
-        used = max(used - (now_s - at_s) * per_second, 0.0)
-        over = used + amount - per_second * BURST_S
-        if over > 0 and used > 0:
-            return min(over, used) / per_second
-        if caller not in self._used and len(self._used) >= KEPT:
+        used = self._used_at(caller, per_second, now_s)
+        if self._used.pop(caller, None) is None and len(self._used) >= KEPT:
             del self._used[next(iter(self._used))]
         self._used[caller] = (used + amount, now_s)
-        return 0.0
+
+    def knows(self, caller: Hashable) -> bool:
+        """Returns whether the caller was counted and is not forgotten."""
+        return caller in self._used
+
+    def _used_at(self, caller: Hashable, per_second: int, now_s: float) -> float:
+        used, at_s = self._used.get(caller, (0.0, now_s))
+        return max(used - (now_s - at_s) * per_second, 0.0)
+
+
+class Cost:
+    """The amounts of one call in several rates. All are counted, or none."""
+
+    def __init__(self) -> None:
+        self.amounts: Counter[tuple[Rate, Hashable, int]] = Counter()
+        """(rate, caller, limit a second) -> amount."""
+
+    def take(self) -> float:
+        """Returns how long the call must wait; 0 if it need not, and then counts it."""
+        items = self.amounts.items()
+        waits_s = [rate.missing_s(who, most, amount) for (rate, who, most), amount in items]
+        wait_s = max(waits_s, default=0.0)
+        if not wait_s:
+            for (rate, who, most), amount in items:
+                rate.count(who, most, amount)
+        return wait_s
+
+    def give_back(self) -> None:
+        """Undoes `take`, for a call that was refused afterwards."""
+        for (rate, who, most), amount in self.amounts.items():
+            rate.count(who, most, -amount)
 
 
 class SourceRates:
-    """The limits of each source of metrics."""
+    """The limits of each source of metrics.
 
-    def __init__(self, settings: SettingsCache) -> None:
+    A caller chooses the id of a source. So each principal's sources are counted apart, and it may
+    bring only as many new ones as it may make calls.
+    """
+
+    def __init__(
+        self, settings: SettingsCache, now_s: Callable[[], float] = time.monotonic
+    ) -> None:
         self._settings = settings
-        self._batches = Rate()
-        self._metrics = Rate()
+        self._batches = Rate(now_s)
+        self._metrics = Rate(now_s)
+        self._new_sources = Rate(now_s)
 
-    async def missing_s(self, batches: Sequence[metrics_pb2.MetricBatch]) -> float:
-        """Returns how long these batches must wait; 0 if they need not."""
-        caller = CALLER.get()
+    async def cost_of(self, batches: Sequence[metrics_pb2.MetricBatch]) -> Cost:
+        """Returns the cost of these batches for the caller."""
+        cost, caller = Cost(), CALLER.get()
         if caller is None or caller.role == access_pb2.ROLE_OPERATOR:
-            return 0.0
+            return cost
+        most_calls = await self._settings.number("access.principal_calls")
         most_batches = await self._settings.number("access.source_calls")
         most_metrics = await self._settings.number("access.source_metrics")
+        sources = set()
         for batch in batches:
-            wait_s = self._batches.missing_s(batch.source_id, most_batches)
-            wait_s = wait_s or self._metrics.missing_s(
-                batch.source_id, most_metrics, len(batch.metrics)
-            )
-            if wait_s:
-                return wait_s
-        return 0.0
+            source = (caller.principal_id, batch.source_id)
+            sources.add(source)
+            cost.amounts[self._batches, source, most_batches] += 1
+            cost.amounts[self._metrics, source, most_metrics] += len(batch.metrics)
+        counted = self._batches if most_batches else self._metrics
+        new = sum(not counted.knows(source) for source in sources)
+        if new and (most_batches or most_metrics):
+            cost.amounts[self._new_sources, caller.principal_id, most_calls] = new
+        return cost
 
 
 def limited(message: str, wait_s: float) -> OverloadedError:

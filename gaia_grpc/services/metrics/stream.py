@@ -74,7 +74,8 @@ class MetricStream:
             self._ingress.check(request)
         except InvalidArgumentError as error:
             return invalid_result(batch, error)
-        while wait_s := await self._rates.missing_s((batch,)):  # noqa: ASYNC110  # time is known
+        cost = await self._rates.cost_of((batch,))
+        while wait_s := cost.take():  # noqa: ASYNC110  # time is known
             await asyncio.sleep(wait_s)
         publisher = self._publisher
         hold = await publisher.gate.wait(batch.source_id, len(batch.metrics), request.ByteSize())

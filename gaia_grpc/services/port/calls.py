@@ -136,7 +136,7 @@ class Calls:
             except Exception as error:
                 raise await self._failure(method, context, error, started_s, request) from None
             if guard is not None:
-                guard.answered(method, request, context, getattr(response, "applied_index", 0))
+                guard.answered(method, request, context, response)
             ended(OK, started_s)
             self._log.debug("call", method=method, duration_ms=_since_ms(started_s))
             return response
@@ -154,13 +154,19 @@ class Calls:
             started_s = time.monotonic()
             clear_origin()
             stream = OpenStream(asyncio.current_task())
+
+            def noted(answer: Any) -> Awaitable[None]:
+                if guard is not None:
+                    guard.sent(method, request, context, answer)
+                return send(answer)
+
             try:
                 if guard is not None:
                     stream.caller = await guard.admit(method, context)
                     guard.answered(method, request, context)
                 take_school(method, context.invocation_metadata())
                 with self._counted(stream):
-                    await self._pump(behavior(checked(request), context), send, stream)
+                    await self._pump(behavior(checked(request), context), noted, stream)
             except asyncio.CancelledError:
                 if stream.task is None or not (self._drain.started or stream.error):
                     self.ended[method].ended(CANCELLED, started_s)
@@ -173,7 +179,7 @@ class Calls:
                 cause = with_cursor(error, stream.last_sent)
                 raise await self._failure(method, context, cause, started_s) from None
             except Exception as error:
-                raise await self._failure(method, context, error, started_s) from None
+                raise await self._failure(method, context, error, started_s, request) from None
             self.ended[method].ended(OK, started_s)
             self._log.debug("stream", method=method, duration_ms=_since_ms(started_s))
 
@@ -280,8 +286,11 @@ class Calls:
             if not_logged is None:
                 return wire
             fields["not_logged"] = not_logged
-        level = getattr(self._log, name)
-        level("call failed", code=wire.code.name, reason=wire.reason, error=wire.message, **fields)
+        if wire.code in _LEVELS and not isinstance(error, errors.DomainError):
+            # Any other refusal is about the request, and its text may name a student. A log
+            # outlives the student's deletion.
+            fields["error"] = wire.message
+        getattr(self._log, name)("call failed", code=wire.code.name, reason=wire.reason, **fields)
         return wire
 
 

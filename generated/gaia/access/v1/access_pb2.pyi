@@ -182,6 +182,7 @@ class AuditEvent(_message.Message):
     ADDRESS_FIELD_NUMBER: _builtins.int
     COUNT_FIELD_NUMBER: _builtins.int
     CREDENTIAL_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_IDS_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     """Peer that served the call."""
     principal_id: _builtins.str
@@ -206,6 +207,12 @@ class AuditEvent(_message.Message):
     def time(self) -> _timestamp_pb2.Timestamp:
         """Log time of the answer."""
 
+    @_builtins.property
+    def student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Students whose records were in the answer. Reads name a student once in 5 minutes for each
+        token and method; an open stream gets further events for that.
+        """
+
     def __init__(
         self,
         *,
@@ -220,10 +227,11 @@ class AuditEvent(_message.Message):
         address: _builtins.str = ...,
         count: _builtins.int = ...,
         credential_id: _builtins.str = ...,
+        student_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["time", b"time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "applied_index", b"applied_index", "code", b"code", "count", b"count", "credential_id", b"credential_id", "method", b"method", "node_id", b"node_id", "principal_id", b"principal_id", "reason", b"reason", "target", b"target", "time", b"time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "applied_index", b"applied_index", "code", b"code", "count", b"count", "credential_id", b"credential_id", "method", b"method", "node_id", b"node_id", "principal_id", b"principal_id", "reason", b"reason", "student_ids", b"student_ids", "target", b"target", "time", b"time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -635,7 +643,9 @@ class ListAuditEventsRequest(_message.Message):
     principal_id: _builtins.str
     """Only calls of this principal, if set."""
     target: _builtins.str
-    """Only calls about this, if set, like `student:pupil-17`."""
+    """Only calls about this, if set, like `student:pupil-17`. A student is also found in student_ids,
+    which then holds no other.
+    """
     @_builtins.property
     def start_time(self) -> _timestamp_pb2.Timestamp:
         """Only events since this log time."""
@@ -665,21 +675,31 @@ class ListAuditEventsResponse(_message.Message):
 
     EVENTS_FIELD_NUMBER: _builtins.int
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    OLDEST_TIME_FIELD_NUMBER: _builtins.int
+    DROPPED_COUNT_FIELD_NUMBER: _builtins.int
     next_page_token: _builtins.str
     """Token of the next page; empty on the last."""
+    dropped_count: _builtins.int
+    """Events that this peer could not write since its start."""
     @_builtins.property
     def events(self) -> _containers.RepeatedCompositeFieldContainer[Global___AuditEvent]:
         """Events of this peer, oldest first."""
+
+    @_builtins.property
+    def oldest_time(self) -> _timestamp_pb2.Timestamp:
+        """Time of the oldest event that this peer has, whatever the filters; absent if it has none."""
 
     def __init__(
         self,
         *,
         events: _abc.Iterable[Global___AuditEvent] | None = ...,
         next_page_token: _builtins.str = ...,
+        oldest_time: _timestamp_pb2.Timestamp | None = ...,
+        dropped_count: _builtins.int = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["oldest_time", b"oldest_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["events", b"events", "next_page_token", b"next_page_token"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped_count", b"dropped_count", "events", b"events", "next_page_token", b"next_page_token", "oldest_time", b"oldest_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

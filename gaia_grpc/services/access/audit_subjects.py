@@ -1,0 +1,87 @@
+"""Finds what a call is about: the target of its request, and the students in its answers."""
+
+from __future__ import annotations
+
+import unicodedata
+from collections.abc import Callable, Iterator
+from functools import cache
+from typing import Any, Final
+
+from google.protobuf.message import Message
+
+from gaia_grpc.common.ids import MAX_CHARACTERS
+
+TARGETS: Final = (
+    "student_id", "alert_id", "classroom_id", "task_id", "task_type", "principal_id", "node_id",
+    "teacher_id", "school_id",
+)  # fmt: skip
+"""Fields that say what a call is about; the first one that is set counts."""
+PARTS: Final = ("filter", "policy")
+STUDENT: Final = "student:"
+MAX_TARGET_CHARACTERS: Final = 256
+NAME_AGAIN_S: Final = 300.0
+MAX_NAMED: Final = 200_000
+
+
+def target_of(request: Any) -> str:
+    """Returns kind and id of what a request is about, like `student:pupil-17`.
+
+    The request may be unchecked and from anybody, so the text is cut.
+    """
+    fields = request.DESCRIPTOR.fields_by_name if isinstance(request, Message) else {}
+    for name in TARGETS:
+        value = getattr(request, name) if name in fields else ""
+        if value:
+            # A letter with two accents may have come as three characters.
+            normal = unicodedata.normalize("NFC", value[: 3 * MAX_CHARACTERS])
+            return f"{name.removesuffix('_id')}:{normal[:MAX_CHARACTERS]}"
+    for name in PARTS:
+        if name in fields:
+            return target_of(getattr(request, name))
+    if "changes" in fields:
+        names = sorted(change.name for change in request.changes[:MAX_TARGET_CHARACTERS])
+        return f"setting:{','.join(names)}"[:MAX_TARGET_CHARACTERS]
+    return ""
+
+
+def students_in(answer: Any) -> Iterator[str]:
+    """Yields the student of each record in an answer. A roster is no record of a student."""
+    for name in _fields_with_students(answer.DESCRIPTOR):
+        value = getattr(answer, name)
+        if name == "student_id":
+            if value:
+                yield value
+        else:
+            for part in (value,) if isinstance(value, Message) else value:
+                yield from students_in(part)
+
+
+@cache
+def _fields_with_students(descriptor: Any) -> tuple[str, ...]:
+    return tuple(
+        each.name
+        for each in descriptor.fields
+        if each.name == "student_id"
+        or (each.message_type is not None and _fields_with_students(each.message_type))
+    )
+
+
+class NamedStudents:
+    """The students that each caller's lines have named lately.
+
+    A board reads the same class every few seconds. Its lines name each student once in 5 minutes.
+    """
+
+    def __init__(self, now_s: Callable[[], float]) -> None:
+        self._now_s = now_s
+        self._since_s = now_s()
+        self._named: set[tuple[str, str, str]] = set()
+
+    def new_in(self, answer: Message, credential_id: str, method: str) -> list[str]:
+        """Returns the students of an answer that are not named yet, and remembers them."""
+        now_s = self._now_s()
+        if now_s - self._since_s >= NAME_AGAIN_S or len(self._named) >= MAX_NAMED:
+            self._named, self._since_s = set(), now_s
+        new = {(credential_id, method, each) for each in students_in(answer)} - self._named
+        self._named |= new
+        return sorted(student_id for _, _, student_id in new)
