@@ -47,7 +47,10 @@ TimelineOption = Annotated[
     str, typer.Option("--timeline", help="Timeline of a demo or replay, instead of live.")
 ]
 AlertArgument = Annotated[str, typer.Argument(metavar="ALERT_ID")]
-TeacherOption = Annotated[str, typer.Option("--teacher", help="The teacher who does it.")]
+TeacherOption = Annotated[
+    str,
+    typer.Option("--teacher", help="The teacher who does it; a teacher's own credentials say so."),
+]
 OfTeacherOption = Annotated[
     str, typer.Option("--teacher", help="Only for this teacher's classrooms.")
 ]
@@ -168,7 +171,7 @@ def watch_alerts(
 @app.command("acknowledge")
 def acknowledge_alert(
     alert_id: AlertArgument,
-    teacher: TeacherOption,
+    teacher: TeacherOption = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
@@ -185,7 +188,7 @@ def acknowledge_alert(
 @app.command("snooze")
 def snooze_alert(
     alert_id: AlertArgument,
-    teacher: TeacherOption,
+    teacher: TeacherOption = "",
     length: Annotated[str, typer.Option("--for", help="How long, for example 10m.")] = "10m",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
@@ -213,7 +216,7 @@ def intervene(
         ),
     ],
     student: Annotated[str, typer.Option("--student", help="The student.")],
-    teacher: TeacherOption,
+    teacher: TeacherOption = "",
     alert_id: Annotated[str, typer.Option("--alert", help="The alert that it answers.")] = "",
     app_name: Annotated[
         str, typer.Option("--app", help="The app that it is about, if there is no --alert.")
@@ -294,7 +297,7 @@ def list_interventions(
 @app.command("resolve")
 def resolve_alert(
     alert_id: AlertArgument,
-    teacher: TeacherOption,
+    teacher: TeacherOption = "",
     note: Annotated[str, typer.Option("--note", help="The reason, as free text.")] = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,

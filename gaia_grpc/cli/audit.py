@@ -12,6 +12,8 @@ from gaia_grpc.common.durations import parse_duration_ms
 from gaia_grpc.errors import ConfigError, UnavailableError
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from gaia.access.v1 import access_pb2
 
     from gaia_grpc.client import Client
@@ -47,7 +49,8 @@ def audit(
     request = access_pb2.ListAuditEventsRequest(
         page_size=min(PAGE_SIZE, limit), principal_id=principal, target=target
     )
-    events, silent = run_async(_collect(cluster, request, since_ms, limit))
+    found, silent = run_async(_collect(cluster, request, since_ms, limit))
+    events = [event for each in found.values() for event in each.events]
     events.sort(key=lambda event: (event.time.ToNanoseconds(), event.node_id))
     answer = access_pb2.ListAuditEventsResponse(events=events[:limit])
     if json_output:
@@ -56,14 +59,15 @@ def audit(
         _print(answer)
     if len(events) > limit:
         print_note(f"showing {limit:,}, more exist: --limit N, --since or --target")
+    _print_gaps(found, request)
     if silent:
         raise UnavailableError(f"not complete: no answer from {', '.join(silent)}")
 
 
 async def _collect(
     cluster: str, request: access_pb2.ListAuditEventsRequest, since_ms: int, limit: int
-) -> tuple[list[access_pb2.AuditEvent], list[str]]:
-    """Returns the events of all peers, and the addresses of those that did not answer."""
+) -> tuple[dict[str, access_pb2.ListAuditEventsResponse], list[str]]:
+    """Returns each peer's events by its name, and the addresses of those that did not answer."""
     import asyncio
 
     from gaia_grpc.cli.connect import connect
@@ -78,12 +82,13 @@ async def _collect(
         now_ms = max((status.elapsed_ms for status in living.values()), default=0)
         request.start_time.FromMilliseconds(max(now_ms - since_ms, 0))
         found = await asyncio.gather(*(_read(client, each, request, limit) for each in living))
-    return [event for events in found for event in events], sorted(statuses.keys() - living.keys())
+    names = [status.node_id for status in living.values()]
+    return dict(zip(names, found, strict=True)), sorted(statuses.keys() - living.keys())
 
 
 async def _read(
     client: Client, address: str, wanted: access_pb2.ListAuditEventsRequest, limit: int
-) -> list[access_pb2.AuditEvent]:
+) -> access_pb2.ListAuditEventsResponse:
     """Reads one peer until there are more events than the limit."""
     import grpc
     from gaia.access.v1 import access_pb2
@@ -92,7 +97,7 @@ async def _read(
 
     request = access_pb2.ListAuditEventsRequest()
     request.CopyFrom(wanted)
-    events: list[access_pb2.AuditEvent] = []
+    found = access_pb2.ListAuditEventsResponse()
     while True:
         try:
             page = await client.peer(address).access.ListAuditEvents(
@@ -100,10 +105,34 @@ async def _read(
             )
         except grpc.aio.AioRpcError as error:
             raise to_gaia_error(error) from error
-        events += page.events
-        if not page.next_page_token or len(events) > limit:
-            return events
+        found.MergeFrom(page)
+        if not page.next_page_token or len(found.events) > limit:
+            return found
         request.page_token = page.next_page_token
+
+
+def _print_gaps(
+    found: Mapping[str, access_pb2.ListAuditEventsResponse],
+    request: access_pb2.ListAuditEventsRequest,
+) -> None:
+    """Says which calls of the time asked for may be missing, so that silence proves nothing."""
+    late = []
+    for name, answer in sorted(found.items()):
+        if not answer.HasField("oldest_time"):
+            late.append(f"{name} has no records")
+        elif answer.oldest_time.ToNanoseconds() > request.start_time.ToNanoseconds():
+            late.append(f"{name} has records since {time_text(answer.oldest_time)}")
+        if answer.dropped_count:
+            print_note(f"not complete: {name} could not write {answer.dropped_count:,} records")
+    if late:
+        print_note(f"{', '.join(late)}; those of removed or replaced peers are not here")
+
+
+def _about(event: access_pb2.AuditEvent) -> str:
+    """Returns the target, and the students in the answer if they are not the target."""
+    students = [each for each in event.student_ids if event.target != f"student:{each}"]
+    shown = f"student:{students[0]}" if len(students) == 1 else f"{len(students):,} students"
+    return ", ".join(filter(None, (event.target, shown if students else ""))) or "-"
 
 
 def _print(answer: access_pb2.ListAuditEventsResponse) -> None:
@@ -115,7 +144,7 @@ def _print(answer: access_pb2.ListAuditEventsResponse) -> None:
                 event.node_id,
                 event.principal_id or "?",
                 event.method.rpartition("/")[2],
-                event.target or "-",
+                _about(event),
                 (event.reason or event.code) + (f" x {event.count}" if event.count > 1 else ""),
                 event.address,
             )

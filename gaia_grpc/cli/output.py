@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 PLAIN_WIDTH = 240
 LAST_COLUMN_WIDTH = 16
 """A last column with line breaks has at least this width."""
+MAX_COLUMN_WIDTH = 256
+"""A longer cell shifts the rest of its own row, and no other."""
 ERROR_WIDTH = 100
 LOG_TIME = "log time"
 """Label of times from the cluster's own clock."""
@@ -60,7 +62,10 @@ def print_table(columns: Sequence[str], rows: Iterable[Sequence[object]], empty:
         print(empty)
         return
     lines = [list(columns), *found]
-    widths = [max(len(line[place]) for line in lines) for place in range(len(columns))]
+    widths = [
+        max(len(line[place]) for line in lines if len(line[place]) <= MAX_COLUMN_WIDTH)
+        for place in range(len(columns))
+    ]
     # In a pipe or file each row stays on one line, for `grep` and other programs.
     screen = shutil.get_terminal_size().columns if sys.stdout.isatty() else 0
     left = screen - sum(widths[:-1]) - 2 * (len(widths) - 1)

@@ -52,7 +52,7 @@ def address(tmp_path: Path) -> Iterator[str]:
 def access(
     address: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> Access:
-    """Runs `gaia access` or `gaia audit` with a token; returns (exit code, stdout, stderr)."""
+    """Runs `gaia access`, `audit` or `alerts` with a token; returns (exit code, stdout, stderr)."""
     monkeypatch.setenv("GAIA_CLUSTER", address)
     init = Connection.__init__
     tokens = ["pat"]
@@ -66,7 +66,7 @@ def access(
     def run(*arguments: str, token: str = "pat") -> tuple[int, str, str]:
         tokens[0] = token
         capsys.readouterr()
-        code = main(arguments if arguments[0] == "audit" else ("access", *arguments))
+        code = main(arguments if arguments[0] in ("audit", "alerts") else ("access", *arguments))
         captured = capsys.readouterr()
         return code, captured.out, captured.err
 
@@ -196,7 +196,18 @@ def test_the_audit_tells_who_read_about_a_pupil(access: Access) -> None:
     assert code == 0, err
     [line] = out.splitlines()[1:]
     assert re.search(r" n1 +kim +ListPrincipals +- +ROLE( x \d+)? +ipv4:", line)
+    assert "n1 has records since" in err
+    assert "records since" not in access("audit", "--since", "0ms")[2]
     code, out, _ = access("audit", "--target", "principal:w1", "--json")
     methods = [event["method"].rpartition("/")[2] for event in json.loads(out)["events"]]
     assert methods == ["PutPrincipal", "IssueCredential"]
     assert access("audit", "--since", "soon")[0] == 2
+
+
+def test_a_teacher_acts_without_naming_the_teacher_and_the_audit_names_the_student(access):
+    visit = ("alerts", "intervene", "help", "--student", "ana")
+    assert access(*visit, token="kim")[0] == 0
+    assert " kim " in access("alerts", "interventions", "--classroom", "5b", token="kim")[1]
+    code, _, err = access(*visit)
+    assert (code != 0, "teacher_id is required" in err) == (True, True)
+    assert "classroom:5b, student:ana" in access("audit", "--target", "student:ana")[1]

@@ -56,3 +56,8 @@ def test_a_narrow_terminal_gets_paragraphs(monkeypatch: pytest.MonkeyPatch) -> N
         "STATE         failed",
         "WHAT IT DOES  -",
     ]
+
+
+def test_one_very_long_cell_widens_no_other_row(capsys):
+    print_table(("A", "B"), [("a", "b"), ("x" * 10_000, "y")], "none")
+    assert capsys.readouterr().out.splitlines() == ["A  B", "a  b", "x" * 10_000 + "  y"]
