@@ -5,7 +5,7 @@ it should look as if the record had never existed. Numbers that the whole cluste
 ids of alerts and tasks, sequences of events) are no secret, and come out the same.
 
 The teacher kim has the classrooms 5b and 5c. Ana is also in ann's 6a, with another app. Mia came
-from 6a a moment ago, ben took an app there, and eli has left 5b.
+from 6a a moment ago, ben took an app there, and abe, eli and zoe have left kim's classes.
 """
 
 from contextlib import asynccontextmanager
@@ -122,6 +122,7 @@ class World:
         hide = self.hidden
         for room, student, app, own in (
             ("6a", "cem", "math", False),
+            ("5b", "abe", "math", False),
             ("5b", "ana", "math", True),
             ("5b", "eli", "math", False),
             ("6a", "ana", "reader", False),

@@ -5,7 +5,7 @@ from gaia.command.v1 import query_pb2
 
 from gaia_grpc.state.base import page_tokens
 from gaia_grpc.state.base.commands import RECORD_RIGHTS_LEVEL
-from gaia_grpc.state.base.refusal import INVALID_ARGUMENT
+from gaia_grpc.state.base.refusal import INVALID_ARGUMENT, NOT_FOUND
 from tests.state.access.school import with_class
 from tests.state.metrics.lessons import ROOM, counts
 from tests.state.snapshots import restored, whole_snapshot
@@ -81,6 +81,15 @@ def test_the_figures_after_an_intervention_are_not_those_of_the_next_lesson():
     [found] = listed(school, "kim")
     assert found.after.end_ms
     assert found.after.errors == 0
+
+
+def test_a_replay_of_another_class_does_not_exist_for_a_teacher():
+    school = shared_student()
+    school.errors(1, classroom_id=OTHER, timeline_id="replay")
+    assert visit(school, "lee", timeline_id="replay").intervention.classroom_id == OTHER
+    with school.caller("kim"):
+        body = {"student_id": "ana", "kind": "help", "timeline_id": "replay"}
+        assert school.refuse(record_intervention=body).kind == NOT_FOUND
 
 
 def test_a_teacher_of_two_classes_files_a_visit_where_the_student_works():
