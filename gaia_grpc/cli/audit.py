@@ -53,13 +53,13 @@ def audit(
     events = [event for each in found.values() for event in each.events]
     events.sort(key=lambda event: (event.time.ToNanoseconds(), event.node_id))
     answer = access_pb2.ListAuditEventsResponse(events=events[:limit])
+    _print_gaps(found, request)
     if json_output:
         print_json(answer)
     else:
         _print(answer)
     if len(events) > limit:
         print_note(f"showing {limit:,}, more exist: --limit N, --since or --target")
-    _print_gaps(found, request)
     if silent:
         raise UnavailableError(f"not complete: no answer from {', '.join(silent)}")
 
