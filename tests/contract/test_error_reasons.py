@@ -12,7 +12,13 @@ from gaia_grpc.services.port.error_table import ERROR_TABLE
 
 PACKAGE = Path(__file__).resolve().parents[2] / "gaia_grpc"
 BETWEEN_PEERS = {"ALREADY_FOUNDED", "OTHER_CLUSTER", "PIECES_LOST", "STALE_TERM"}
-OF_METRICS = {"VALUE_NOT_FINITE", "VALUE_OUT_OF_RANGE", "TYPE_INVALID", "TIME_IN_FUTURE"}
+OF_METRICS = {
+    "VALUE_NOT_FINITE",
+    "VALUE_OUT_OF_RANGE",
+    "TYPE_INVALID",
+    "TIME_IN_FUTURE",
+    "CLASS_NOT_IN_TOKEN",
+}
 """In the answer of PublishMetrics; its contract names them."""
 
 

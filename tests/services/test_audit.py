@@ -292,7 +292,10 @@ def test_the_target_is_what_a_call_is_about() -> None:
         (None, ""),
         (metrics_pb2.GetHistoryRequest(student_id="Zoe\u0308"), "student:Zo\u00eb"),
         (metrics_pb2.GetHistoryRequest(student_id="x" * 999), "student:" + "x" * 128),
-        (cluster_pb2.UpdateSettingsRequest(changes=[{"name": "x" * 999}]), "setting:" + "x" * 248),
+        (
+            cluster_pb2.UpdateSettingsRequest(changes=[{"name": "x" * 9_999}]),
+            "setting:" + "x" * 4_088,
+        ),
     ]
     assert [(target_of(request), wanted) for request, wanted in targets] == [
         (wanted, wanted) for _, wanted in targets
@@ -310,7 +313,7 @@ async def test_a_caller_without_a_token_adds_a_short_line_and_old_long_ones_are_
     old = access_pb2.AuditEvent(target="student:" + "x" * 200_000, principal_id="old")
     audits.append_lines(tmp_path / "audit", "n1", [(school.node.status().elapsed_ms, old)])
     [event] = await events(school, principal_id="old")
-    assert len(event.target) == 256
+    assert len(event.target) == 4_096
 
 
 async def test_whoever_saw_a_student_on_a_board_is_found_by_the_student(school):

@@ -18,7 +18,8 @@ TARGETS: Final = (
 """Fields that say what a call is about; the first one that is set counts."""
 PARTS: Final = ("filter", "policy")
 STUDENT: Final = "student:"
-MAX_TARGET_CHARACTERS: Final = 256
+MAX_TARGET_CHARACTERS: Final = 4_096
+"""Enough for the names of all settings. An id is cut much sooner."""
 NAME_AGAIN_S: Final = 300.0
 MAX_NAMED: Final = 200_000
 
