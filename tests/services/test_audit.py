@@ -374,3 +374,17 @@ async def test_the_log_of_a_peer_has_no_text_of_a_refusal(school):
     assert "pupil-17" in refusal.message
     assert [line["reason"] for line in lines if line["event"] == "call failed"] == ["NOT_FOUND"]
     assert "pupil-17" not in str(lines)
+
+
+async def test_a_peer_without_calls_deletes_old_lines_too(tmp_path):
+    node, now_s = FakeNode(), 0.0
+    audit = AuditLog(tmp_path / "audit", node, lambda: now_s)
+    audit.note(access_pb2.AuditEvent(method="m"))
+    await audit.write()
+    assert lines_in(tmp_path / "audit") == ["m"]
+    node.advance(92 * DAY_MS)
+    await node.propose(ADVANCE, timeout_s=1)
+    now_s = audits.SAVE_USES_EVERY_S
+    await audit.write()
+    assert lines_in(tmp_path / "audit") == []
+    await audit.close()

@@ -140,8 +140,11 @@ class AuditLog:
                 log.warning("audit not written", error=str(error), dropped=self.dropped)
         with contextlib.suppress(GaiaError, OSError):  # the next call tries again
             kept_ms = await self._settings.number("access.audit_retention")
+            is_due = self._now_s() >= self._save_uses_s
+            if is_due:  # a peer that gets no calls must delete too
+                self._time_ms(self._replicated.status().elapsed_ms)
             await self._delete_old(kept_ms)
-            if self._now_s() >= self._save_uses_s:
+            if is_due:
                 self._save_uses_s = self._now_s() + SAVE_USES_EVERY_S
                 await self._disk.run(partial(self.uses.save, self.uses.kept(kept_ms)))
 
