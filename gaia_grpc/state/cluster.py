@@ -10,7 +10,9 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia_grpc.errors import InvalidArgumentError, invariant
 from gaia_grpc.state.alerts.app_rates import AppRates
 from gaia_grpc.state.base import refusal, topics
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL, RESTORE_LEVEL
+from gaia_grpc.state.base.calendar import RESTORE, UPGRADE
+from gaia_grpc.state.base.catching_up import CatchingUp
+from gaia_grpc.state.base.commands import CALENDAR_LEVEL, FEATURE_LEVEL, FIRST_LEVEL, RESTORE_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.settings import Settings, default_at, format_setting, known_at
 from gaia_grpc.state.base.snapshot import Part
@@ -23,7 +25,8 @@ class ClusterTable:
     # All of its state is in the header of a snapshot.
     parts: Sequence[Part] = ()
 
-    def __init__(self, context: Context, rates: AppRates) -> None:
+    def __init__(self, context: Context, rates: AppRates, catching_up: CatchingUp) -> None:
+        self._catching_up = catching_up
         self._context = context
         self._rates = rates
         self.commands: Mapping[str, CommandHandler] = {
@@ -32,6 +35,8 @@ class ClusterTable:
             "update_settings": self.update_settings,
             "raise_feature_level": self.raise_feature_level,
             "restore_cluster": self.restore_cluster,
+            "renew_cluster": self.renew_cluster,
+            "catch_up": catching_up.catch_up,
         }
         self.queries: Mapping[str, QueryHandler] = {"get_settings": self.get_settings}
 
@@ -75,6 +80,21 @@ class ClusterTable:
         context.feature_level = max(context.feature_level, RESTORE_LEVEL)
         return command_pb2.CommandResult(done=command_pb2.Done())
 
+    def renew_cluster(self, body: command_pb2.RestoreCluster) -> command_pb2.CommandResult:
+        """Gives the state of a backup a new cluster id, and a new range of numbers.
+
+        The cluster that made the backup went on counting, and its clients still have those numbers.
+        """
+        result = self.restore_cluster(body)
+        calendar = self._context.calendar
+        self._raise_level(max(self._context.feature_level, CALENDAR_LEVEL))
+        if calendar.owed == UPGRADE and body.behind_ms > 0:
+            # Tokens get the time that they lost in that cluster, but not the age of the backup.
+            self._catching_up.skip(body.behind_ms)
+        calendar.owed = RESTORE
+        calendar.number_floor = max(calendar.number_floor, body.number_floor)
+        return result
+
     def raise_feature_level(self, body: command_pb2.RaiseFeatureLevel) -> command_pb2.CommandResult:
         """Raises the cluster's level. Two leaders may ask for the same level."""
         check_level(body.level)
@@ -86,12 +106,18 @@ class ClusterTable:
                 f"the cluster has the feature level {level}, which can't be lowered",
                 details={"feature_level": str(level)},
             )
-        self._context.feature_level = body.level
-        raised = self._context.settings.raised(level, body.level)
-        if raised is not self._context.settings:
-            self._context.settings = raised
-            self._context.touch(topics.SETTINGS)
+        self._raise_level(body.level)
         return command_pb2.CommandResult(done=command_pb2.Done())
+
+    def _raise_level(self, level: int) -> None:
+        context = self._context
+        before, context.feature_level = context.feature_level, level
+        if before < CALENDAR_LEVEL <= level:
+            context.calendar.owed = UPGRADE
+        raised = context.settings.raised(before, level)
+        if raised is not context.settings:
+            context.settings = raised
+            context.touch(topics.SETTINGS)
 
     def advance_time(self, body: command_pb2.AdvanceTime) -> command_pb2.CommandResult:
         """Fires the due timers in their order."""
@@ -112,9 +138,9 @@ class ClusterTable:
             )
         if not body.changes:
             raise refusal.invalid("changes", "no changes")
-        level = context.feature_level
+        level, version = context.feature_level, context.calendar.next_number(version)
         context.settings = _change(
-            context.settings, body.changes, "changes", version=version + 1, level=level
+            context.settings, body.changes, "changes", version=version, level=level
         )
         context.touch(topics.SETTINGS)
         return command_pb2.CommandResult(settings=self._settings_message())

@@ -16,7 +16,8 @@ from google.protobuf.message import DecodeError
 
 from gaia_grpc.errors import InvariantError, invariant
 from gaia_grpc.raft.types import EntryKind
-from gaia_grpc.state.base.commands import ANNOUNCED_EARLIER, required_level
+from gaia_grpc.state.base.calendar import Calendar
+from gaia_grpc.state.base.commands import ANNOUNCED_EARLIER, CALENDAR_LEVEL, required_level
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import (
     INVALID_ARGUMENT,
@@ -32,6 +33,7 @@ from gaia_grpc.state.requests.table import RequestTable
 from gaia_grpc.state.tables import build_tables
 
 HASHES_KEPT = 4_096
+MINUTE_MS = 60_000
 FIRST_HASH = bytes(32)
 
 
@@ -93,6 +95,7 @@ class StateMachine:
         self._rules = tables.rules
         self._claims = tables.claims
         self._schools = tables.schools
+        self._catching_up = tables.catching_up
         parts = list(self._requests.parts)
         for table in self._tables:
             self._commands.update(table.commands)
@@ -111,6 +114,20 @@ class StateMachine:
     def elapsed_ms(self) -> int:
         """Log time in milliseconds; 0 before the cluster is created."""
         return self._context.now_ms
+
+    @property
+    def wall_ms(self) -> int:
+        """The wall time with which the last command was proposed."""
+        return self._context.wall_ms
+
+    @property
+    def calendar(self) -> Calendar:
+        """How log time relates to real time; only apply may change it."""
+        return self._context.calendar
+
+    def needs(self, catch_up: command_pb2.CatchUp, now_ms: int) -> bool:
+        """Returns whether this command would change anything that matters at a log time."""
+        return self._catching_up.would_change(catch_up, now_ms)
 
     @property
     def cluster_id(self) -> str:
@@ -222,6 +239,7 @@ class StateMachine:
             cluster_id=context.cluster_id,
             feature_level=context.feature_level,
             settings_version=settings.version,
+            calendar=context.calendar.record(),
             settings=[
                 cluster_pb2.SettingChange(name=name, value=value)
                 for name, value in settings.texts(context.feature_level)
@@ -237,6 +255,7 @@ class StateMachine:
         context.index = header.index
         context.now_ms = header.elapsed_ms
         context.wall_ms = header.wall_ms
+        context.calendar.load(header.calendar)
         context.cluster_id = header.cluster_id
         context.feature_level = header.feature_level
         context.settings = Settings().changed(
@@ -249,8 +268,25 @@ class StateMachine:
         command, name = _decode(index, data)
         context = self._context
         context.index = index
+        minute = context.now_ms // MINUTE_MS
         context.now_ms = max(context.now_ms, command.elapsed_ms)
         context.wall_ms = command.wall_ms
+        result = self._run_entry(index, command, name)
+        if name == "advance_time" or minute != context.now_ms // MINUTE_MS:
+            self._erase_expired(index)
+        return result
+
+    def _erase_expired(self, index: int) -> None:
+        context = self._context
+        due_ms = context.timers.next_due_ms()
+        # Overdue timers go first, since some read the windows. An AdvanceTime follows for them.
+        if context.feature_level >= CALENDAR_LEVEL and (due_ms is None or due_ms > context.now_ms):
+            try:
+                self._catching_up.erase_expired()
+            except Exception as error:
+                raise InvariantError(f"erasing after entry {index} failed: {error!r}") from error
+
+    def _run_entry(self, index: int, command: command_pb2.Command, name: str) -> bytes:
         if name != "bundle":
             return self._run_whole(index, command, name)
         results = [

@@ -9,6 +9,7 @@ from gaia_grpc.state.access.rules import Rules
 from gaia_grpc.state.access.table import AccessTable
 from gaia_grpc.state.alerts.app_rates import AppRates
 from gaia_grpc.state.alerts.table import AlertsTable
+from gaia_grpc.state.base.catching_up import CatchingUp
 from gaia_grpc.state.base.context import Context, Table
 from gaia_grpc.state.cluster import ClusterTable
 from gaia_grpc.state.counts import CountTable
@@ -41,11 +42,11 @@ class Tables(NamedTuple):
     rules: Rules
     claims: TaskClaims
     schools: SchoolTable
+    catching_up: CatchingUp
 
 
 def build_tables(context: Context, requests: RequestTable) -> Tables:
     rates = AppRates(context)
-    cluster = ClusterTable(context, rates)
     schools = SchoolTable(context)
     sessions = SessionTable(context, schools)
     tasks = TaskTable(context, sessions)
@@ -61,6 +62,13 @@ def build_tables(context: Context, requests: RequestTable) -> Tables:
         context, requests, metrics, histories, alerts, classrooms, access
     )
     pieces = PieceTable()
+    catching_up = CatchingUp(
+        context,
+        postponers=(access.postpone_ends, tasks.postpone_scheduled),
+        erasers=(metrics.evict_idle, alerts.retention.erase_expired),
+        end_lesson=alerts.end_lesson,
+    )
+    cluster = ClusterTable(context, rates, catching_up)
     return Tables(
         (
             cluster,
@@ -90,4 +98,5 @@ def build_tables(context: Context, requests: RequestTable) -> Tables:
         Rules(context, access, sessions, tasks, locks, metrics, alerts, classrooms),
         tasks.claims,
         schools,
+        catching_up,
     )

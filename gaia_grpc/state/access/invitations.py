@@ -28,7 +28,11 @@ class Invitations:
 
     def holds(self, secret_sha256: bytes, now_ms: int) -> bool:
         """Returns whether a machine may join with this secret."""
-        return self._ends_ms.get(secret_sha256, 0) > now_ms
+        return self._ends_ms.get(secret_sha256, 0) > now_ms + self._context.calendar.token_lag_ms
+
+    def postpone_ends(self, length_ms: int) -> None:
+        """Lengthens all invitations; those that have ended stay so, as log time moves as far."""
+        self._ends_ms = {secret: end_ms + length_ms for secret, end_ms in self._ends_ms.items()}
 
     def invite(self, body: command_pb2.InvitePeer) -> command_pb2.CommandResult:
         """Accepts a secret until its end; `end_all` ends all earlier ones."""
@@ -37,6 +41,7 @@ class Invitations:
             check_digest("secret_sha256", body.secret_sha256)
             if body.lifetime_ms <= 0:
                 raise refusal.invalid("lifetime", "an invitation needs an end")
+            check_time_known(self._context)
         elif not body.end_all:
             raise refusal.invalid("secret_sha256", "secret_sha256 is empty")
         now_ms = self._context.now_ms
@@ -69,6 +74,17 @@ class Invitations:
     def _load(self, data: bytes) -> None:
         stored = access_record_pb2.InvitationRecord.FromString(data)
         self._ends_ms[stored.secret_sha256] = stored.expire_ms
+
+
+def check_time_known(context: Context) -> None:
+    """Raises `Refused` while a token with an end would be refused at once, or last far too long."""
+    if context.calendar.token_lag_ms:
+        raise refusal.refused(
+            refusal.FAILED_PRECONDITION,
+            "FAILED_PRECONDITION",
+            "the cluster doubts its clocks, so a token can't get an end; see `gaia doctor`",
+            transient=True,
+        )
 
 
 def check_digest(field: str, digest: bytes) -> None:

@@ -23,7 +23,7 @@ ID_PREFIX: Final = "c-"
 
 @dataclass(frozen=True, slots=True)
 class Credential:
-    """One token. `number` is the index of the log entry that issued it."""
+    """One token. `number` is the index of the log entry that issued it; higher after a restore."""
 
     number: int
     token_sha256: bytes

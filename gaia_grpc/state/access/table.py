@@ -13,7 +13,7 @@ from typing import Final
 from gaia.access.v1 import access_pb2
 from gaia.command.v1 import command_pb2, query_pb2
 
-from gaia_grpc.state.access.invitations import Invitations, check_digest
+from gaia_grpc.state.access.invitations import Invitations, check_digest, check_time_known
 from gaia_grpc.state.access.record import (
     APP,
     OPERATOR,
@@ -125,6 +125,8 @@ class AccessTable:
                     field="token_sha256",
                 )
             return command_pb2.CommandResult(credential=credential.message())
+        if body.lifetime_ms or body.retire_others_ms:
+            check_time_known(self._context)
         retire_ms = body.retire_others_ms if body.HasField("retire_others_ms") else None
         others = self._others(known, retire_ms)
         expire_ms = self._context.now_ms + body.lifetime_ms if body.lifetime_ms else 0
@@ -160,6 +162,21 @@ class AccessTable:
             known = replace(known, credentials=(*others, credential))
             self._store(known)
         return command_pb2.CommandResult(principal=known.message())
+
+    def postpone_ends(self, length_ms: int) -> None:
+        """Lengthens all tokens and invitations that have an end and have not reached it."""
+        self._invitations.postpone_ends(length_ms)
+        now_ms = self._context.now_ms
+        for principal_id in self._ids:
+            known = self._principals[principal_id]
+            credentials = tuple(
+                replace(each, expire_ms=each.expire_ms + length_ms)
+                if each.expire_ms > now_ms
+                else each
+                for each in known.credentials
+            )
+            if credentials != known.credentials:
+                self._store(replace(known, credentials=credentials))
 
     def forget_student(self, student_id: str) -> None:
         """Removes the apps that send only this student's metrics."""
@@ -231,7 +248,7 @@ class AccessTable:
     ) -> Principal:
         context = self._context
         return Principal(
-            number=context.index,
+            number=context.calendar.number_floor + context.index,
             principal_id=principal_id,
             role=role,
             teacher_id=teacher_id,
@@ -244,7 +261,7 @@ class AccessTable:
     def _credential(self, token_sha256: bytes, label: str, expire_ms: int) -> Credential:
         context = self._context
         return Credential(
-            number=context.index,
+            number=context.calendar.number_floor + context.index,
             token_sha256=token_sha256,
             create_ms=context.now_ms,
             expire_ms=expire_ms,

@@ -12,6 +12,7 @@
     interventions.py     teachers' actions, with the student's figures before and after
     operational.py       alerts about sessions, tasks and peers; their severity is fixed there
     store.py             all alerts; every change goes through it
+    retention.py         drops events, ended alerts and interventions by their age
     record.py            one alert as it is stored
     log.py               the events of all alerts, in one order
     queries.py           pages of alerts and events

@@ -274,14 +274,13 @@ class EpisodeAlerts:
 
     # --- removal and snapshots
 
-    def end_timeline(self, timeline: Timeline) -> None:
-        """Ends all episodes of a timeline that is dropped."""
-        timeline_id = timeline.timeline_id
+    def end_all(self, timeline_id: str, at_ms: int) -> None:
+        """Ends all episodes of a timeline, without a quiet time."""
         for episode in self.episodes.all():
             if episode.key[0] == timeline_id:
                 if episode.is_open:
-                    self._close(episode, timeline.clock_ms)
-                self.episodes.remove(episode)
+                    self._close(episode, at_ms)
+                self.forget(episode)
 
     def forget_student(self, student_id: str) -> None:
         """Drops a student's episodes; the store drops the alerts."""

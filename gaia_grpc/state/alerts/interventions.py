@@ -13,6 +13,7 @@ measured there. One without a classroom is shown to its author, while the studen
 
 from __future__ import annotations
 
+from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
@@ -90,8 +91,8 @@ class Interventions:
         self._model = model
         self._records: dict[int, Record] = {}
         self.last_number = 0
-        self._oldest = 1
-        """No stored intervention has a lower number."""
+        self._numbers: list[int] = []
+        """Numbers of the records, ascending. They have gaps, after a restore a vast one."""
         self._pending: dict[str, dict[int, None]] = {}
         """By timeline: interventions whose window after is not over."""
         self._frozen = FrozenInOrder(self._records, _encode)
@@ -102,6 +103,9 @@ class Interventions:
     @property
     def _sight(self) -> TeacherSight | None:
         return cast("TeacherSight | None", self._context.sight)
+
+    def __len__(self) -> int:
+        return len(self._records)
 
     def settings_changed(self) -> None:
         """Drops the oldest ones if fewer may be kept now."""
@@ -134,7 +138,7 @@ class Interventions:
             classroom_id=alert.classroom_id if alert is not None else "",
         )
         self._measure_before(found)
-        number = self.last_number = self.last_number + 1
+        number = self.last_number = self._context.calendar.next_number(self.last_number)
         found.intervention_id = f"{ID_PREFIX}{number}"
         self._keep(number, found)
         self._set_due(number, found)
@@ -196,6 +200,8 @@ class Interventions:
 
     def _keep(self, number: int, found: alert_pb2.Intervention) -> None:
         self._frozen.changing(number)
+        if number not in self._records:
+            self._numbers.append(number)
         self._records[number] = Record(
             found.student_id,
             found.alert_id,
@@ -207,8 +213,14 @@ class Interventions:
     def _drop(self) -> None:
         most = self._context.settings.integer("alert.max_interventions")
         while len(self._records) > most:
-            self._remove(self._oldest)
-            self._oldest += 1
+            self._remove(self._numbers[0])
+
+    def drop_through(self, number: int, limit: int) -> int:
+        """Drops up to `limit` of the oldest interventions, up to a number; returns how many."""
+        dropped = self._numbers[: min(bisect_right(self._numbers, number), limit)]
+        for each in dropped:
+            self._remove(each)
+        return len(dropped)
 
     def _remove(self, number: int) -> None:
         record = self._records.get(number)
@@ -216,6 +228,7 @@ class Interventions:
             return
         self._frozen.changing(number)
         del self._records[number]
+        del self._numbers[bisect_left(self._numbers, number)]
         self._set_over(record.message().timeline_id, number)
 
     def forget_student(self, student_id: str) -> int:
@@ -290,7 +303,8 @@ class Interventions:
         return query_pb2.QueryResult(list_interventions=answer)
 
     def _below(self, number: int) -> Iterator[int]:
-        yield from range(min(number, self.last_number + 1) - 1, self._oldest - 1, -1)
+        for place in range(bisect_left(self._numbers, number) - 1, -1, -1):
+            yield self._numbers[place]
 
     # --- snapshots
 

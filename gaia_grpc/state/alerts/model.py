@@ -218,10 +218,14 @@ class ModelSeverities:
         self._timers.set(timeline_id, TIMER, f"{student_id}{SEPARATOR}{app_name}", due_ms)
 
     def end_timeline(self, timeline_id: str) -> None:
-        """Drops the severities of a timeline that is dropped."""
+        """Drops the severities and rates of a timeline that is dropped."""
+        self.drop_all(timeline_id)
+        self._rates.end_timeline(timeline_id)
+
+    def drop_all(self, timeline_id: str) -> None:
+        """Drops the severities of a timeline."""
         for place in [place for place in self._severities if place[0] == timeline_id]:
             self._drop(place)
-        self._rates.end_timeline(timeline_id)
 
     def forget_student(self, student_id: str) -> None:
         """Drops a student's severities."""

@@ -1,5 +1,5 @@
 """Alerts about the cluster: session failed, task dead-lettered, peer lost (feature level 3),
-certificate expires (feature level 11).
+certificate expires (feature level 11), clock wrong (feature level 14).
 
 Each session name, task type or member has one alert. Repetitions while it is open are counted. An
 event (RECURRED) reports the count at most once in 5 s, so a queue that fails as a whole is one
@@ -25,7 +25,9 @@ from gaia_grpc.state.alerts.store import AlertStore
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
 from gaia_grpc.state.base.commands import LIFE_LEVEL
 from gaia_grpc.state.base.context import (
+    BEHIND,
     CERTIFICATE_EXPIRES,
+    CLOCK_WRONG,
     PEER_LOST,
     SESSION_FAILED,
     TASK_DEAD_LETTERED,
@@ -47,6 +49,7 @@ _SEVERITIES: Final = {
     TASK_DEAD_LETTERED: alert_pb2.SEVERITY_MEDIUM,
     PEER_LOST: alert_pb2.SEVERITY_HIGH,
     CERTIFICATE_EXPIRES: alert_pb2.SEVERITY_MEDIUM,
+    CLOCK_WRONG: alert_pb2.SEVERITY_HIGH,
 }
 
 
@@ -278,6 +281,10 @@ def explain(pattern: str, subject: str, occurrences: int) -> str:
         return f"{occurrences} task(s) of the type {named} failed for good"
     if pattern == CERTIFICATE_EXPIRES:
         return f"a certificate of {named} ends soon, and no peer renews it; see `gaia status`"
+    if pattern == CLOCK_WRONG and subject == BEHIND:
+        return "log time is more than clock.max_skip behind the clocks; see `gaia doctor`"
+    if pattern == CLOCK_WRONG:
+        return "log time is ahead of the clocks; see `gaia doctor`"
     times = "" if occurrences == 1 else f" ({occurrences} times)"
     if pattern == SESSION_FAILED:
         return f"no heartbeat of the session {named} for session.failed_after{times}"

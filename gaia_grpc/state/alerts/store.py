@@ -115,7 +115,7 @@ class AlertStore:
 
     def new(self, alert: alert_pb2.Alert) -> AlertRecord:
         """Creates a record with the next number; the caller calls `emit` next."""
-        self.last_number += 1
+        self.last_number = self._context.calendar.next_number(self.last_number)
         self._frozen.changing(self.last_number)
         record = AlertRecord(self.last_number, alert.student_id)
         self.records[record.number] = record
@@ -175,8 +175,18 @@ class AlertStore:
         return body
 
     def drop_events(self) -> None:
-        """Drops events beyond the limit, and closed alerts together with their last event."""
-        for event in self.log.drop_beyond(self._retained):
+        """Drops events beyond the limit."""
+        self._keep_newest(self._retained)
+
+    def drop_through(self, sequence: int, limit: int) -> int:
+        """Drops up to `limit` of the oldest events, up to a sequence; returns how many."""
+        count = max(0, min(sequence - self.log.oldest + 1, limit))
+        self._keep_newest(len(self.log) - count)
+        return count
+
+    def _keep_newest(self, count: int) -> None:
+        """Drops all other events, and closed alerts together with their last event."""
+        for event in self.log.drop_beyond(count):
             record = self.records.get(event.alert_number)
             if (
                 record is not None

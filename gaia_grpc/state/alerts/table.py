@@ -22,6 +22,7 @@ from gaia_grpc.state.alerts.model import ModelSeverities
 from gaia_grpc.state.alerts.notification import AlertNotifier
 from gaia_grpc.state.alerts.operational import OperationalAlerts
 from gaia_grpc.state.alerts.queries import AlertQueries
+from gaia_grpc.state.alerts.retention import AlertRetention
 from gaia_grpc.state.alerts.store import AlertStore
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
 from gaia_grpc.state.base.context import PEER_LOST, CommandHandler, Context, QueryHandler
@@ -30,7 +31,7 @@ from gaia_grpc.state.base.snapshot import Part, single_section
 from gaia_grpc.state.detector.patterns import Touched
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 from gaia_grpc.state.windows.student_window import StudentWindow
-from gaia_grpc.state.windows.timelines import Key, Timeline, Timelines
+from gaia_grpc.state.windows.timelines import LIVE, Key, Timeline, Timelines
 
 MAX_SNOOZE_MS: Final = 86_400_000
 
@@ -62,6 +63,7 @@ class AlertsTable:
             context, timelines, self._store, self._notifier, self._timers, self._model
         )
         self._operational = OperationalAlerts(context, self._store, self._timers)
+        self.retention = AlertRetention(context, self._store, self._interventions)
         self.commands: Mapping[str, CommandHandler] = {
             "acknowledge_alert": self.acknowledge,
             "snooze_alert": self.snooze,
@@ -95,6 +97,7 @@ class AlertsTable:
             *self._interventions.parts,
             *self._operational.parts,
             *rates.parts,
+            *self.retention.parts,
         )
 
     def settings_changed(self) -> None:
@@ -133,11 +136,19 @@ class AlertsTable:
 
     def end_timeline(self, timeline: Timeline) -> None:
         """Ends the alerts of a timeline that is dropped."""
-        self._episode_alerts.end_timeline(timeline)
+        self._episode_alerts.end_all(timeline.timeline_id, timeline.clock_ms)
         self._model.end_timeline(timeline.timeline_id)
         self._notifier.end_timeline(timeline.timeline_id)
         self._interventions.end_timeline(timeline.timeline_id)
         self._timers.forget_timeline(timeline.timeline_id)
+
+    def end_lesson(self) -> None:
+        """Ends all live alerts of students, before a long skip of log time.
+
+        Their overdue timers would otherwise escalate and push them first, on the next morning.
+        """
+        self._episode_alerts.end_all(LIVE, self._store.clock_ms(LIVE))
+        self._model.drop_all(LIVE)
 
     # --- commands
 

@@ -4,8 +4,10 @@
     commands.py          feature levels: which commands the cluster may use
     refusal.py           results that say why a command was not carried out
     settings.py          values of the replicated settings; setting_table.py lists them
-    timers.py            timers in log time
     grants.py            grants to waiting callers, taken back unless they are accepted
+    calendar.py          how log time relates to real time, and numbers to restores
+    catching_up.py       moves log time on to the real time; erases what has outlived its retention
+    timers.py            timers in log time or work time
     sweep.py             drops items after a retention time
     topics.py            names by which watchers are woken
     changes.py           the last changes of a table

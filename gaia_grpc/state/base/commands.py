@@ -86,6 +86,7 @@ LEVEL_1_COMMANDS = (
     "raise_feature_level",
     # The first command of a cluster created from a backup; it raises the level itself.
     "restore_cluster",
+    "renew_cluster",
     "register_session",
     "record_heartbeats",
     "deregister_session",
@@ -126,7 +127,7 @@ LEVEL_8_COMMANDS = (
 LEVEL_10_COMMANDS = ("bundle",)
 LEVEL_11_COMMANDS = ("report_certificate",)
 LEVEL_13_COMMANDS = ("put_school", "close_school")
-LEVEL_14_COMMANDS = ("delete_classroom", "import_classrooms")
+LEVEL_14_COMMANDS = ("catch_up", "delete_classroom", "import_classrooms")
 LEVELS: Mapping[str, int] = MappingProxyType(
     {
         **dict.fromkeys(LEVEL_1_COMMANDS, FIRST_LEVEL),

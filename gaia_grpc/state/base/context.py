@@ -20,6 +20,7 @@ from typing import Any, Final, Protocol, TypeAlias
 
 from gaia.command.v1 import command_pb2, query_pb2
 
+from gaia_grpc.state.base.calendar import Calendar
 from gaia_grpc.state.base.commands import FIRST_LEVEL
 from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.base.snapshot import Part
@@ -80,6 +81,10 @@ SESSION_FAILED: Final = "session_failed"
 TASK_DEAD_LETTERED: Final = "task_dead_lettered"
 PEER_LOST: Final = "peer_lost"
 CERTIFICATE_EXPIRES: Final = "certificate_expires"
+CLOCK_WRONG: Final = "clock_wrong"
+BEHIND: Final = "behind"
+AHEAD: Final = "ahead"
+"""The subjects of `CLOCK_WRONG`: where log time is."""
 
 
 class Reporter(Protocol):
@@ -107,6 +112,7 @@ class Context:
 
     __slots__ = (
         "_touched",
+        "calendar",
         "cluster_id",
         "feature_level",
         "index",
@@ -133,7 +139,8 @@ class Context:
         self.cluster_id = ""
         self.feature_level = FIRST_LEVEL
         self.settings = Settings()
-        self.timers = Timers()
+        self.calendar = Calendar()
+        self.timers = Timers(self.calendar)
         self._touched: dict[str, None] = {}
         self.reporter: Reporter = _ignore_report
         self.secure = False
@@ -141,6 +148,11 @@ class Context:
         self.owner = 0
         self.sight: Sight | None = None
         self.slim = False
+
+    @property
+    def work_ms(self) -> int:
+        """Log time without its skips: the time for all that protects running work."""
+        return self.now_ms - self.calendar.paused_ms
 
     def report(self, pattern: str, subject: str, *, over: bool = False) -> None:
         """Reports that something happened or is over, for operational alerts."""

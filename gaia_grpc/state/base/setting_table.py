@@ -70,6 +70,8 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
      "Quiet time after an alert of the same student, app and pattern group ended."),
     ("alert.retained_events", "int", "100000", "1", "10000000",
      "Alert events that are kept."),
+    ("alert.retention", "duration", "400d", "1d", "3650d",
+     "How long alert events, ended alerts and interventions are kept."),
     ("alert.errors_window", "duration", "60s", "1s", "1h",
      "Errors are counted over this long."),
     ("alert.repeated_errors", "int", "3", "1", "1000",
@@ -160,6 +162,12 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
      "Most callers that wait for locks at once."),
     ("lock.max_wait", "duration", "60s", "0ms", "10m",
      "Longest wait for a lock; a longer one is cut to it."),
+    # --- real time
+    ("clock.max_skip", "duration", "120d", "1h", "36500d",
+     "Longest outage after which log time catches up by itself; raise it to confirm a longer one."),
+    ("clock.erase_after", "duration", "1h", "0ms", "365d",
+     "If one clock alone shows an outage of over a day, students' data is erased only after this"
+     " long; raise it to keep the data."),
     # --- classrooms
     ("classroom.max_classrooms", "int", "1000", "1", "10000",
      "Most classrooms."),
@@ -254,6 +262,9 @@ SINCE_LEVELS: dict[str, int] = {
     "detector.weight_recent_errors": 12,
     "detector.weight_hints": 12,
     "school.max_schools": 13,
+    "alert.retention": 14,
+    "clock.erase_after": 14,
+    "clock.max_skip": 14,
 }
 """The first feature level at which a cluster has a setting; level 1 for all others.
 

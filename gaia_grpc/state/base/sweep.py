@@ -20,7 +20,7 @@ CATCH_UP_MS = 20
 
 
 class Sweep(Generic[Item]):
-    """A queue of items with an expiry time each.
+    """A queue of items with an expiry time each, in work time.
 
     If a setting was shortened, a later item may expire earlier; it still waits for those before it.
 
@@ -38,7 +38,7 @@ class Sweep(Generic[Item]):
         # (expire_ms, number of items): under load many expire together, and there are a million.
         self._runs: deque[tuple[int, int]] = deque()
         self._due_ms = 0
-        context.timers.register(kind, self._drop_expired)
+        context.timers.register(kind, self._drop_expired, work_time=True)
 
     def __len__(self) -> int:
         return len(self._items)
@@ -59,7 +59,7 @@ class Sweep(Generic[Item]):
 
     @property
     def due_ms(self) -> int:
-        """Log time of the next sweep; 0 if none is set."""
+        """Work time of the next sweep; 0 if none is set."""
         return self._due_ms
 
     def items(self) -> list[tuple[int, Item]]:
@@ -100,7 +100,7 @@ class Sweep(Generic[Item]):
     def _drop_expired(self, key: int | str) -> None:
         del key
         for _ in range(ITEMS_PER_SWEEP):
-            if not self._runs or self._runs[0][0] > self._context.now_ms:
+            if not self._runs or self._runs[0][0] > self._context.work_ms:
                 break
             self.drop_oldest()
         self._set_next()
@@ -110,7 +110,7 @@ class Sweep(Generic[Item]):
         if not self._runs:
             return
         expire_ms = self._runs[0][0]
-        now_ms, level = self._context.now_ms, self._context.feature_level
+        now_ms, level = self._context.work_ms, self._context.feature_level
         if expire_ms <= now_ms and level >= CATCH_UP_LEVEL:
             self.set_due(now_ms + CATCH_UP_MS)
         else:

@@ -2,6 +2,8 @@
 
 Timers fire only when AdvanceTime is applied, ordered by (due, kind, key). That order follows from
 the records alone, so a restored peer can set its timers again from its records.
+
+A kind of timer may be set in work time (calendar.py), which stands still when log time skips.
 """
 
 from __future__ import annotations
@@ -9,6 +11,8 @@ from __future__ import annotations
 import heapq
 from collections.abc import Callable
 from typing import Final, TypeAlias
+
+from gaia_grpc.state.base.calendar import Calendar
 
 Timer: TypeAlias = tuple[int, str, int | str, int]
 """A handle: (due_ms, kind, key, serial). The serial tells a new timer from a cancelled one."""
@@ -30,10 +34,13 @@ class Timers:
     """
 
     __slots__ = (
-        "_cancelled", "_handlers", "_heap", "_moved", "_moving", "_serial", "_spent",
+        "_calendar", "_cancelled", "_handlers", "_heap", "_in_work_time", "_moved", "_moving",
+        "_serial", "_spent",
     )  # fmt: skip
 
-    def __init__(self) -> None:
+    def __init__(self, calendar: Calendar | None = None) -> None:
+        self._calendar = calendar or Calendar()
+        self._in_work_time: set[str] = set()  # for lookups only
         self._heap: list[Timer] = []
         self._moved: list[Timer] = []
         self._moving = False
@@ -45,17 +52,21 @@ class Timers:
     def __len__(self) -> int:
         return len(self._heap) + len(self._moved) - len(self._cancelled)
 
-    def register(self, kind: str, handler: TimerHandler) -> None:
+    def register(self, kind: str, handler: TimerHandler, *, work_time: bool = False) -> None:
         """Sets the handler of a kind of timer; once for each kind, when the tables are built."""
         if kind in self._handlers:
             raise ValueError(f"two handlers for timers of the kind {kind}")
         self._handlers[kind] = handler
+        if work_time:
+            self._in_work_time.add(kind)
 
     def schedule(self, due_ms: int, kind: str, key: int | str) -> Timer:
         """Fires `kind`'s handler with `key` in the first AdvanceTime at or after `due_ms`.
 
         All keys of a kind have one type.
         """
+        if kind in self._in_work_time:
+            due_ms += self._calendar.paused_ms
         self._serial += 1
         timer = (due_ms, kind, key, self._serial)
         heapq.heappush(self._moved if self._moving else self._heap, timer)
@@ -70,6 +81,19 @@ class Timers:
             self._move()
         elif len(self._cancelled) > COMPACT_AT_LEAST:
             self._moving = len(self._cancelled) * 2 > len(self._heap)
+
+    def pause(self, length_ms: int) -> None:
+        """Lets work time stand still for this long. Handles stay valid, but keep their old time."""
+        self._calendar.paused_ms += length_ms
+        pausing = self._in_work_time
+        self._heap = [
+            (due_ms + length_ms if kind in pausing else due_ms, kind, key, serial)
+            for due_ms, kind, key, serial in (*self._heap, *self._moved)
+            if serial not in self._cancelled
+        ]
+        heapq.heapify(self._heap)
+        self._moved, self._moving = [], False
+        self._cancelled.clear()
 
     def live(self) -> list[tuple[int, str, int | str]]:
         """Returns (due_ms, kind, key) of all timers, in the order in which they fire."""

@@ -79,6 +79,8 @@ class Histories:
             settings.milliseconds("metrics.history_retention"),
             settings.retentions("metrics.type_retention"),
             self._clocks.spellings,
+            self._context.calendar,
+            self.window_ms,
         )
         self._max_bytes = settings.integer("metrics.max_history_mib") * MIB
 

@@ -18,13 +18,14 @@ from array import array
 from bisect import bisect_left
 from collections import OrderedDict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
+from gaia_grpc.state.base.calendar import Calendar
 from gaia_grpc.state.history import codec as history_codec
 from gaia_grpc.state.history.codec import PastWindow
 from gaia_grpc.state.windows.spellings import Spellings
-from gaia_grpc.state.windows.timelines import Key
+from gaia_grpc.state.windows.timelines import LIVE, Key
 
 MAX_CHANGES: Final = 32
 """Changes of the window length that are remembered."""
@@ -95,6 +96,8 @@ class Retention:
     default_ms: int
     by_type: Mapping[str, int]
     spellings: Spellings
+    calendar: Calendar = field(default_factory=Calendar)
+    window_ms: int = 0
 
     def of(self, metric_type: str) -> int:
         """How long one type is kept after the end of a window."""
@@ -277,7 +280,10 @@ class TimelineHistory:
 
     def expired(self, metric_type: str, end_ms: int, clock_ms: int, retention: Retention) -> bool:
         """Whether a type is no longer kept in the window with this end."""
-        return end_ms <= self.floor_ms or end_ms + retention.of(metric_type) <= clock_ms
+        kept_ms = retention.of(metric_type)
+        if retention.calendar.gaps and self.timeline_id == LIVE:
+            kept_ms += retention.calendar.spared_ms(end_ms - retention.window_ms)
+        return end_ms <= self.floor_ms or end_ms + kept_ms <= clock_ms
 
     def trim(self, window: PastWindow, clock_ms: int, retention: Retention) -> None:
         """Removes expired types from a window."""

@@ -73,6 +73,7 @@ class Lock:
         self.token = 0
         self.lease_ms = 0
         self.expire_ms = 0
+        """In work time, like the times of its waits."""
         self.acquire_ms = 0
         self.grant: LockWaiter | None = None
         """The wait that got this holding; None once its caller has fetched the lock."""
@@ -80,12 +81,12 @@ class Lock:
         """Waits by arrival. (A plain dict finds its first key slowly after many removals.)"""
         self.timer: Timer | None = None
 
-    def message(self) -> lock_pb2.Lock:
+    def message(self, paused_ms: int) -> lock_pb2.Lock:
         return lock_pb2.Lock(
             name=self.name,
             holder=self.holder,
             fencing_token=self.token,
-            lease_expire_time=timestamp(self.expire_ms),
+            lease_expire_time=timestamp(self.expire_ms + paused_ms),
             waiting=len(self.waiting),
             lease=duration(self.lease_ms),
             acquire_time=timestamp(self.acquire_ms),

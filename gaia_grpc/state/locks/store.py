@@ -39,9 +39,9 @@ class LockStore:
         self._last_token = 0
         self.last_waiter_id = 0
         self.waiting_count = 0
-        context.timers.register(LEASE_TIMER, self._lease_due)
-        context.timers.register(WAIT_TIMER, self._wait_due)
-        context.timers.register(ACCEPT_TIMER, self._accept_due)
+        context.timers.register(LEASE_TIMER, self._lease_due, work_time=True)
+        context.timers.register(WAIT_TIMER, self._wait_due, work_time=True)
+        context.timers.register(ACCEPT_TIMER, self._accept_due, work_time=True)
         self._frozen_locks = Frozen(self._locks, encode_lock)
         self._frozen_waiters = FrozenInOrder(self._waiters, encode_waiter)
         self.parts: Sequence[Part] = (
@@ -108,7 +108,7 @@ class LockStore:
         waiter.granted_token = lock.token
         lock.grant = waiter
         if waiter.ingress_id:
-            waiter.accept_by_ms = self._context.now_ms + ACCEPT_MS
+            waiter.accept_by_ms = self._context.work_ms + ACCEPT_MS
             self._set_wait_timer(waiter)
         self._context.touch(topics.lock_wait(waiter.waiter_id))
 
@@ -127,7 +127,7 @@ class LockStore:
             lock.grant = None
 
     def _hold(self, lock: Lock, holder: str, lease_ms: int) -> None:
-        self._last_token += 1
+        self._last_token = self._context.calendar.next_number(self._last_token)
         lock.token = self._last_token
         lock.holder = holder
         lock.acquire_ms = self._context.now_ms
@@ -135,7 +135,7 @@ class LockStore:
 
     def _set_lease(self, lock: Lock, lease_ms: int) -> None:
         lock.lease_ms = lease_ms
-        lock.expire_ms = self._context.now_ms + lease_ms
+        lock.expire_ms = self._context.work_ms + lease_ms
         if lock.timer is not None:
             self._context.timers.cancel(lock.timer)
         self._set_lease_timer(lock)
@@ -151,7 +151,7 @@ class LockStore:
         """Adds a caller to the end of the lock's waits."""
         self.last_waiter_id += 1
         waiter = LockWaiter(self.last_waiter_id, lock.name, holder, lease_ms, ingress_id)
-        waiter.deadline_ms = self._context.now_ms + wait_ms
+        waiter.deadline_ms = self._context.work_ms + wait_ms
         waiter.owner = self._context.owner
         self._waiters[waiter.waiter_id] = waiter
         lock.waiting[waiter.arrival] = waiter

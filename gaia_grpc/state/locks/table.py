@@ -72,23 +72,23 @@ class LockTable:
             if len(self._store) >= settings.integer("lock.max_locks"):
                 raise refusal.full("TOO_MANY_LOCKS", "too many locks are held (lock.max_locks)")
             lock = self._store.acquire(body.name, body.holder, lease_ms)
-            return _result(lock.message(), acquired=True)
+            return _result(self._shown(lock), acquired=True)
         wait_ms = min(body.wait_ms, settings.milliseconds("lock.max_wait"))
         if wait_ms <= 0:
-            return _result(lock.message())
+            return _result(self._shown(lock))
         if self._store.waiting_count >= settings.integer("lock.max_waiters"):
             raise refusal.full(
                 "TOO_MANY_WAITERS", "too many callers wait for locks (lock.max_waiters)"
             )
         ingress_id = ingress_of(self._context, body.ingress_id)
         waiter = self._store.wait(lock, body.holder, lease_ms, wait_ms, ingress_id)
-        return _result(lock.message(), waiter_id=waiter.waiter_id)
+        return _result(self._shown(lock), waiter_id=waiter.waiter_id)
 
     def renew(self, body: command_pb2.RenewLock) -> command_pb2.CommandResult:
         """Restarts the lease, with the length of this request."""
         lock = self._held(body.name, body.holder, body.fencing_token)
         self._store.renew(lock, self._lease_ms(body.lease_ms))
-        return _result(lock.message(), acquired=True)
+        return _result(self._shown(lock), acquired=True)
 
     def release(self, body: command_pb2.ReleaseLock) -> command_pb2.CommandResult:
         """Releases the lock; the result is its new state."""
@@ -140,7 +140,7 @@ class LockTable:
                 break
             last = lock.name
             if body.holder in ("", lock.holder):
-                answer.locks.append(lock.message())
+                answer.locks.append(self._shown(lock))
         return query_pb2.QueryResult(list_locks=answer)
 
     def wait_state(self, body: query_pb2.LockWaitQuery, now_ms: int) -> query_pb2.QueryResult:
@@ -194,16 +194,19 @@ class LockTable:
             return _result(self._message(name), acquired=acquired)
         if waiter.granted_token and lock is not None:
             self._store.forget_grant(lock)
-            return _result(lock.message(), acquired=True)
+            return _result(self._shown(lock), acquired=True)
         ingress_id = ingress_of(self._context, command.acquire_lock.ingress_id)
         self._store.rename_wait(waiter, ingress_id)
         return _result(self._message(name), waiter_id=waiter.waiter_id)
 
     # --- parts
 
+    def _shown(self, lock: Lock) -> lock_pb2.Lock:
+        return lock.message(self._context.calendar.paused_ms)
+
     def _message(self, name: str) -> lock_pb2.Lock:
         lock = self._store.find(name)
-        return lock_pb2.Lock(name=name) if lock is None else lock.message()
+        return lock_pb2.Lock(name=name) if lock is None else self._shown(lock)
 
     def _lease_ms(self, asked_ms: int) -> int:
         settings = self._context.settings

@@ -9,7 +9,7 @@ taken for a success.
 An epoch below the newest of its source is served while its own record is kept. An epoch without a
 record may be one that was dropped, so it is refused.
 
-Bounds: epochs a source, sources, and the log time without a batch for both.
+Bounds: epochs a source, sources, and the work time without a batch for both.
 """
 
 from __future__ import annotations

@@ -105,13 +105,17 @@ class MetricsTable:
         for batch in body.batches:
             denied = None if judge is None else _judged(judge, batch)
             answer.results.append(denied or self._publish_batch(batch))
+        self.evict_idle()
+        return command_pb2.CommandResult(publish=answer)
+
+    def evict_idle(self) -> None:
+        """Drops some of the sources, windows and timelines that have had no batch for long."""
         now_ms = self._context.now_ms
-        self.sources.evict_idle(now_ms)
+        self.sources.evict_idle(self._context.work_ms)
         self._timelines.evict_idle_windows(now_ms, self._history.pack_all)
         for timeline in self._timelines.evict_idle_timelines(now_ms):
             self._alerts.end_timeline(timeline)
             self._history.drop_timeline(timeline.timeline_id)
-        return command_pb2.CommandResult(publish=answer)
 
     def _publish_batch(self, batch: command_pb2.PackedBatch) -> metrics_pb2.BatchResult:
         result = _result_of(batch)
@@ -165,7 +169,7 @@ class MetricsTable:
             batch.content_digest,
             accepted_count=result.accepted_count,
             late_count=result.late_count,
-            now_ms=self._context.now_ms,
+            now_ms=self._context.work_ms,
             kept=self._kept_sequences,
             owner=self._context.owner,
         )

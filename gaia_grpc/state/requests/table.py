@@ -37,7 +37,7 @@ class Replay(Protocol):
 
 
 class RequestTable:
-    """First final outcomes, kept for request.retention of log time.
+    """First final outcomes, kept for request.retention of work time.
 
     A full table rejects new requests and evicts none. An outcome is dropped by the first sweep
     after its time, so it may live a second longer.
@@ -97,7 +97,7 @@ class RequestTable:
         """Stores the outcome of a first request."""
         ingress = command.ingress_assigned
         name = "request.ingress_retention" if ingress else "request.retention"
-        expire_ms = self._context.now_ms + self._context.settings.milliseconds(name)
+        expire_ms = self._context.work_ms + self._context.settings.milliseconds(name)
         entry = RequestEntry(
             command.request_digest, self._context.index, expire_ms, outcome, ingress
         )

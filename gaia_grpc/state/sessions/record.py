@@ -46,6 +46,7 @@ class Session:
         "name",
         "number",
         "owner",
+        "paused_ms",
         "provider",
         "register_ms",
         "session_id",
@@ -65,6 +66,8 @@ class Session:
         self.labels: Labels = ()
         self.health: session_pb2.Health.ValueType = HEALTHY
         self.last_heartbeat_ms = 0
+        self.paused_ms = 0
+        """The sum of all skips of log time at the last heartbeat."""
         self.register_ms = 0
         self.owner = 0
         """Number of the principal that it belongs to; 0 if there is none."""
@@ -94,6 +97,7 @@ class Session:
             last_heartbeat_ms=self.last_heartbeat_ms,
             register_ms=self.register_ms,
             owner=self.owner,
+            paused_ms=self.paused_ms,
         ).SerializeToString(deterministic=True)
 
     @classmethod
@@ -111,7 +115,13 @@ class Session:
         session.last_heartbeat_ms = message.last_heartbeat_ms
         session.register_ms = message.register_ms
         session.owner = message.owner
+        session.paused_ms = message.paused_ms
         return session
+
+    @property
+    def heard_ms(self) -> int:
+        """Work time of the last heartbeat."""
+        return self.last_heartbeat_ms - self.paused_ms
 
     @property
     def free_capacity(self) -> int:

@@ -1,4 +1,4 @@
-"""Sessions and their health, by heartbeats in log time.
+"""Sessions and their health, by heartbeats in work time.
 
     healthy -> degraded    after session.degraded_after without a heartbeat
     degraded -> failed     after session.failed_after without a heartbeat
@@ -63,7 +63,7 @@ class SessionTable:
             single_section("session_counters", self._encode_counters, self._load_counters),
             records_section("session", self._frozen, self._load),
         )
-        context.timers.register(HEALTH_TIMER, self._health_due)
+        context.timers.register(HEALTH_TIMER, self._health_due, work_time=True)
         self.commands: Mapping[str, CommandHandler] = {
             "register_session": self.register,
             "record_heartbeats": self.record_heartbeats,
@@ -143,6 +143,7 @@ class SessionTable:
         session.health = HEALTHY
         session.owner = self._context.owner
         session.register_ms = session.last_heartbeat_ms = self._context.now_ms
+        session.paused_ms = self._context.calendar.paused_ms
         self._set_timer(session)
         self._note_change(session, before)
         return session_result(session)
@@ -164,6 +165,7 @@ class SessionTable:
                 continue
             self._frozen.changing(session.number)
             session.last_heartbeat_ms = self._context.now_ms
+            session.paused_ms = self._context.calendar.paused_ms
             if session.health == DEGRADED:
                 self._set_health(session, HEALTHY)
             # The timer moves with each heartbeat: one that fired would add a log entry of its own.
@@ -224,7 +226,7 @@ class SessionTable:
     def _health_due(self, key: int | str) -> None:
         session = self._sessions[int(key)]
         del self._timers[session.number]
-        if self._due_ms(session) <= self._context.now_ms:
+        if self._due_ms(session) <= self._context.work_ms:
             if session.health == FAILED:
                 self._remove(session)
                 return
@@ -238,7 +240,7 @@ class SessionTable:
             after_ms = settings.milliseconds("session.failed_after")
         if session.health == FAILED:
             after_ms += settings.milliseconds("session.retention")
-        return session.last_heartbeat_ms + after_ms
+        return session.heard_ms + after_ms
 
     def _set_timer(self, session: Session) -> None:
         timer = self._timers.pop(session.number, None)
@@ -290,7 +292,7 @@ class SessionTable:
                 "TOO_MANY_SESSIONS",
                 f"there are {len(self._sessions)} sessions (session.max_sessions)",
             )
-        self._last_number += 1
+        self._last_number = self._context.calendar.next_number(self._last_number)
         session = Session(self._last_number, incarnation=1)
         session.name = name
         self._insert(session)
@@ -304,7 +306,7 @@ class SessionTable:
 
     def _renew(self, known: Session) -> Session:
         self._frozen.changing(known.number)
-        known.incarnation += 1
+        known.incarnation = self._context.calendar.next_number(known.incarnation)
         return known
 
     def _remove(self, session: Session) -> None:
@@ -341,16 +343,14 @@ class SessionTable:
 
     def _name_taken(self, known: Session) -> Refused:
         word = HEALTH_WORDS[known.health]
-        failed_ms = known.last_heartbeat_ms + self._context.settings.milliseconds(
-            "session.failed_after"
-        )
+        failed_ms = known.heard_ms + self._context.settings.milliseconds("session.failed_after")
         return refused(
             refusal.ALREADY_EXISTS,
             "NAME_TAKEN",
             f"the name {known.name!r} belongs to the {word} session {known.session_id}",
             field="name",
             details={"session_id": known.session_id, "health": word},
-            retry_after_ms=max(1, failed_ms - self._context.now_ms),
+            retry_after_ms=max(1, failed_ms - self._context.work_ms),
         )
 
 

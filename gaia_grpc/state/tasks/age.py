@@ -1,6 +1,6 @@
 """Ageing: a task gains one level of priority for each interval that it waits.
 
-Log time is counted in intervals (`task.ageing_interval`). The epoch of a task is the number of the
+Work time is counted in intervals (`task.ageing_interval`). The epoch of a task is the number of the
 interval in which it could first be claimed; retries do not change it. At any time the task's
 priority has grown by (interval now - epoch). The interval now is the same for all tasks, so
 priority - epoch orders them. This rank never changes, so no task moves in the queue while it ages.
@@ -47,7 +47,8 @@ class AgeClock:
         """Returns the interval at a log time after the last change of the setting."""
         if not self._interval_ms:
             return self._base_epoch
-        return self._base_epoch + (now_ms - self._base_ms) // self._interval_ms
+        work_ms = now_ms - self._context.calendar.paused_ms
+        return self._base_epoch + (work_ms - self._base_ms) // self._interval_ms
 
     def first_epoch(self) -> int:
         """Returns the epoch of a task that can't be claimed yet.
@@ -65,7 +66,7 @@ class AgeClock:
         if self._started and interval_ms == self._interval_ms:
             return
         self._base_epoch = self.epoch_at(context.now_ms)
-        self._base_ms = context.now_ms
+        self._base_ms = context.work_ms
         self._interval_ms = interval_ms
         self._started = True
 

@@ -40,7 +40,7 @@ class TaskAssignment:
         self._store = store
         self.waits = WaitList()
         self._granted = Sweep[int](context, "task.grant_sweep", self._grant_expired)
-        context.timers.register(WAIT_TIMER, self._wait_due)
+        context.timers.register(WAIT_TIMER, self._wait_due, work_time=True)
         self.parts: Sequence[Part] = (
             single_section("wait_counters", self._encode_counters, self._load_counters),
             records_section("wait", self.waits.frozen, self._load_wait, loaded=self._waits_loaded),
@@ -111,7 +111,7 @@ class TaskAssignment:
             include_unmatched=include_unmatched,
             ingress_id=ingress_id,
         )
-        waiter.deadline_ms = self._context.now_ms + wait_ms
+        waiter.deadline_ms = self._context.work_ms + wait_ms
         self.waits.add(waiter)
         self._set_timer(waiter)
         return waiter
@@ -193,7 +193,7 @@ class TaskAssignment:
         self._drop_timer(waiter)
         self.waits.grant(waiter, [(task.number, task.claim_token) for task in tasks])
         if waiter.ingress_id:
-            waiter.accept_by_ms = self._context.now_ms + ACCEPT_MS
+            waiter.accept_by_ms = self._context.work_ms + ACCEPT_MS
             self._set_timer(waiter)
         else:
             self._keep_grant(waiter)
@@ -203,7 +203,7 @@ class TaskAssignment:
     def _keep_grant(self, waiter: Waiter) -> None:
         """Keeps the grant as long as a repeated request may ask for it."""
         retention_ms = self._context.settings.milliseconds("request.retention")
-        self._granted.add(self._context.now_ms + retention_ms, waiter.waiter_id)
+        self._granted.add(self._context.work_ms + retention_ms, waiter.waiter_id)
 
     def _set_timer(self, waiter: Waiter) -> None:
         due_ms, kind = waiter.deadline_ms, WAIT_TIMER

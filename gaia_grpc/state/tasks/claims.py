@@ -40,7 +40,7 @@ class TaskClaims:
         self._store = store
         self._assignment = assignment
         self._endings = endings
-        context.timers.register(ACCEPT_TIMER, self._accept_due)
+        context.timers.register(ACCEPT_TIMER, self._accept_due, work_time=True)
 
     def claim(self, body: command_pb2.ClaimTasks) -> command_pb2.CommandResult:
         """Claims the best tasks for the session; if there are none, waits for `wait_ms`."""

@@ -54,9 +54,9 @@ class TaskEndings:
         self._store = store
         self._assignment = assignment
         self._dependencies = dependencies
-        context.timers.register(CLAIM_TIMER, self._claim_due)
+        context.timers.register(CLAIM_TIMER, self._claim_due, work_time=True)
         context.timers.register(AVAILABLE_TIMER, self._available_due)
-        context.timers.register(DEADLINE_TIMER, self._deadline_due)
+        context.timers.register(DEADLINE_TIMER, self._deadline_due, work_time=True)
         sessions.listen(self)
 
     def complete(self, task: Task, result: bytes) -> Session | None:
@@ -135,7 +135,7 @@ class TaskEndings:
         """Schedules a retry, or fails the task if its deadline would pass first."""
         delay_ms = self._policies.backoff_ms(task) if retry_delay_ms is None else retry_delay_ms
         deadline_ms = self._store.extras.deadline_of(task.number)
-        if deadline_ms is not None and self._context.now_ms + delay_ms >= deadline_ms:
+        if deadline_ms is not None and self._context.work_ms + delay_ms >= deadline_ms:
             self._fail(task, f"{NO_TIME_TEXT}: {error}" if error else NO_TIME_TEXT)
         elif delay_ms:
             self._store.schedule(task, delay_ms)
@@ -177,7 +177,7 @@ class TaskEndings:
 
     def _claim_due(self, key: int | str) -> None:
         task = self._store.numbered(int(key))
-        if task is None or task.state != CLAIMED or task.claim_expire_ms > self._context.now_ms:
+        if task is None or task.state != CLAIMED or task.claim_expire_ms > self._context.work_ms:
             return
         self._store.timer_fired(task)
         self.end_attempt(task, task_pb2.TASK_EVENT_KIND_CLAIM_EXPIRED, EXPIRED_TEXT)

@@ -145,7 +145,7 @@ class TaskEnqueue:
             plan.digest,
         )
         if spec.deadline_ms:
-            deadline_ms = self._context.now_ms + spec.deadline_ms
+            deadline_ms = self._context.work_ms + spec.deadline_ms
             self._store.extras.set_deadline(task.number, deadline_ms)
         waits = False
         if plan.depends_on:

@@ -9,7 +9,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.timers import Timer
 from gaia_grpc.state.base.timestamps import timestamp
-from gaia_grpc.state.tasks.record import task_id_of
+from gaia_grpc.state.tasks.record import OPEN_STATES, task_id_of
 
 DEADLINE_TIMER = "deadline.task"
 """Sorts before all other kinds, so a deadline fires first among the timers of one instant."""
@@ -20,7 +20,7 @@ class TaskExtra:
 
     `waiting_for` holds the numbers in `depends_on` whose last end was not COMPLETED, ascending. A
     task that FAILED keeps it for a requeue. `delay_ms` begins when the last dependency is
-    completed.
+    completed. `deadline_ms` is in work time while the task is open, and in log time after that.
     """
 
     __slots__ = (
@@ -42,10 +42,11 @@ class TaskExtra:
         self.timer: Timer | None = None
         self.waiting_for: tuple[int, ...] = ()
 
-    def show(self, message: task_pb2.Task) -> None:
+    def show(self, message: task_pb2.Task, paused_ms: int) -> None:
         """Adds the fields to the task's message."""
         if self.deadline_ms:
-            message.deadline_time.CopyFrom(timestamp(self.deadline_ms))
+            shift_ms = paused_ms if message.state in OPEN_STATES else 0
+            message.deadline_time.CopyFrom(timestamp(self.deadline_ms + shift_ms))
         message.last_error_type = self.error_type
         message.depends_on.extend(task_id_of(number) for number in self.depends_on)
         message.pending_dependencies = len(self.waiting_for)
@@ -101,13 +102,13 @@ class TaskExtras:
     # --- deadlines
 
     def set_deadline(self, number: int, deadline_ms: int) -> None:
-        """Sets the log time at which the task fails if it is still open."""
+        """Sets the work time at which the task fails if it is still open."""
         extra = self._of(number)
         extra.deadline_ms = deadline_ms
         self._arm(number, extra)
 
     def deadline_of(self, number: int) -> int | None:
-        """Returns the deadline in log time, or None."""
+        """Returns the deadline in work time, or None."""
         extra = self._extras.get(number)
         return None if extra is None else extra.deadline_ms or None
 
@@ -118,7 +119,10 @@ class TaskExtras:
     def disarm(self, number: int) -> None:
         """Cancels the timer of a finished task, which still shows its deadline."""
         extra = self._extras.get(number)
-        if extra is not None and extra.timer is not None:
+        if extra is None or not extra.deadline_ms:
+            return
+        extra.deadline_ms += self._context.calendar.paused_ms
+        if extra.timer is not None:
             self._context.timers.cancel(extra.timer)
             extra.timer = None
 

@@ -13,11 +13,8 @@ from gaia_grpc.state.tasks.lazy_heap import LazyHeap
 from gaia_grpc.state.tasks.record import PENDING, Task
 
 MAX_PRIORITY = 1_000
-NUMBER_BITS = 42
-"""Enough for 100 years at 1,000 tasks a second.
-
-During the first 200,000 intervals of ageing, a key has at most 60 bits. That saves 16 bytes a task.
-"""
+NUMBER_BITS = 53
+"""After a restore, numbers begin at the microseconds since 1970. That is enough until 2255."""
 NUMBER_MASK = (1 << NUMBER_BITS) - 1
 SECOND_BITS = 10
 """1,024 ms count as a second where only the age matters."""

@@ -94,8 +94,9 @@ def state_name(state: State) -> str:
 class Task:
     """A task. There may be a million, so it has slots and no history list before its first claim.
 
-    CLAIMED has `claim_expire_ms` and a timer for it, SCHEDULED a timer for `available_ms`; the
-    other states have no timer. `session_id` and `claim_token` belong to the current or last claim.
+    CLAIMED has `claim_expire_ms`, in work time, and a timer for it. SCHEDULED has a timer for
+    `available_ms`; the other states have no timer.
+    `session_id` and `claim_token` belong to the current or last claim.
     `ended_by` says how that claim ended (`NO_EVENT` while it lives). `epoch` is set when the task
     first becomes PENDING (age.py). `owner` is the number
     of the principal that enqueued it. Optional fields are in a `TaskExtra`.
@@ -185,7 +186,7 @@ class Task:
             del self.history[: len(self.history) - most]
 
     def message(
-        self, *, payload: bool = False, result: bool = False, history_most: int = 0
+        self, paused_ms: int, *, payload: bool = False, result: bool = False, history_most: int = 0
     ) -> task_pb2.Task:
         """Returns the task as callers see it; `payload` includes the checkpoint."""
         message = task_pb2.Task(
@@ -206,7 +207,7 @@ class Task:
             message.idempotency_key = self.key[1]
         if self.state == CLAIMED:
             message.claimed_by = self.session_id
-            message.claim_expire_time.CopyFrom(timestamp(self.claim_expire_ms))
+            message.claim_expire_time.CopyFrom(timestamp(self.claim_expire_ms + paused_ms))
         if self.progress_micro:
             message.progress = self.progress_micro / 1_000_000
         if payload:

@@ -33,7 +33,7 @@ class FinishedTasks:
         self._heap: list[FinishedItem] = []
         self._policy_due_ms = 0
         self._timer: Timer | None = None
-        context.timers.register(POLICY_TIMER, self._drop_expired)
+        context.timers.register(POLICY_TIMER, self._drop_expired, work_time=True)
         self.parts: Sequence[Part] = (
             list_section(
                 "finished_tasks", self._sweep.items, encode_finished, self._load_by_setting
@@ -51,7 +51,7 @@ class FinishedTasks:
 
     def add(self, finish: Finish, retention_ms: int | None) -> None:
         """Drops the task after `retention_ms`; None means the time of the settings."""
-        now_ms = self._context.now_ms
+        now_ms = self._context.work_ms
         if retention_ms is None:
             retention_ms = self._context.settings.milliseconds("task.retention")
             self._sweep.add(now_ms + retention_ms, finish)
@@ -89,12 +89,12 @@ class FinishedTasks:
 
     @property
     def due_ms(self) -> int:
-        """Log time of the next sweep of tasks kept by the settings; 0 if none is set."""
+        """Work time of the next sweep of tasks kept by the settings; 0 if none is set."""
         return self._sweep.due_ms
 
     @property
     def policy_due_ms(self) -> int:
-        """Log time of the next sweep of tasks kept by policies; 0 if none is set."""
+        """Work time of the next sweep of tasks kept by policies; 0 if none is set."""
         return self._policy_due_ms
 
     def set_due(self, due_ms: int, policy_due_ms: int) -> None:
@@ -108,12 +108,12 @@ class FinishedTasks:
         self._timer = None
         self._policy_due_ms = 0
         for _ in range(ITEMS_PER_SWEEP):
-            if not self._heap or self._heap[0][0] > self._context.now_ms:
+            if not self._heap or self._heap[0][0] > self._context.work_ms:
                 break
             self._drop(heapq.heappop(self._heap)[1])
         if self._heap:
             # Later than now, so that a sweep that reached its limit continues in another apply.
-            self._set_timer(max(self._heap[0][0], self._context.now_ms + 1))
+            self._set_timer(max(self._heap[0][0], self._context.work_ms + 1))
 
     def _set_timer(self, expire_ms: int) -> None:
         due_ms = -(-expire_ms // STEP_MS) * STEP_MS

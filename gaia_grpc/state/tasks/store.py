@@ -92,9 +92,17 @@ class TaskStore:
     def existing(self, task_id: str) -> Task:
         """Returns the task. Raises `Refused` (NOT_FOUND)."""
         task = self.find(task_id)
-        if task is None:
-            raise refusal.not_found("task", task_id)
-        return task
+        if task is not None:
+            return task
+        if 0 < task_number_of(task_id) <= self._context.calendar.number_floor:
+            raise refusal.refused(
+                refusal.NOT_FOUND,
+                "NOT_FOUND",
+                f"no task {task_id}: the id is from before the cluster was restored from a backup, "
+                "which may have lacked the task; add it again",
+                details={"task_id": task_id, "restored": "true"},
+            )
+        raise refusal.not_found("task", task_id)
 
     def numbered(self, number: int) -> Task | None:
         """Returns the task with this number, or None."""
@@ -119,10 +127,11 @@ class TaskStore:
         self, task: Task, *, payload: bool = False, result: bool = False, history_most: int = 0
     ) -> task_pb2.Task:
         """Returns the task as callers see it, with its optional fields."""
-        message = task.message(payload=payload, result=result, history_most=history_most)
+        paused_ms = self._context.calendar.paused_ms
+        message = task.message(paused_ms, payload=payload, result=result, history_most=history_most)
         extra = self.extras.get(task.number)
         if extra is not None:
-            extra.show(message)
+            extra.show(message, paused_ms)
         return message
 
     @property
@@ -142,7 +151,7 @@ class TaskStore:
         digest: bytes,
     ) -> Task:
         """Adds a task outside the index; `make_pending`, `schedule` or `block` must follow."""
-        self._last_number += 1
+        self._last_number = self._context.calendar.next_number(self._last_number)
         task = Task(
             self._last_number,
             task_type,
@@ -174,6 +183,19 @@ class TaskStore:
         task.available_ms = self._context.now_ms + delay_ms
         task.timer = self._context.timers.schedule(task.available_ms, AVAILABLE_TIMER, task.number)
 
+    def postpone_scheduled(self, length_ms: int) -> None:
+        """Lengthens all delays."""
+        if not self.counts[SCHEDULED]:
+            return
+        for task in self._tasks.values():
+            if task.state == SCHEDULED:
+                self._frozen.changing(task.number)
+                self._drop_timer(task)
+                task.available_ms += length_ms
+                task.timer = self._context.timers.schedule(
+                    task.available_ms, AVAILABLE_TIMER, task.number
+                )
+
     def block(self, task: Task) -> None:
         """Lets the task wait for its dependencies."""
         self._move(task, BLOCKED)
@@ -182,7 +204,7 @@ class TaskStore:
         """Gives a pending task to the session, under a new token."""
         self._move(task, CLAIMED)
         self.index.remove(task)
-        self._last_token += 1
+        self._last_token = self._context.calendar.next_number(self._last_token)
         task.claim_token = self._last_token
         task.session_id = session.session_id
         task.ended_by = NO_EVENT
@@ -317,7 +339,7 @@ class TaskStore:
         """Lets the claim end after its timeout, counted from now."""
         timeout_ms = self._policies.claim_timeout_ms(task.task_type)
         self._drop_timer(task)
-        task.claim_expire_ms = self._context.now_ms + timeout_ms
+        task.claim_expire_ms = self._context.work_ms + timeout_ms
         task.timer = self._context.timers.schedule(task.claim_expire_ms, CLAIM_TIMER, task.number)
 
     def _drop_timer(self, task: Task) -> None:

@@ -97,6 +97,10 @@ class TaskTable:
         """Returns how long the pending task that waits longest has been pending, or 0."""
         return self._store.index.longest_ms(now_ms)
 
+    def postpone_scheduled(self, length_ms: int) -> None:
+        """Lengthens the delays of all tasks."""
+        self._store.postpone_scheduled(length_ms)
+
     def give(self, task: Task, owner: int) -> None:
         """Sets the principal that the task belongs to."""
         self._store.give(task, owner)

@@ -9,11 +9,13 @@ from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2, query_pb2
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.state.base.commands import FEATURE_LEVEL
+from gaia_grpc.state.base.commands import CALENDAR_LEVEL, FEATURE_LEVEL
 from gaia_grpc.state.metrics.table import MetricsTable
 from gaia_grpc.state.windows.packing import pack_batch
 from tests.state.harness import Log
 
+BY_BATCHES_ALONE = CALENDAR_LEVEL - 1
+"""A level at which only batches drop idle records, so that a test can count the steps."""
 Sample = tuple[str, float, int]
 """(metric_type, value, event_time_ms)."""
 MAX_FUTURE_MS = 60_000

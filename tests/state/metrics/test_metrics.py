@@ -16,6 +16,7 @@ from gaia_grpc.state.windows import timelines
 from gaia_grpc.state.windows.packing import MAX_TIME_MS, encode_column, pack_batch
 from tests.state.harness import START_MS
 from tests.state.metrics.lessons import (
+    BY_BATCHES_ALONE,
     MAX_FUTURE_MS,
     ROOM,
     Lesson,
@@ -249,7 +250,7 @@ def test_a_timeline_is_forgotten_after_an_hour_without_a_batch() -> None:
 
 def test_many_idle_timelines_are_forgotten_a_few_at_a_time() -> None:
     """No single batch pays for all of them; the longest idle ones are dropped first."""
-    lesson = Lesson()
+    lesson = Lesson(level=BY_BATCHES_ALONE)
     names = [f"t{number}" for number in range(6)]
     for name in reversed(names):
         lesson.publish([("a", 1, 5)], timeline_id=name, sent_at_ms=5)
@@ -262,7 +263,7 @@ def test_many_idle_timelines_are_forgotten_a_few_at_a_time() -> None:
 
 
 def test_idle_windows_are_forgotten_a_few_at_a_time() -> None:
-    lesson = Lesson()
+    lesson = Lesson(level=BY_BATCHES_ALONE)
     for number in range(timelines.EVICTED_AT_ONCE + 2):
         lesson.publish([("a", 1, 0)], student=f"s{number}")
     lesson.advance(timelines.WINDOW_IDLE_MS)

@@ -19,7 +19,7 @@ from gaia_grpc.state.restore import _varint
 from gaia_grpc.state.windows import timelines
 from gaia_grpc.state.windows.codec import add_piece, decode_window, encode_window
 from gaia_grpc.state.windows.student_window import StudentWindow
-from tests.state.metrics.lessons import Lesson
+from tests.state.metrics.lessons import BY_BATCHES_ALONE, Lesson
 from tests.state.snapshots import make_tiny_pieces, mixed_log, restored, whole_snapshot
 
 
@@ -32,7 +32,7 @@ def damaged_log() -> bytes:
 def test_what_is_evicted_first_survives_a_restore(replays: bool) -> None:
     """More sources are due than one command drops, and their last batches came in another order
     than the first ones. The heaps are sorted by the first ones, which no snapshot holds."""
-    lesson = Lesson()
+    lesson = Lesson(level=BY_BATCHES_ALONE)
     count = 6 if replays else 70
     for number in (*range(count), *reversed(range(count))):
         lesson.publish(

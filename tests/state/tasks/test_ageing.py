@@ -7,7 +7,8 @@ import random
 import pytest
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.state.tasks.pending_index import NUMBER_BITS, order_key
+from gaia_grpc.recovery import MAX_WALL_MS
+from gaia_grpc.state.tasks.pending_index import NUMBER_MASK, order_key
 from gaia_grpc.state.tasks.record import Task
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
@@ -152,9 +153,9 @@ def test_a_queue_from_before_the_level_keeps_its_order_and_then_ages() -> None:
     check_equal(log.machine, restored(whole(log.machine)))
 
 
-def test_a_key_stays_small_for_months() -> None:
-    """60 bits are two digits of a Python integer: 32 bytes, and 48 for three digits."""
-    task = Task(10**12, "grade", b"", "general", -1_000, 3, 0)
-    task.epoch = 180 * 24 * 60  # half a year of minutes
-    assert order_key(task).bit_length() <= 60
-    assert (1 << NUMBER_BITS) > 10**12
+def test_a_key_holds_the_highest_number_after_a_restore() -> None:
+    number = MAX_WALL_MS * 1000 + (1 << 40)
+    last, first = (Task(each, "grade", b"", "general", 0, 3, 0) for each in (number, 1))
+    first.epoch = 1
+    assert order_key(last) & NUMBER_MASK == number
+    assert order_key(last) < order_key(first)

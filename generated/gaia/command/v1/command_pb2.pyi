@@ -106,6 +106,8 @@ class Command(_message.Message):
     RESTORE_CLUSTER_FIELD_NUMBER: _builtins.int
     ADD_PIECE_FIELD_NUMBER: _builtins.int
     BUNDLE_FIELD_NUMBER: _builtins.int
+    CATCH_UP_FIELD_NUMBER: _builtins.int
+    RENEW_CLUSTER_FIELD_NUMBER: _builtins.int
     REGISTER_SESSION_FIELD_NUMBER: _builtins.int
     RECORD_HEARTBEATS_FIELD_NUMBER: _builtins.int
     DEREGISTER_SESSION_FIELD_NUMBER: _builtins.int
@@ -195,6 +197,16 @@ class Command(_message.Message):
     @_builtins.property
     def bundle(self) -> Global___Bundle:
         """Makes several changes, one after the other."""
+
+    @_builtins.property
+    def catch_up(self) -> Global___CatchUp:
+        """Moves log time on to the real time."""
+
+    @_builtins.property
+    def renew_cluster(self) -> Global___RestoreCluster:
+        """Like restore_cluster, and begins a new range of numbers. Versions that would ignore its
+        further fields stop at it.
+        """
 
     @_builtins.property
     def register_session(self) -> Global___RegisterSession:
@@ -376,6 +388,8 @@ class Command(_message.Message):
         restore_cluster: Global___RestoreCluster | None = ...,
         add_piece: Global___AddPiece | None = ...,
         bundle: Global___Bundle | None = ...,
+        catch_up: Global___CatchUp | None = ...,
+        renew_cluster: Global___RestoreCluster | None = ...,
         register_session: Global___RegisterSession | None = ...,
         record_heartbeats: Global___RecordHeartbeats | None = ...,
         deregister_session: Global___DeregisterSession | None = ...,
@@ -417,11 +431,11 @@ class Command(_message.Message):
         put_school: Global___PutSchool | None = ...,
         close_school: Global___CloseSchool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "snooze_alert", b"snooze_alert", "update_settings", b"update_settings"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "snooze_alert", b"snooze_alert", "update_settings", b"update_settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "credential", b"credential", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "snooze_alert", b"snooze_alert", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "credential", b"credential", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "snooze_alert", b"snooze_alert", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "put_school", "close_school"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "put_school", "close_school"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -537,26 +551,64 @@ class RestoreCluster(_message.Message):
     CLUSTER_ID_FIELD_NUMBER: _builtins.int
     SOURCE_CLUSTER_ID_FIELD_NUMBER: _builtins.int
     SOURCE_INDEX_FIELD_NUMBER: _builtins.int
+    NUMBER_FLOOR_FIELD_NUMBER: _builtins.int
+    BEHIND_MS_FIELD_NUMBER: _builtins.int
     cluster_id: _builtins.str
     """Id of the new cluster."""
     source_cluster_id: _builtins.str
     """Id of the cluster from which the backup was taken."""
     source_index: _builtins.int
     """Index of the backup."""
+    number_floor: _builtins.int
+    """For renew_cluster: all new ids, tokens and versions are higher than this."""
+    behind_ms: _builtins.int
+    """For renew_cluster: how far the backup's log time was behind its wall time."""
     def __init__(
         self,
         *,
         cluster_id: _builtins.str = ...,
         source_cluster_id: _builtins.str = ...,
         source_index: _builtins.int = ...,
+        number_floor: _builtins.int = ...,
+        behind_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["cluster_id", b"cluster_id", "source_cluster_id", b"source_cluster_id", "source_index", b"source_index"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["behind_ms", b"behind_ms", "cluster_id", b"cluster_id", "number_floor", b"number_floor", "source_cluster_id", b"source_cluster_id", "source_index", b"source_index"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___RestoreCluster: _TypeAlias = RestoreCluster  # noqa: Y015
+
+@_typing.final
+class CatchUp(_message.Message):
+    """CatchUp tells the real time. Log time skips to it, unless it is earlier or too much later."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TO_MS_FIELD_NUMBER: _builtins.int
+    CLOCKS_FIELD_NUMBER: _builtins.int
+    AGREED_FIELD_NUMBER: _builtins.int
+    to_ms: _builtins.int
+    """A time that a majority of the clocks has reached, in milliseconds since 1970."""
+    clocks: _builtins.int
+    """How many clocks that is."""
+    agreed: _builtins.bool
+    """Whether a majority shows about this time, and not a much later one."""
+    def __init__(
+        self,
+        *,
+        to_ms: _builtins.int = ...,
+        clocks: _builtins.int = ...,
+        agreed: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed", b"agreed", "clocks", b"clocks", "to_ms", b"to_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CatchUp: _TypeAlias = CatchUp  # noqa: Y015
 
 @_typing.final
 class AddPiece(_message.Message):

@@ -543,6 +543,36 @@ class AlertCounters(_message.Message):
 Global___AlertCounters: _TypeAlias = AlertCounters  # noqa: Y015
 
 @_typing.final
+class AlertDayRecord(_message.Message):
+    """AlertDayRecord dates the alert events and interventions of one day."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TIME_MS_FIELD_NUMBER: _builtins.int
+    SEQUENCE_FIELD_NUMBER: _builtins.int
+    INTERVENTION_FIELD_NUMBER: _builtins.int
+    time_ms: _builtins.int
+    """Log time by which they all existed."""
+    sequence: _builtins.int
+    """Sequence of the newest event."""
+    intervention: _builtins.int
+    """Number of the newest intervention."""
+    def __init__(
+        self,
+        *,
+        time_ms: _builtins.int = ...,
+        sequence: _builtins.int = ...,
+        intervention: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["intervention", b"intervention", "sequence", b"sequence", "time_ms", b"time_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AlertDayRecord: _TypeAlias = AlertDayRecord  # noqa: Y015
+
+@_typing.final
 class AlertRecord(_message.Message):
     """AlertRecord is one alert. Its content is in its newest event."""
 

@@ -13,6 +13,7 @@ from gaia.task.v1 import task_pb2 as _task_pb2
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
 from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 import builtins as _builtins
 import sys
 import typing as _typing
@@ -23,6 +24,30 @@ else:
     from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
 DESCRIPTOR: _descriptor.FileDescriptor
+
+class _Owed:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _OwedEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Owed.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    OWED_UNSPECIFIED: _Owed.ValueType  # 0
+    """It is not."""
+    OWED_UPGRADE: _Owed.ValueType  # 1
+    """Older versions never caught up."""
+    OWED_RESTORE: _Owed.ValueType  # 2
+    """The state is that of a backup."""
+
+class Owed(_Owed, metaclass=_OwedEnumTypeWrapper):
+    """Owed says why log time is behind, other than by an outage."""
+
+OWED_UNSPECIFIED: Owed.ValueType  # 0
+"""It is not."""
+OWED_UPGRADE: Owed.ValueType  # 1
+"""Older versions never caught up."""
+OWED_RESTORE: Owed.ValueType  # 2
+"""The state is that of a backup."""
+Global___Owed: _TypeAlias = Owed  # noqa: Y015
 
 @_typing.final
 class SnapshotRecord(_message.Message):
@@ -73,6 +98,7 @@ class SnapshotRecord(_message.Message):
     OPERATIONAL_FIELD_NUMBER: _builtins.int
     INTERVENTION_FIELD_NUMBER: _builtins.int
     APP_RATE_FIELD_NUMBER: _builtins.int
+    ALERT_DAY_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def header(self) -> Global___SnapshotHeader:
         """First record."""
@@ -235,6 +261,10 @@ class SnapshotRecord(_message.Message):
     def app_rate(self) -> _metrics_record_pb2.AppRateRecord:
         """How often students of an app struggle."""
 
+    @_builtins.property
+    def alert_day(self) -> _metrics_record_pb2.AlertDayRecord:
+        """A day with alert events or interventions."""
+
     def __init__(
         self,
         *,
@@ -277,12 +307,13 @@ class SnapshotRecord(_message.Message):
         operational: _metrics_record_pb2.OperationalRecord | None = ...,
         intervention: _metrics_record_pb2.InterventionRecord | None = ...,
         app_rate: _metrics_record_pb2.AppRateRecord | None = ...,
+        alert_day: _metrics_record_pb2.AlertDayRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "ended_tasks", b"ended_tasks", "episode", b"episode", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "ended_tasks", b"ended_tasks", "episode", b"episode", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "ended_tasks", b"ended_tasks", "episode", b"episode", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "ended_tasks", b"ended_tasks", "episode", b"episode", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -303,6 +334,7 @@ class SnapshotHeader(_message.Message):
     FEATURE_LEVEL_FIELD_NUMBER: _builtins.int
     SETTINGS_VERSION_FIELD_NUMBER: _builtins.int
     SETTINGS_FIELD_NUMBER: _builtins.int
+    CALENDAR_FIELD_NUMBER: _builtins.int
     format: _builtins.int
     """Format; a reader refuses one that it doesn't know."""
     index: _builtins.int
@@ -323,6 +355,10 @@ class SnapshotHeader(_message.Message):
     def settings(self) -> _containers.RepeatedCompositeFieldContainer[_cluster_pb2.SettingChange]:
         """All settings, sorted by name."""
 
+    @_builtins.property
+    def calendar(self) -> Global___CalendarRecord:
+        """Absent until log time has skipped, or the cluster was upgraded or restored."""
+
     def __init__(
         self,
         *,
@@ -335,14 +371,91 @@ class SnapshotHeader(_message.Message):
         feature_level: _builtins.int = ...,
         settings_version: _builtins.int = ...,
         settings: _abc.Iterable[_cluster_pb2.SettingChange] | None = ...,
+        calendar: Global___CalendarRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["calendar", b"calendar"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["cluster_id", b"cluster_id", "elapsed_ms", b"elapsed_ms", "feature_level", b"feature_level", "format", b"format", "index", b"index", "settings", b"settings", "settings_version", b"settings_version", "state_hash", b"state_hash", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["calendar", b"calendar", "cluster_id", b"cluster_id", "elapsed_ms", b"elapsed_ms", "feature_level", b"feature_level", "format", b"format", "index", b"index", "settings", b"settings", "settings_version", b"settings_version", "state_hash", b"state_hash", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___SnapshotHeader: _TypeAlias = SnapshotHeader  # noqa: Y015
+
+@_typing.final
+class CalendarRecord(_message.Message):
+    """CalendarRecord relates log time to real time, and numbers to restores."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PAUSED_MS_FIELD_NUMBER: _builtins.int
+    OWED_FIELD_NUMBER: _builtins.int
+    DOUBTED_MS_FIELD_NUMBER: _builtins.int
+    IS_AHEAD_FIELD_NUMBER: _builtins.int
+    GAPS_FIELD_NUMBER: _builtins.int
+    NUMBER_FLOOR_FIELD_NUMBER: _builtins.int
+    paused_ms: _builtins.int
+    """Sum of all skips. Work time is log time minus this: the ends of claims, locks, waits, deadlines
+    and finished tasks, outcomes of requests, sources and the age of tasks are stored in it.
+    """
+    owed: Global___Owed.ValueType
+    """Why the next skip must lose nothing."""
+    doubted_ms: _builtins.int
+    """Length of a skip that waits for an operator; 0 if there is none."""
+    is_ahead: _builtins.bool
+    """Whether log time is ahead of the clocks."""
+    number_floor: _builtins.int
+    """New ids, tokens and versions are higher than this; 0 unless the cluster was restored."""
+    @_builtins.property
+    def gaps(self) -> _containers.RepeatedCompositeFieldContainer[Global___GapRecord]:
+        """Oldest first."""
+
+    def __init__(
+        self,
+        *,
+        paused_ms: _builtins.int = ...,
+        owed: Global___Owed.ValueType = ...,
+        doubted_ms: _builtins.int = ...,
+        is_ahead: _builtins.bool = ...,
+        gaps: _abc.Iterable[Global___GapRecord] | None = ...,
+        number_floor: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["doubted_ms", b"doubted_ms", "gaps", b"gaps", "is_ahead", b"is_ahead", "number_floor", b"number_floor", "owed", b"owed", "paused_ms", b"paused_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CalendarRecord: _TypeAlias = CalendarRecord  # noqa: Y015
+
+@_typing.final
+class GapRecord(_message.Message):
+    """GapRecord is a skip that does not count towards the retention of data from before it."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    AT_MS_FIELD_NUMBER: _builtins.int
+    LENGTH_MS_FIELD_NUMBER: _builtins.int
+    LASTING_FIELD_NUMBER: _builtins.int
+    at_ms: _builtins.int
+    """Log time before it."""
+    length_ms: _builtins.int
+    """Its length."""
+    lasting: _builtins.bool
+    """If false, it counts once clock.erase_after has passed."""
+    def __init__(
+        self,
+        *,
+        at_ms: _builtins.int = ...,
+        length_ms: _builtins.int = ...,
+        lasting: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at_ms", b"at_ms", "lasting", b"lasting", "length_ms", b"length_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GapRecord: _TypeAlias = GapRecord  # noqa: Y015
 
 @_typing.final
 class SnapshotTrailer(_message.Message):
@@ -486,6 +599,7 @@ class SessionRecord(_message.Message):
     LAST_HEARTBEAT_MS_FIELD_NUMBER: _builtins.int
     REGISTER_MS_FIELD_NUMBER: _builtins.int
     OWNER_FIELD_NUMBER: _builtins.int
+    PAUSED_MS_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     incarnation: _builtins.int
@@ -508,6 +622,8 @@ class SessionRecord(_message.Message):
     """Registration."""
     owner: _builtins.int
     """Number of the principal that owns it; 0 if there is none."""
+    paused_ms: _builtins.int
+    """CalendarRecord.paused_ms at its last heartbeat."""
     @_builtins.property
     def labels(self) -> _containers.RepeatedCompositeFieldContainer[_session_pb2.Label]:
         """Labels, sorted by key."""
@@ -527,10 +643,11 @@ class SessionRecord(_message.Message):
         last_heartbeat_ms: _builtins.int = ...,
         register_ms: _builtins.int = ...,
         owner: _builtins.int = ...,
+        paused_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["health", b"health", "incarnation", b"incarnation", "labels", b"labels", "last_heartbeat_ms", b"last_heartbeat_ms", "max_concurrent_tasks", b"max_concurrent_tasks", "name", b"name", "number", b"number", "owner", b"owner", "provider", b"provider", "register_ms", b"register_ms", "specialty", b"specialty", "tier", b"tier"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["health", b"health", "incarnation", b"incarnation", "labels", b"labels", "last_heartbeat_ms", b"last_heartbeat_ms", "max_concurrent_tasks", b"max_concurrent_tasks", "name", b"name", "number", b"number", "owner", b"owner", "paused_ms", b"paused_ms", "provider", b"provider", "register_ms", b"register_ms", "specialty", b"specialty", "tier", b"tier"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -963,6 +963,7 @@ class IdentifyResponse(_message.Message):
     FOUNDING_FIELD_NUMBER: _builtins.int
     FEATURE_LEVEL_FIELD_NUMBER: _builtins.int
     SOFTWARE_VERSION_FIELD_NUMBER: _builtins.int
+    WALL_MS_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     """Node id of the answering peer."""
     peer_uuid: _builtins.str
@@ -977,6 +978,8 @@ class IdentifyResponse(_message.Message):
     """Highest feature level that the answering peer understands."""
     software_version: _builtins.str
     """Version of the answering peer's software, for people."""
+    wall_ms: _builtins.int
+    """Its wall clock in milliseconds since 1970; 0 from older versions."""
     @_builtins.property
     def listed_peers(self) -> _containers.RepeatedCompositeFieldContainer[Global___ListedPeer]:
         """Its list of peers, sorted by node id."""
@@ -1002,10 +1005,11 @@ class IdentifyResponse(_message.Message):
         founding: Global___Founding | None = ...,
         feature_level: _builtins.int = ...,
         software_version: _builtins.str = ...,
+        wall_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["founding", b"founding"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["bootstrapping", b"bootstrapping", "client_address", b"client_address", "empty", b"empty", "feature_level", b"feature_level", "founding", b"founding", "listed_peers", b"listed_peers", "node_id", b"node_id", "peer_uuid", b"peer_uuid", "settings", b"settings", "software_version", b"software_version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bootstrapping", b"bootstrapping", "client_address", b"client_address", "empty", b"empty", "feature_level", b"feature_level", "founding", b"founding", "listed_peers", b"listed_peers", "node_id", b"node_id", "peer_uuid", b"peer_uuid", "settings", b"settings", "software_version", b"software_version", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
