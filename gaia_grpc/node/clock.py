@@ -3,7 +3,7 @@
 The state machine knows only log time. It begins at the wall time at which the cluster was created.
 Then it advances by the leader's monotonic clock, never by more than `MAX_ADVANCE_MS` a step, and
 stands still without a leader. So a suspended machine, a stopped process or a jump of the wall clock
-expires nothing.
+expires nothing by itself: only a command lets log time catch up (loop/real_time.py).
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ class Clock(Protocol):
         ...
 
     def wall_ms(self) -> int:
-        """Milliseconds since 1970, only for display and for the start time of a new cluster."""
+        """Milliseconds since 1970. It may be wrong, and jump in both directions."""
         ...
 
 

@@ -95,6 +95,7 @@ class Inbound:
             founding=None if empty else self._founding(),
             feature_level=announced_level(self._config.consensus),
             software_version=__version__,
+            wall_ms=self._clock.wall_ms(),
         )
 
     def _founding(self) -> Founding | None:

@@ -23,6 +23,7 @@ from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.engine import Engine
 from gaia_grpc.node.loop.events import EngineEvents
 from gaia_grpc.node.loop.pending import max_command_size_bytes
+from gaia_grpc.node.members.clocks import read_clocks
 from gaia_grpc.node.members.feature_levels import FeatureLevels, announced_level
 from gaia_grpc.node.members.lost_peers import LostPeers
 from gaia_grpc.node.members.membership import (
@@ -87,7 +88,9 @@ class Peer:
         patience_ticks = -(-config.consensus.election_timeout_max_ms // tick_ms)
         core = make_core(config, self.membership.peer_uuid, self._restored, draw_timeout)
         applier = Applier(StateMachine(), topics)
-        self.engine = make_engine(config, directory, transport, core, applier, clock, self)
+        self.engine = make_engine(
+            config, directory, transport, core, applier, clock, self, self.membership
+        )
         store = directory.snapshots
         self.router = Router(
             self.engine,
@@ -288,6 +291,7 @@ def make_engine(
     applier: Applier,
     clock: Clock,
     events: EngineEvents,
+    membership: Membership,
 ) -> Engine:
     """Creates the event loop around a core and its state."""
     identity = directory.identity()
@@ -308,6 +312,7 @@ def make_engine(
         ),
         disk_stall_ms=config.storage.disk_stall_ms,
         events=events,
+        read_clocks=partial(read_clocks, membership, transport, clock),
     )
 
 

@@ -88,6 +88,7 @@ class IdentifyResponse:
     founding: Founding | None = None
     feature_level: int = 0
     software_version: str = ""
+    wall_ms: int = 0
 
 
 @dataclass(frozen=True, slots=True)

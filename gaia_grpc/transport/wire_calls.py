@@ -212,6 +212,7 @@ def identify_response_to_proto(response: IdentifyResponse) -> pb.IdentifyRespons
         ),
         feature_level=response.feature_level,
         software_version=response.software_version,
+        wall_ms=response.wall_ms,
     )
 
 
@@ -235,4 +236,5 @@ def identify_response_from_proto(message: pb.IdentifyResponse) -> IdentifyRespon
         founding,
         message.feature_level,
         message.software_version,
+        message.wall_ms,
     )

@@ -43,6 +43,8 @@ class StreamServers:
     """Whether filler fits beside the snapshots."""
     clients: list[MemoryStream] = field(default_factory=list)
     is_up: bool = True
+    wall_ms: Callable[[], int] = int
+    """Their clock; by default they tell none."""
     drops_repetitions: bool = True
     """Real servers drop most repetitions, which would leave little for the replicas to do."""
     repetitions: int = 0
@@ -111,6 +113,10 @@ class MemoryStream:
     async def ends(self) -> StreamEnds:
         self._check()
         return StreamEnds(self.servers.first, self.servers.last)
+
+    async def wall_ms(self) -> int:
+        self._check()
+        return self.servers.wall_ms()
 
     async def found(self, data: bytes) -> bool:
         self._check()

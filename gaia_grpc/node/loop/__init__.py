@@ -9,6 +9,7 @@ gathering.py     lets small commands wait for more while earlier ones are on the
 bundles.py       packs the small commands of one turn into one entry
 large_commands.py  sends large commands in pieces, between others
 leader_time.py   log time, while this peer leads
+real_time.py     compares log time with the wall clocks, and lets it catch up
 outbox.py        outgoing messages: saves needless frames, adds the state's hash
 writer.py        the thread that writes the log to disk
 disk_watch.py    notices a disk that hangs

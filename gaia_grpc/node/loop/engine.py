@@ -36,6 +36,7 @@ from gaia_grpc.node.loop.large_commands import LargeCommands
 from gaia_grpc.node.loop.leader_time import LeaderTime
 from gaia_grpc.node.loop.outbox import Outbox
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, Proposal, ReadFuture, ReadQueue
+from gaia_grpc.node.loop.real_time import ReadClocks, RealTime
 from gaia_grpc.node.loop.turns import Turns
 from gaia_grpc.node.loop.writer import LogWriter
 from gaia_grpc.raft.effects import Effects, RoleChange, RoleName
@@ -77,13 +78,21 @@ class Engine(Turns):
         admission: Admission,
         disk_stall_ms: int,
         events: EngineEvents,
+        read_clocks: ReadClocks,
     ) -> None:
         super().__init__(config.tick_ms)
         self.core = core
         self.applier = applier
         self.stats = EngineStats()
         self.admission = admission
-        self.time = LeaderTime(core, applier, clock, self._queue)
+        real = RealTime(
+            applier,
+            clock,
+            read_clocks=read_clocks,
+            propose_first=self._propose_first,
+            wake=self.wake,
+        )
+        self.time = LeaderTime(core, applier, clock, self._queue, real)
         self.disk = DiskWatch(-(-disk_stall_ms // config.tick_ms))
         self.writer = LogWriter(
             storage,
@@ -156,6 +165,14 @@ class Engine(Turns):
         self._check_running()
         self.wake()
         return self._proposals.put(command)
+
+    def _propose_first(self, command: bytes) -> asyncio.Future[Applied]:
+        """Passes a command of this peer itself to the core now, before all that wait."""
+        if self.disk_full:
+            raise UnavailableError("the disk is full")
+        proposal = Proposal(command, self._loop.create_future())
+        self._tell_core(self._admit_proposals, [proposal])
+        return proposal.future
 
     def _check_running(self) -> None:
         if self.stopped:
@@ -294,19 +311,18 @@ class Engine(Turns):
                 self._proposals.refuse(self._not_leader)
             self._reads.drop_gathered(self._not_leader)
             return
-        if self._reads.has_gathered() and self._gathering_reads.may_go():
-            core.request_read(self._reads.start_round())
-        if (
-            self._proposals
-            and self.time.running
-            and self._gathering.may_go(self._proposals.size_bytes)
-        ):
-            self._admit_proposals()
-
-    def _admit_proposals(self) -> None:
-        if not (admitted := self._proposals.take()):
+        has_reads = self._reads.has_gathered()
+        if not (has_reads or self._proposals) or not self.time.is_current():
             return
-        times_ms = self.time.clock.advance_ms(), self._clock.wall_ms()
+        if has_reads and self._gathering_reads.may_go():
+            core.request_read(self._reads.start_round())
+        if self._proposals and self._gathering.may_go(self._proposals.size_bytes):
+            self._admit_proposals(self._proposals.take())
+
+    def _admit_proposals(self, admitted: list[Proposal]) -> None:
+        if not admitted:
+            return
+        times_ms = self.time.now_ms(), self._clock.wall_ms()
         entries = pack(admitted, times_ms, self.applier.machine)
         try:
             ids = self.core.propose([command for command, _ in entries])

@@ -11,6 +11,7 @@ from gaia_grpc.node.api import Applied
 from gaia_grpc.node.clock import MAX_ADVANCE_MS, Clock, LogClock, entry_needed_ms
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.pending import Proposal
+from gaia_grpc.node.loop.real_time import RealTime
 from gaia_grpc.raft.effects import RoleChange, RoleName
 from gaia_grpc.raft.node import RaftNode
 from gaia_grpc.raft.types import Term
@@ -27,9 +28,11 @@ class LeaderTime:
         applier: Applier,
         clock: Clock,
         propose: Callable[[bytes], Proposal],
+        real: RealTime,
     ) -> None:
         """`propose` queues a command of this peer itself."""
         self.clock = LogClock(clock)
+        self.real = real
         self._core = core
         self._applier = applier
         self._propose = propose
@@ -41,12 +44,19 @@ class LeaderTime:
         """Whether this peer leads and knows the log time."""
         return self.clock.running
 
+    def is_current(self) -> bool:
+        """Returns whether this leader knows the log time, and has no skip of it ahead."""
+        return self.clock.running and self.real.is_current(self.now_ms())
+
     def now_ms(self) -> int:
         """The log time as far as this peer knows it."""
         applied_ms = self._applier.machine.elapsed_ms
         if not self.clock.running:
             return applied_ms
-        return max(self.clock.advance_ms(), applied_ms)
+        now_ms = self.clock.advance_ms()
+        if now_ms < applied_ms:  # log time has skipped
+            self.clock.start(applied_ms)
+        return max(now_ms, applied_ms)
 
     def start_if_ready(self) -> bool:
         """Starts a new leader's time where the applied log ends, once all is applied."""
@@ -65,6 +75,7 @@ class LeaderTime:
 
     def stop(self) -> None:
         self.clock.stop()
+        self.real.reset()
         self._advance_pending = False
 
     def ms_until_entry(self) -> int:
@@ -73,7 +84,7 @@ class LeaderTime:
             return MAX_ADVANCE_MS
         machine = self._applier.machine
         needed_ms = entry_needed_ms(machine.elapsed_ms, machine.next_due_ms())
-        return min(needed_ms - self.clock.advance_ms(), MAX_ADVANCE_MS)
+        return min(needed_ms - self.now_ms(), MAX_ADVANCE_MS)
 
     def on_tick(self, *, may_propose: bool) -> None:
         """Advances log time, and proposes AdvanceTime when it is needed; one at a time.
@@ -83,7 +94,8 @@ class LeaderTime:
         """
         if not self.clock.running:
             return
-        now_ms = self.clock.advance_ms()
+        now_ms = self.now_ms()
+        self.real.is_current(now_ms)
         machine = self._applier.machine
         needed = now_ms >= entry_needed_ms(machine.elapsed_ms, machine.next_due_ms())
         if needed and not self._advance_pending and may_propose:

@@ -114,8 +114,8 @@ class Founder:
 
     def note_asker(self, request: IdentifyRequest) -> None:
         """Fails this founding too, if another peer was started with another list or settings."""
-        if request.node_id == self._own:
-            return
+        if request.node_id == self._own or not request.listed_peers:
+            return  # a leader that asks for the clock has no list
         if request.listed_peers != self._request.listed_peers:
             self.conflict = StartupError(
                 f"founding refused: {request.node_id} was started with another --peer list"

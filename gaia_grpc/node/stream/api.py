@@ -85,6 +85,10 @@ class LogStream(Protocol):
         """
         ...
 
+    async def wall_ms(self) -> int:
+        """Returns a server's clock in milliseconds since 1970; 0 if it does not tell."""
+        ...
+
     async def found(self, data: bytes) -> bool:
         """Appends the first entry of an empty stream; returns whether it was still empty."""
         ...

@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import deque
+from functools import partial
 from typing import Protocol
 
 import structlog
@@ -23,17 +24,19 @@ from gaia_grpc.errors import (
     OverloadedError,
     UnavailableError,
 )
+from gaia_grpc.node.api import Applied
 from gaia_grpc.node.clock import Clock
 from gaia_grpc.node.loop.admission import Admission
 from gaia_grpc.node.loop.applier import APPLY_SLICE_NS, Applier
 from gaia_grpc.node.loop.bundles import pack
 from gaia_grpc.node.loop.gathering import Gathering
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, Proposal
+from gaia_grpc.node.loop.real_time import RealTime
 from gaia_grpc.node.loop.turns import Turns
 from gaia_grpc.node.stream.api import LOST_DATA, LogStream, StreamEntry
 from gaia_grpc.node.stream.pieces import StreamPieces
 from gaia_grpc.node.stream.repetitions import Repetitions
-from gaia_grpc.node.stream.replica_time import ADVANCE_TIME, ReplicaTime
+from gaia_grpc.node.stream.replica_time import ADVANCE_TIME, ReplicaTime, read_clocks
 from gaia_grpc.node.stream.sender import Sender
 from gaia_grpc.raft.types import Entry, EntryId, EntryKind, Index, SnapshotMeta, Term
 from gaia_grpc.state.base.commands import required_level
@@ -102,6 +105,13 @@ class Replica(Turns):
         )
         self.pieces = StreamPieces(self._queue_piece, stream)
         self.time = ReplicaTime(applier, clock, config.stream, self._queue, events.rank)
+        self._real_time = RealTime(
+            applier,
+            clock,
+            read_clocks=partial(read_clocks, stream, clock),
+            propose_first=self._propose_first,
+            wake=self.wake,
+        )
         self._clock = clock
         self._events = events
         self._gathering = Gathering(lambda: len(self.sender) > 0, self.wake)
@@ -125,6 +135,7 @@ class Replica(Turns):
         await self.sender.stop("the peer is stopping; repeat with the same request_id")
 
     def _end_waits(self, why: str) -> None:
+        self._real_time.reset()
         self._inbox.clear()
         self._admission.proposals.refuse(lambda: UnavailableError(why))
         self.applier.abandon(lambda: OutcomeUnknownError(f"{why}; repeat with the same request_id"))
@@ -189,6 +200,13 @@ class Replica(Turns):
         self.wake()
         return self._admission.proposals.put(command)
 
+    def _propose_first(self, command: bytes) -> asyncio.Future[Applied]:
+        """Sends a command of this replica itself now, before all that wait."""
+        self._check_writable()
+        proposal = Proposal(command, asyncio.get_running_loop().create_future())
+        self._send([proposal])
+        return proposal.future
+
     def _check_writable(self) -> None:
         if self.writable:
             return
@@ -244,11 +262,13 @@ class Replica(Turns):
             self._tick_due = False
             if not (self.applier.restoring or self.damage):
                 self.time.on_tick(is_probe=self.sender.stalled)
+                self._is_current()
             if not self.damage:
                 self.sender.on_tick()
             self._events.on_tick()
         if self.writable != self._was_writable:
             self._was_writable = self.writable
+            self._real_time.reset()
             self._events.on_status()
         self._admit()
         if self._apply_some():
@@ -259,10 +279,17 @@ class Replica(Turns):
         if (
             not proposals
             or self.applier.restoring
+            or not self._is_current()
             or not self._gathering.may_go(proposals.size_bytes)
         ):
             return
-        admitted = proposals.take()
+        self._send(proposals.take())
+
+    def _is_current(self) -> bool:
+        """Returns whether commands may go. Without servers only probes do, and no clock answers."""
+        return not self.writable or self._real_time.is_current(self.time.now_ms())
+
+    def _send(self, admitted: list[Proposal]) -> None:
         times_ms = self.time.now_ms(), self._clock.wall_ms()
         for proposal in admitted:
             proposal.admitted = True
@@ -319,4 +346,4 @@ def begins_cell(data: bytes) -> bool:
         body = command_pb2.Command.FromString(data).WhichOneof("body")
     except DecodeError:
         return False
-    return body in ("found_cluster", "restore_cluster")
+    return body in ("found_cluster", "restore_cluster", "renew_cluster")

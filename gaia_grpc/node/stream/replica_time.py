@@ -2,7 +2,7 @@
 
 Every replica has a clock of its own. Apply takes the highest stamp, so a slow or paused one changes
 nothing. No clock runs far past the last entry: while the servers of the stream don't answer, log
-time stands still.
+time stands still. It catches up by the replica's and the servers' wall clocks.
 """
 
 from __future__ import annotations
@@ -17,9 +17,17 @@ from gaia_grpc.node.api import Applied
 from gaia_grpc.node.clock import Clock, LogClock
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.pending import Proposal
+from gaia_grpc.node.loop.real_time import Clocks
+from gaia_grpc.node.stream.api import LogStream
 
 ADVANCE_TIME = command_pb2.Command(advance_time=command_pb2.AdvanceTime()).SerializeToString()
 TURN_MS = 100
+
+
+async def read_clocks(stream: LogStream, clock: Clock) -> Clocks:
+    """Returns this replica's clock and that of the servers: both must have reached a time."""
+    wall_ms = await stream.wall_ms()
+    return Clocks((0, wall_ms - clock.wall_ms()), 2) if wall_ms else Clocks((0,), 1)
 
 
 class ReplicaTime:

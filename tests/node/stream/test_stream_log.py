@@ -12,7 +12,7 @@ from gaia_grpc.node.api import ReadConsistency, RoleName
 from tests.support.local_cluster import change_setting, count_tasks, enqueue, read_setting, until
 from tests.support.memory_stream import Faults
 from tests.support.patience import PATIENCE_S
-from tests.support.stream_cell import running_cell
+from tests.support.stream_cell import machine_of, running_cell
 from tests.support.virtual_time import in_virtual_time
 
 SETTING = "session.failed_after"
@@ -80,7 +80,7 @@ async def test_a_call_without_an_answer_says_whether_it_may_have_been_applied() 
 
 
 @in_virtual_time
-async def test_without_servers_only_local_reads_go_on_and_log_time_stands_still() -> None:
+async def test_without_servers_only_local_reads_go_on_and_work_time_stands_still() -> None:
     async with running_cell("n1", "n2") as cell:
         log, loop = cell.logs["n1"], asyncio.get_running_loop()
         before_ms = log.status().elapsed_ms
@@ -99,7 +99,9 @@ async def test_without_servers_only_local_reads_go_on_and_log_time_stands_still(
         cell.servers.is_up = True
         await until(lambda: all(each.status().writable for each in cell.logs.values()))
         await log.propose(enqueue(0), timeout_s=PATIENCE_S)
-        after_ms = log.status().elapsed_ms
+        paused_ms = machine_of(log).calendar.paused_ms
+        assert paused_ms > 35_000
+        after_ms = log.status().elapsed_ms - paused_ms
         assert after_ms - before_ms < StreamConfig().ahead_ms + StreamConfig().stalled_ms
 
 

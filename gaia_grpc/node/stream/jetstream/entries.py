@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import sys
 from collections.abc import AsyncIterator, Mapping
+from datetime import datetime
 from functools import partial
 
-from nats.js import errors
+from nats.js import api, errors
 
-from gaia_grpc.errors import NotFoundError, StorageDamagedError
+from gaia_grpc.errors import NotFoundError, StorageDamagedError, UnavailableError
 from gaia_grpc.node.stream.api import StreamEnds, StreamEntry
 from gaia_grpc.node.stream.jetstream.connection import Connection
 from gaia_grpc.node.stream.jetstream.streams import LOOK_TIMEOUT_S, Names
@@ -65,6 +67,15 @@ class Entries:
         if info.state.last_seq < (info.config.first_seq or 1) > 1:
             raise NotFoundError(f"`gaia restore` did not finish the stream {name}: repeat it")
         return StreamEnds(max(info.state.first_seq, 1), info.state.last_seq)
+
+    async def wall_ms(self) -> int:
+        """See `LogStream.wall_ms`. The client library leaves the time out of a stream's info."""
+        with self._connection.use() as client:
+            subject = f"{api.DEFAULT_PREFIX}.STREAM.INFO.{self._names.log}"
+            info = json.loads((await client.request(subject, timeout=LOOK_TIMEOUT_S)).data)
+        if "error" in info:
+            raise UnavailableError(f"the stream {self._names.log} does not answer")
+        return int(datetime.fromisoformat(info["ts"]).timestamp() * 1000) if "ts" in info else 0
 
     async def read(self, first: int, last: int) -> AsyncIterator[StreamEntry]:
         """Yields the entries from `first` to `last` that the stream holds.

@@ -142,6 +142,9 @@ class JetStreamLog:
             raise StorageDamagedError(self._follower.damage)
         return await self._entries.ends()
 
+    async def wall_ms(self) -> int:
+        return await self._entries.wall_ms()
+
     async def found(self, data: bytes) -> bool:
         return await self._append_after(0, data)
 

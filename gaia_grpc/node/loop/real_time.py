@@ -1,0 +1,132 @@
+"""Compares log time with the wall clocks, and proposes the skip that lets it catch up.
+
+The own wall clock only raises the suspicion: it has moved against log time, after an outage, a
+suspension or a jump. Clients then wait until the other clocks have answered and the skip is
+applied. A regular check finds the outages that the own clock has missed.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
+from typing import TypeAlias
+
+import structlog
+from gaia.command.v1 import command_pb2
+
+from gaia_grpc.errors import GaiaError
+from gaia_grpc.node.api import Applied
+from gaia_grpc.node.clock import Clock
+from gaia_grpc.node.loop.applier import Applier
+from gaia_grpc.state.base.catching_up import MAX_LAG_MS, TOLERANCE_MS
+from gaia_grpc.state.base.commands import CALENDAR_LEVEL
+
+CHECK_EVERY_MS = 10_000
+RETRY_MS = 1_000
+CHECK_TIMEOUT_S = 2.0
+"""Clients wait no longer than this for a check."""
+
+log = structlog.get_logger("gaia.node")
+
+
+@dataclass(frozen=True, slots=True)
+class Clocks:
+    """The wall clocks that have answered, each as its lead over the own one."""
+
+    leads_ms: Sequence[int]
+    majority: int
+    """A time counts once this many clocks have reached it."""
+
+    def catch_up(self, wall_ms: int) -> command_pb2.CatchUp | None:
+        """Returns the latest time that a majority has reached; None if too few have answered.
+
+        So a minority of wrong clocks can't move log time past the real time.
+        """
+        if len(self.leads_ms) < self.majority:
+            return None
+        lead_ms = sorted(self.leads_ms)[-self.majority]
+        near = sum(abs(each - lead_ms) <= TOLERANCE_MS for each in self.leads_ms)
+        return command_pb2.CatchUp(
+            to_ms=wall_ms + lead_ms, clocks=self.majority, agreed=near >= self.majority
+        )
+
+
+ReadClocks: TypeAlias = Callable[[], Awaitable[Clocks]]
+
+
+class RealTime:
+    """Runs at a leader, or at each replica. All methods are called on the loop."""
+
+    def __init__(
+        self,
+        applier: Applier,
+        clock: Clock,
+        *,
+        read_clocks: ReadClocks,
+        propose_first: Callable[[bytes], Awaitable[Applied]],
+        wake: Callable[[], None],
+    ) -> None:
+        """`propose_first` passes the commands that wait."""
+        self._applier = applier
+        self._clock = clock
+        self._now_ms = 0
+        """Log time when it was last told; that happens at each tick."""
+        self._read_clocks = read_clocks
+        self._propose_first = propose_first
+        self._wake = wake
+        self._check: asyncio.Task[None] | None = None
+        self._holds = False
+        self._drift_ms: int | None = None
+        """Own wall time minus work time at the last check. A skip changes neither."""
+        self._next_ms = 0
+        """Work time of the next regular check."""
+
+    def reset(self) -> None:
+        """Gives up a running check. The next use begins as that of a new leader."""
+        if self._check is not None:
+            self._check.cancel()
+        self._check, self._holds, self._drift_ms, self._next_ms = None, False, None, 0
+
+    def is_current(self, now_ms: int) -> bool:
+        """Returns whether clients may be served at this log time; begins a check if one is due."""
+        machine, self._now_ms = self._applier.machine, now_ms
+        if self._holds or machine.feature_level < CALENDAR_LEVEL:
+            return not self._holds
+        paused_ms = machine.calendar.paused_ms
+        work_ms = now_ms - paused_ms
+        drift_ms = self._clock.wall_ms() - work_ms
+        expected_ms = paused_ms if self._drift_ms is None else self._drift_ms
+        has_moved = abs(drift_ms - expected_ms) > MAX_LAG_MS
+        if has_moved or (self._check is None and work_ms >= self._next_ms):
+            self.reset()
+            self._holds, self._drift_ms = has_moved, drift_ms
+            self._check = asyncio.get_running_loop().create_task(self._run(work_ms))
+        return not self._holds
+
+    async def _run(self, began_ms: int) -> None:
+        try:
+            async with asyncio.timeout(CHECK_TIMEOUT_S):
+                is_settled = await self._catch_up()
+        except (GaiaError, TimeoutError):
+            is_settled = False
+        self._check, self._holds = None, False
+        self._next_ms = began_ms + (CHECK_EVERY_MS if is_settled else RETRY_MS)
+        self._wake()
+
+    async def _catch_up(self) -> bool:
+        """Proposes the real time if that changes anything; returns whether no doubt is left."""
+        body = (await self._read_clocks()).catch_up(self._clock.wall_ms())
+        if body is None:
+            return False
+        now_ms = self._now_ms
+        if self._applier.machine.needs(body, now_ms):
+            await self._propose_first(command_pb2.Command(catch_up=body).SerializeToString())
+            lag_s = (body.to_ms - now_ms) // 1000
+            if self._applier.machine.calendar.doubted_ms:
+                log.error("log_time_too_far_behind", seconds=lag_s, setting="clock.max_skip")
+            elif self._applier.machine.calendar.is_ahead:
+                log.error("log_time_ahead", seconds=-lag_s)
+            else:
+                log.info("log_time_caught_up", seconds=max(lag_s, 0), clocks=body.clocks)
+        return body.agreed and not self._applier.machine.calendar.doubted_ms
