@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
+import secrets
 import tempfile
 import uuid
 from collections.abc import Iterable, Iterator
@@ -19,9 +20,10 @@ from datetime import UTC, datetime
 from itertools import tee
 from pathlib import Path
 
+import structlog
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.config.loading import load_stream_config
+from gaia_grpc.config.loading import load_max_feature_level, load_stream_config
 from gaia_grpc.errors import ConfigError, GaiaError, StartupError, StorageDamagedError
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.clock import SystemClock
@@ -31,7 +33,7 @@ from gaia_grpc.node.stream.opening import make_stream
 from gaia_grpc.node.stream.patience import insist
 from gaia_grpc.node.stream.replica import TERM
 from gaia_grpc.raft.types import Entry, EntryKind, HardState, Index, NodeId, SnapshotMeta, Term
-from gaia_grpc.state.base.commands import stamp
+from gaia_grpc.state.base.commands import CALENDAR_LEVEL, stamp
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.restore import SnapshotDecoder
 from gaia_grpc.storage.api import SnapshotStore
@@ -50,6 +52,10 @@ _CHUNK_BYTES = 256 << 10
 _LABEL_LEVEL = 14
 """Sealed backups name their cluster from this feature level on. Older releases read no label, and
 must open the backups of a cluster that can still be rolled back."""
+MAX_WALL_MS = 8_000_000_000_000
+"""The year 2223. Numbers stay below 2**53, which JavaScript and the task queue can hold."""
+
+log = structlog.get_logger("gaia.recovery")
 
 
 @dataclass(frozen=True, slots=True)
@@ -255,16 +261,27 @@ async def restore_stream(
 
 
 def _first_command(found: Recovered, machine: StateMachine, cluster_id: str) -> bytes:
-    command = command_pb2.Command(
-        restore_cluster=command_pb2.RestoreCluster(
-            cluster_id=cluster_id,
-            source_cluster_id=found.source_cluster_id,
-            source_index=found.index,
-        )
+    """Returns the command that makes a new cluster of the backup's state.
+
+    Its numbers begin at the microseconds since 1970. No cluster gives out a million in a second, so
+    they are higher than all of the lost cluster, and than all of an earlier restore.
+    """
+    wall_ms = SystemClock().wall_ms()
+    body = command_pb2.RestoreCluster(
+        cluster_id=cluster_id, source_cluster_id=found.source_cluster_id, source_index=found.index
     )
-    return stamp(
-        command.SerializeToString(deterministic=True), machine.elapsed_ms, SystemClock().wall_ms()
-    )
+    if 0 < load_max_feature_level() < CALENDAR_LEVEL:
+        log.warning("ids_and_tokens_may_repeat", reason="consensus.max_feature_level is too low")
+        command = command_pb2.Command(restore_cluster=body)
+    else:
+        body.number_floor = min(wall_ms, MAX_WALL_MS) * 1000
+        if wall_ms < machine.wall_ms:
+            # One of the two clocks is wrong, and this one may show the same time at each restore.
+            log.warning("clock_is_before_the_backup", seconds=(machine.wall_ms - wall_ms) // 1000)
+            body.number_floor = min(machine.wall_ms, MAX_WALL_MS) * 1000 + secrets.randbits(40)
+        body.behind_ms = max(min(machine.wall_ms, wall_ms) - machine.elapsed_ms, 0)
+        command = command_pb2.Command(renew_cluster=body)
+    return stamp(command.SerializeToString(deterministic=True), machine.elapsed_ms, wall_ms)
 
 
 def _describe_restored(found: Recovered, machine: StateMachine, first: bytes) -> Recovered:

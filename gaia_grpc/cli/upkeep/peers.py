@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.upkeep.finding import Finding
 
 if TYPE_CHECKING:
@@ -14,6 +15,9 @@ if TYPE_CHECKING:
     Living = Sequence[cluster_pb2.GetStatusResponse]
 
 CLOCKS_APART_MS = 2_000
+LOG_TIME_APART_MS = 300_000
+"""An idle cluster writes its time once a minute, and clocks without NTP drift."""
+CALENDAR_LEVEL = 14
 SLOW_WRITE_MS = 50
 LEAST_FREE_BYTES = 2_000_000_000
 FIRST_RELEASE_LEVEL = 3
@@ -31,6 +35,7 @@ def check_peers(answers: Answers, began_ms: int, ended_ms: int) -> Iterator[Find
     if living:
         yield _check_versions(living)
         yield _check_clocks(living, began_ms, ended_ms)
+        yield from _check_log_time(living)
     for answer in living:
         if answer.HasField("resources"):
             yield _check_disk(answer)
@@ -95,6 +100,35 @@ def _check_clocks(living: Living, began_ms: int, ended_ms: int) -> Finding:
         text = f"they differ from this machine's, {shown}: turn on NTP (timedatectl set-ntp true)"
         return Finding("clocks", False, text)
     return Finding("clocks", True, f"within {CLOCKS_APART_MS // 1000} s of this machine's")
+
+
+def _check_log_time(living: Living) -> Iterator[Finding]:
+    """Compares log time with the time that most clocks have reached."""
+    clocks_ms = sorted(answer.wall_ms for answer in living if answer.wall_ms)
+    if not clocks_ms or not any(answer.writable for answer in living):
+        return
+    lag_ms = clocks_ms[(len(clocks_ms) - 1) // 2] - max(answer.elapsed_ms for answer in living)
+    if abs(lag_ms) <= LOG_TIME_APART_MS:
+        yield Finding("log time", True, "it follows the peers' clocks")
+        return
+    minutes, days = round(abs(lag_ms) / 60_000), -(-lag_ms // 86_400_000)
+    length = counted(minutes, "minute") if minutes < 2_880 else counted(minutes // 1_440, "day")
+    if lag_ms < 0:
+        text = (
+            f"it is {length} ahead of the peers' clocks, and never goes back: dates are late until "
+            "the peers have been off for that long. Check the clocks first"
+        )
+    elif max(answer.feature_level for answer in living) < CALENDAR_LEVEL:
+        text = (
+            f"it is {length} behind, so tokens and students' data outlive their time: finish the "
+            f"upgrade to feature level {CALENDAR_LEVEL}"
+        )
+    else:
+        text = (
+            f"it is {length} behind: if the peers' clocks are right, confirm the outage with "
+            f"`gaia settings set clock.max_skip={max(days + 1, 120)}d`"
+        )
+    yield Finding("log time", True, text, warning=True)
 
 
 def _check_disk(answer: cluster_pb2.GetStatusResponse) -> Finding:
