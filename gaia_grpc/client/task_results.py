@@ -8,6 +8,7 @@ from typing import Any
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client.calls._text import counted
 from gaia_grpc.client.watches import TaskWatch
 from gaia_grpc.errors import (
     NotFoundError,
@@ -96,8 +97,9 @@ def outcome_error(task: task_pb2.Task) -> TaskOutcomeError:
         )
     kind = f"{task.last_error_type}: " if task.last_error_type else ""
     why = task.last_error.removeprefix(kind) or "no reason was given"
+    attempts = counted(task.retry_count, "failed attempt")
     return TaskFailedError(
-        f"{named} failed for good after {task.retry_count} failed attempts: {kind}{why}; see its "
+        f"{named} failed for good after {attempts}: {kind}{why}; see its "
         f"history (`gaia tasks get {task.task_id}`), fix the cause, then {again}",
         **_fields(task),
     )

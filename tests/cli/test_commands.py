@@ -464,7 +464,7 @@ def test_a_task_is_waited_for(gaia: Gaia) -> None:
     dead = fail_for_good(gaia, session_id, "cli.wait", "ValueError")
     code, out, err = gaia("tasks", "wait", dead)
     assert (code, out) == (1, "")
-    assert "failed for good after 1 failed attempts: ValueError: the model said no" in err
+    assert "failed for good after 1 failed attempt: ValueError: the model said no" in err
     assert f"gaia tasks requeue {dead}" in err
 
 
