@@ -6,11 +6,13 @@ from collections.abc import AsyncIterator, Sequence
 
 from gaia.classroom.v1 import classroom_pb2
 
+from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 
 
+@checked_api
 class ClassroomsApi:
     """Calls of ClassroomService: members of classrooms. Ids are the school's pseudonyms."""
 
@@ -25,7 +27,7 @@ class ClassroomsApi:
         teacher_ids: Sequence[str] = (),
         student_ids: Sequence[str] = (),
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> classroom_pb2.PutClassroomResponse:
         """Creates a classroom, or replaces it with all its members."""
         return await self._connection.call(
@@ -49,7 +51,7 @@ class ClassroomsApi:
         remove_teacher_ids: Sequence[str] = (),
         remove_student_ids: Sequence[str] = (),
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> classroom_pb2.ChangeClassroomResponse:
         """Adds and removes members of a classroom; all others stay.
 
@@ -69,7 +71,7 @@ class ClassroomsApi:
         )
 
     async def delete(
-        self, classroom_id: str, *, request_id: str = "", timeout: float | None = None
+        self, classroom_id: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> classroom_pb2.DeleteClassroomResponse:
         """Deletes a classroom with its metrics, alerts and interventions. It can't be undone."""
         return await self._connection.call(
@@ -83,7 +85,7 @@ class ClassroomsApi:
         classrooms: Sequence[classroom_pb2.ClassroomImport],
         *,
         request_id: str = "",
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> classroom_pb2.ImportClassroomsResponse:
         """Creates, replaces and deletes many classrooms: all or none. Others stay.
 
@@ -100,7 +102,7 @@ class ClassroomsApi:
         classroom_id: str,
         *,
         consistency: Consistency = LINEARIZABLE,
-        timeout: float | None = None,
+        timeout: Seconds | None = None,
     ) -> classroom_pb2.GetClassroomResponse:
         """Reads one classroom."""
         return await self._connection.call(
@@ -125,7 +127,7 @@ class ClassroomsApi:
         )
 
     async def delete_student_data(
-        self, student_id: str, *, request_id: str = "", timeout: float | None = None
+        self, student_id: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> classroom_pb2.DeleteStudentDataResponse:
         """Deletes all data of one student from the replicated state. It can't be undone.
 

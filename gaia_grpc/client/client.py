@@ -11,7 +11,6 @@ from gaia_grpc.client.alerts import AlertsApi
 from gaia_grpc.client.calls._arguments import (
     Seconds,
     check_argument,
-    checked_api,
     names_bad_arguments,
     to_seconds,
 )
@@ -29,8 +28,6 @@ from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import GaiaError
 
 CONNECT_TIMEOUT_S = 10.0
-
-checked_api(ClassroomsApi)
 
 
 class Client:

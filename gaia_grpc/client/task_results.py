@@ -53,6 +53,8 @@ async def finished(get: Get, watch: Watch, task_id: str, timeout: float | None) 
             **_fields(last[0] if last else task_pb2.Task(task_id=task_id)),
         ) from error
     except NotFoundError as error:
+        if "restored" in error.metadata:
+            raise
         raise NotFoundError(
             f"{error.message}: it never existed, or is no longer kept (task.retention)",
             metadata=error.metadata,
