@@ -23,7 +23,7 @@ from pathlib import Path
 import structlog
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.config.loading import load_max_feature_level, load_stream_config
+from gaia_grpc.config.loading import load_stream_config
 from gaia_grpc.errors import ConfigError, GaiaError, StartupError, StorageDamagedError
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.clock import SystemClock
@@ -33,7 +33,7 @@ from gaia_grpc.node.stream.opening import make_stream
 from gaia_grpc.node.stream.patience import insist
 from gaia_grpc.node.stream.replica import TERM
 from gaia_grpc.raft.types import Entry, EntryKind, HardState, Index, NodeId, SnapshotMeta, Term
-from gaia_grpc.state.base.commands import CALENDAR_LEVEL, stamp
+from gaia_grpc.state.base.commands import stamp
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.restore import SnapshotDecoder
 from gaia_grpc.storage.api import SnapshotStore
@@ -267,20 +267,22 @@ def _first_command(found: Recovered, machine: StateMachine, cluster_id: str) -> 
     they are higher than all of the lost cluster, and than all of an earlier restore.
     """
     wall_ms = SystemClock().wall_ms()
-    body = command_pb2.RestoreCluster(
-        cluster_id=cluster_id, source_cluster_id=found.source_cluster_id, source_index=found.index
+    renewal = command_pb2.Renewal(
+        number_floor=min(max(wall_ms, machine.wall_ms), MAX_WALL_MS) * 1000,
+        behind_ms=max(min(machine.wall_ms, wall_ms) - machine.elapsed_ms, 0),
     )
-    if 0 < load_max_feature_level() < CALENDAR_LEVEL:
-        log.warning("ids_and_tokens_may_repeat", reason="consensus.max_feature_level is too low")
-        command = command_pb2.Command(restore_cluster=body)
-    else:
-        body.number_floor = min(wall_ms, MAX_WALL_MS) * 1000
-        if wall_ms < machine.wall_ms:
-            # One of the two clocks is wrong, and this one may show the same time at each restore.
-            log.warning("clock_is_before_the_backup", seconds=(machine.wall_ms - wall_ms) // 1000)
-            body.number_floor = min(machine.wall_ms, MAX_WALL_MS) * 1000 + secrets.randbits(40)
-        body.behind_ms = max(min(machine.wall_ms, wall_ms) - machine.elapsed_ms, 0)
-        command = command_pb2.Command(renew_cluster=body)
+    if wall_ms < machine.wall_ms:
+        # One of the two clocks is wrong, so each restore of this backup would get the same floor.
+        log.warning("clock_is_before_the_backup", seconds=(machine.wall_ms - wall_ms) // 1000)
+        renewal.number_floor += secrets.randbits(40)
+    command = command_pb2.Command(
+        restore_cluster=command_pb2.RestoreCluster(
+            cluster_id=cluster_id,
+            source_cluster_id=found.source_cluster_id,
+            source_index=found.index,
+            renewal=renewal,
+        )
+    )
     return stamp(command.SerializeToString(deterministic=True), machine.elapsed_ms, wall_ms)
 
 

@@ -65,7 +65,7 @@ def test_a_backup_becomes_the_directory_of_a_new_cluster(
         ]
         [entry] = restored.entries
         assert (entry.index, entry.kind) == (source.index + 1, EntryKind.COMMAND)
-        command = command_pb2.Command.FromString(entry.data).renew_cluster
+        command = command_pb2.Command.FromString(entry.data).restore_cluster
         assert (command.cluster_id, command.source_cluster_id, command.source_index) == (
             found.cluster_id,
             source.cluster_id,

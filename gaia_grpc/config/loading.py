@@ -90,13 +90,6 @@ def load_stream_config() -> StreamConfig:
     return StreamConfig(**sections["stream"])
 
 
-def load_max_feature_level() -> int:
-    """Returns `consensus.max_feature_level` alone, for a command that runs no peer; 0 is none."""
-    sections: dict[str, dict[str, int]] = {name: {} for name in _SECTIONS}
-    given_options({}, sections=sections)
-    return sections["consensus"].get("max_feature_level", 0)
-
-
 def given_options(
     flags: Mapping[str, object],
     *,

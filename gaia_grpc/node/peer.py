@@ -21,7 +21,6 @@ from gaia_grpc.node.handover import AutomaticHandover, furthest_reachable
 from gaia_grpc.node.loop.admission import Admission
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.engine import Engine
-from gaia_grpc.node.loop.events import EngineEvents
 from gaia_grpc.node.loop.pending import max_command_size_bytes
 from gaia_grpc.node.members.clocks import read_clocks
 from gaia_grpc.node.members.feature_levels import FeatureLevels, announced_level
@@ -88,9 +87,7 @@ class Peer:
         patience_ticks = -(-config.consensus.election_timeout_max_ms // tick_ms)
         core = make_core(config, self.membership.peer_uuid, self._restored, draw_timeout)
         applier = Applier(StateMachine(), topics)
-        self.engine = make_engine(
-            config, directory, transport, core, applier, clock, self, self.membership
-        )
+        self.engine = make_engine(config, directory, transport, core, applier, clock, self)
         store = directory.snapshots
         self.router = Router(
             self.engine,
@@ -290,8 +287,7 @@ def make_engine(
     core: RaftNode,
     applier: Applier,
     clock: Clock,
-    events: EngineEvents,
-    membership: Membership,
+    peer: Peer,
 ) -> Engine:
     """Creates the event loop around a core and its state."""
     identity = directory.identity()
@@ -311,8 +307,8 @@ def make_engine(
             count_not_durable=lambda: core.last_index - core.durable_index,
         ),
         disk_stall_ms=config.storage.disk_stall_ms,
-        events=events,
-        read_clocks=partial(read_clocks, membership, transport, clock),
+        events=peer,
+        read_clocks=partial(read_clocks, peer.membership, transport, clock),
     )
 
 

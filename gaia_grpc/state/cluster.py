@@ -78,22 +78,24 @@ class ClusterTable:
         context.cluster_id = body.cluster_id
         # Peers that don't know this command stop here. The level keeps such peers from joining.
         context.feature_level = max(context.feature_level, RESTORE_LEVEL)
+        if context.feature_level >= CALENDAR_LEVEL:
+            return self.renew_cluster(body.renewal)
         return command_pb2.CommandResult(done=command_pb2.Done())
 
-    def renew_cluster(self, body: command_pb2.RestoreCluster) -> command_pb2.CommandResult:
-        """Gives the state of a backup a new cluster id, and a new range of numbers.
+    def renew_cluster(self, body: command_pb2.Renewal) -> command_pb2.CommandResult:
+        """Gives a restored cluster a new range of numbers. Several replicas may ask for it.
 
         The cluster that made the backup went on counting, and its clients still have those numbers.
         """
-        result = self.restore_cluster(body)
         calendar = self._context.calendar
         self._raise_level(max(self._context.feature_level, CALENDAR_LEVEL))
         if calendar.owed == UPGRADE and body.behind_ms > 0:
             # Tokens get the time that they lost in that cluster, but not the age of the backup.
             self._catching_up.skip(body.behind_ms)
-        calendar.owed = RESTORE
+        if body.number_floor != calendar.number_floor:
+            calendar.owed = RESTORE
         calendar.number_floor = max(calendar.number_floor, body.number_floor)
-        return result
+        return command_pb2.CommandResult(done=command_pb2.Done())
 
     def raise_feature_level(self, body: command_pb2.RaiseFeatureLevel) -> command_pb2.CommandResult:
         """Raises the cluster's level. Two leaders may ask for the same level."""

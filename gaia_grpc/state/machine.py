@@ -104,6 +104,9 @@ class StateMachine:
         self.parts: Sequence[Part] = tuple(parts)
         """Sections of a snapshot in their order. A section may use earlier ones when it loads."""
         self._encoder: SnapshotEncoder | None = None
+        self.renewal: command_pb2.Renewal | None = None
+        """The renewal of a restore, while nothing else has happened since. It is no state: apply
+        never reads it, and a peer may propose it if the cluster's level was too low for it."""
 
     @property
     def applied_index(self) -> int:
@@ -175,6 +178,8 @@ class StateMachine:
             result = self._apply_command(index, data)
         elif kind == EntryKind.NOOP:  # the first entry of a new leader
             self._pieces.clear()
+        else:
+            self.renewal = None
         self._chain.extend(index, kind, data, result)
         return result
 
@@ -272,6 +277,8 @@ class StateMachine:
         context.now_ms = max(context.now_ms, command.elapsed_ms)
         context.wall_ms = command.wall_ms
         result = self._run_entry(index, command, name)
+        if name != "advance_time":
+            self.renewal = command.restore_cluster.renewal if name == "restore_cluster" else None
         if name == "advance_time" or minute != context.now_ms // MINUTE_MS:
             self._erase_expired(index)
         return result

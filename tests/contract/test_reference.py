@@ -97,7 +97,7 @@ def test_the_page_of_the_sdk_has_every_public_name():
     assert {*client.__all__, *testing.__all__, "StaleClaimError", "cluster3"} <= headings
     assert "TasksApi.result" in headings  # inherited from a class that is not exported
     assert not [name for name in headings if re.search(r"(^|\.)_", name)]
-    assert "    connect_timeout: float = 10.0," in page
+    assert "    connect_timeout: Seconds = 10.0," in page
 
 
 def test_check_fails_for_a_stale_file_and_writes_nothing(tmp_path, capsys):

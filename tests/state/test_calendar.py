@@ -286,7 +286,9 @@ FLOOR = START_MS * 1000
 
 def renew(log, **fields):
     ids = {"cluster_id": f"c{len(log.entries)}", "source_cluster_id": log.machine.cluster_id}
-    log.do(renew_cluster={**ids, "number_floor": FLOOR, **fields})
+    log.do(restore_cluster={**ids, "renewal": {"number_floor": FLOOR, **fields}})
+    if log.machine.feature_level < CALENDAR_LEVEL:  # as its peer does
+        log.do(renew_cluster=log.machine.renewal)
     log.now_ms = max(log.now_ms, log.machine.elapsed_ms)
 
 
@@ -354,8 +356,9 @@ def with_outages(entries, draw):
         changed.append((kind, stamp(data, now_ms, now_ms)))
         if draw.random() < 0.01:
             source, cluster_id = cluster_id, f"c{len(changed)}"
-            body = {"cluster_id": cluster_id, "source_cluster_id": source, "number_floor": FLOOR}
-            changed.append((kind, command_pb2.Command(renew_cluster=body).SerializeToString()))
+            body = {"cluster_id": cluster_id, "source_cluster_id": source}
+            body["renewal"] = {"number_floor": FLOOR}
+            changed.append((kind, command_pb2.Command(restore_cluster=body).SerializeToString()))
         if draw.random() < 0.08:
             length_ms = draw.choice([1, 4_321, 14 * HOUR, WEEKEND, 110 * DAY])
             shift_ms += length_ms

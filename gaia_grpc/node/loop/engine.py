@@ -39,6 +39,7 @@ from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, Proposal, ReadFuture, Re
 from gaia_grpc.node.loop.real_time import ReadClocks, RealTime
 from gaia_grpc.node.loop.turns import Turns
 from gaia_grpc.node.loop.writer import LogWriter
+from gaia_grpc.node.members.feature_levels import announced_level
 from gaia_grpc.raft.effects import Effects, RoleChange, RoleName
 from gaia_grpc.raft.messages import Envelope
 from gaia_grpc.raft.node import RaftNode
@@ -88,6 +89,7 @@ class Engine(Turns):
         real = RealTime(
             applier,
             clock,
+            max_level=announced_level(config),
             read_clocks=read_clocks,
             propose_first=self._propose_first,
             wake=self.wake,

@@ -3,13 +3,18 @@
 The own wall clock only raises the suspicion: it has moved against log time, after an outage, a
 suspension or a jump. Clients then wait until the other clocks have answered and the skip is
 applied. A regular check finds the outages that the own clock has missed.
+
+A cluster that was restored from a backup of a lower feature level is raised to this one first, so
+that no client gets a number of the old range.
 """
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from typing import TypeAlias
 
 import structlog
@@ -24,6 +29,7 @@ from gaia_grpc.state.base.commands import CALENDAR_LEVEL
 
 CHECK_EVERY_MS = 10_000
 RETRY_MS = 1_000
+"""Between checks while too few clocks answer or agree, or a skip waits for an operator."""
 CHECK_TIMEOUT_S = 2.0
 """Clients wait no longer than this for a check."""
 
@@ -63,13 +69,15 @@ class RealTime:
         applier: Applier,
         clock: Clock,
         *,
+        max_level: int,
         read_clocks: ReadClocks,
         propose_first: Callable[[bytes], Awaitable[Applied]],
         wake: Callable[[], None],
     ) -> None:
-        """`propose_first` passes the commands that wait."""
+        """`max_level` is this peer's feature level. `propose_first` passes all that wait."""
         self._applier = applier
         self._clock = clock
+        self._may_renew = max_level >= CALENDAR_LEVEL
         self._now_ms = 0
         """Log time when it was last told; that happens at each tick."""
         self._read_clocks = read_clocks
@@ -91,7 +99,11 @@ class RealTime:
     def is_current(self, now_ms: int) -> bool:
         """Returns whether clients may be served at this log time; begins a check if one is due."""
         machine, self._now_ms = self._applier.machine, now_ms
-        if self._holds or machine.feature_level < CALENDAR_LEVEL:
+        if self._holds:
+            return False
+        if machine.feature_level < CALENDAR_LEVEL:
+            if self._may_renew and machine.renewal and machine.renewal.number_floor:
+                self._begin(partial(self._renew, machine.renewal), holds=True)
             return not self._holds
         paused_ms = machine.calendar.paused_ms
         work_ms = now_ms - paused_ms
@@ -99,26 +111,30 @@ class RealTime:
         expected_ms = paused_ms if self._drift_ms is None else self._drift_ms
         has_moved = abs(drift_ms - expected_ms) > MAX_LAG_MS
         if has_moved or (self._check is None and work_ms >= self._next_ms):
-            self.reset()
-            self._holds, self._drift_ms = has_moved, drift_ms
-            self._check = asyncio.get_running_loop().create_task(self._run(work_ms))
+            self._begin(self._catch_up, holds=has_moved)
+            self._drift_ms, self._next_ms = drift_ms, work_ms + RETRY_MS
         return not self._holds
 
-    async def _run(self, began_ms: int) -> None:
-        try:
-            async with asyncio.timeout(CHECK_TIMEOUT_S):
-                is_settled = await self._catch_up()
-        except (GaiaError, TimeoutError):
-            is_settled = False
-        self._check, self._holds = None, False
-        self._next_ms = began_ms + (CHECK_EVERY_MS if is_settled else RETRY_MS)
-        self._wake()
+    def _begin(self, check: Callable[[], Awaitable[None]], *, holds: bool) -> None:
+        async def run() -> None:
+            with suppress(GaiaError, TimeoutError):  # the next check tries again
+                async with asyncio.timeout(CHECK_TIMEOUT_S):
+                    await check()
+            self._check, self._holds = None, False
+            self._wake()
 
-    async def _catch_up(self) -> bool:
-        """Proposes the real time if that changes anything; returns whether no doubt is left."""
+        self.reset()
+        self._check, self._holds = asyncio.get_running_loop().create_task(run()), holds
+
+    async def _renew(self, renewal: command_pb2.Renewal) -> None:
+        self._may_renew = False  # once: if it fails, clients must not wait for ever
+        await self._propose_first(command_pb2.Command(renew_cluster=renewal).SerializeToString())
+
+    async def _catch_up(self) -> None:
+        """Proposes the real time if that changes anything."""
         body = (await self._read_clocks()).catch_up(self._clock.wall_ms())
         if body is None:
-            return False
+            return
         now_ms = self._now_ms
         if self._applier.machine.needs(body, now_ms):
             await self._propose_first(command_pb2.Command(catch_up=body).SerializeToString())
@@ -129,4 +145,5 @@ class RealTime:
                 log.error("log_time_ahead", seconds=-lag_s)
             else:
                 log.info("log_time_caught_up", seconds=max(lag_s, 0), clocks=body.clocks)
-        return body.agreed and not self._applier.machine.calendar.doubted_ms
+        if body.agreed and not self._applier.machine.calendar.doubted_ms:
+            self._next_ms += CHECK_EVERY_MS - RETRY_MS

@@ -33,6 +33,7 @@ from gaia_grpc.node.loop.gathering import Gathering
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, Proposal
 from gaia_grpc.node.loop.real_time import RealTime
 from gaia_grpc.node.loop.turns import Turns
+from gaia_grpc.node.members.feature_levels import announced_level
 from gaia_grpc.node.stream.api import LOST_DATA, LogStream, StreamEntry
 from gaia_grpc.node.stream.pieces import StreamPieces
 from gaia_grpc.node.stream.repetitions import Repetitions
@@ -108,6 +109,7 @@ class Replica(Turns):
         self._real_time = RealTime(
             applier,
             clock,
+            max_level=announced_level(config.consensus),
             read_clocks=partial(read_clocks, stream, clock),
             propose_first=self._propose_first,
             wake=self.wake,
@@ -262,7 +264,8 @@ class Replica(Turns):
             self._tick_due = False
             if not (self.applier.restoring or self.damage):
                 self.time.on_tick(is_probe=self.sender.stalled)
-                self._is_current()
+                if not self._inbox:
+                    self._is_current()
             if not self.damage:
                 self.sender.on_tick()
             self._events.on_tick()
@@ -346,4 +349,4 @@ def begins_cell(data: bytes) -> bool:
         body = command_pb2.Command.FromString(data).WhichOneof("body")
     except DecodeError:
         return False
-    return body in ("found_cluster", "restore_cluster", "renew_cluster")
+    return body in ("found_cluster", "restore_cluster")

@@ -203,10 +203,8 @@ class Command(_message.Message):
         """Moves log time on to the real time."""
 
     @_builtins.property
-    def renew_cluster(self) -> Global___RestoreCluster:
-        """Like restore_cluster, and begins a new range of numbers. Versions that would ignore its
-        further fields stop at it.
-        """
+    def renew_cluster(self) -> Global___Renewal:
+        """Raises a cluster that was just restored from an older backup to feature level 14."""
 
     @_builtins.property
     def register_session(self) -> Global___RegisterSession:
@@ -389,7 +387,7 @@ class Command(_message.Message):
         add_piece: Global___AddPiece | None = ...,
         bundle: Global___Bundle | None = ...,
         catch_up: Global___CatchUp | None = ...,
-        renew_cluster: Global___RestoreCluster | None = ...,
+        renew_cluster: Global___Renewal | None = ...,
         register_session: Global___RegisterSession | None = ...,
         record_heartbeats: Global___RecordHeartbeats | None = ...,
         deregister_session: Global___DeregisterSession | None = ...,
@@ -551,34 +549,58 @@ class RestoreCluster(_message.Message):
     CLUSTER_ID_FIELD_NUMBER: _builtins.int
     SOURCE_CLUSTER_ID_FIELD_NUMBER: _builtins.int
     SOURCE_INDEX_FIELD_NUMBER: _builtins.int
-    NUMBER_FLOOR_FIELD_NUMBER: _builtins.int
-    BEHIND_MS_FIELD_NUMBER: _builtins.int
+    RENEWAL_FIELD_NUMBER: _builtins.int
     cluster_id: _builtins.str
     """Id of the new cluster."""
     source_cluster_id: _builtins.str
     """Id of the cluster from which the backup was taken."""
     source_index: _builtins.int
     """Index of the backup."""
-    number_floor: _builtins.int
-    """For renew_cluster: all new ids, tokens and versions are higher than this."""
-    behind_ms: _builtins.int
-    """For renew_cluster: how far the backup's log time was behind its wall time."""
+    @_builtins.property
+    def renewal(self) -> Global___Renewal:
+        """Carried out at once from feature level 14 on. Below it, a peer may propose it as renew_cluster."""
+
     def __init__(
         self,
         *,
         cluster_id: _builtins.str = ...,
         source_cluster_id: _builtins.str = ...,
         source_index: _builtins.int = ...,
+        renewal: Global___Renewal | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["renewal", b"renewal"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cluster_id", b"cluster_id", "renewal", b"renewal", "source_cluster_id", b"source_cluster_id", "source_index", b"source_index"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RestoreCluster: _TypeAlias = RestoreCluster  # noqa: Y015
+
+@_typing.final
+class Renewal(_message.Message):
+    """Renewal sets a restored cluster apart from the one that made the backup."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NUMBER_FLOOR_FIELD_NUMBER: _builtins.int
+    BEHIND_MS_FIELD_NUMBER: _builtins.int
+    number_floor: _builtins.int
+    """All new ids, tokens and versions are higher than this."""
+    behind_ms: _builtins.int
+    """How far the backup's log time was behind its wall time."""
+    def __init__(
+        self,
+        *,
         number_floor: _builtins.int = ...,
         behind_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["behind_ms", b"behind_ms", "cluster_id", b"cluster_id", "number_floor", b"number_floor", "source_cluster_id", b"source_cluster_id", "source_index", b"source_index"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["behind_ms", b"behind_ms", "number_floor", b"number_floor"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
-Global___RestoreCluster: _TypeAlias = RestoreCluster  # noqa: Y015
+Global___Renewal: _TypeAlias = Renewal  # noqa: Y015
 
 @_typing.final
 class CatchUp(_message.Message):

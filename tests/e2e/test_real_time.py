@@ -1,0 +1,117 @@
+"""Real peers over a weekend, with a wrong clock, and after restores."""
+
+import asyncio
+import json
+import time
+
+import pytest
+
+from gaia_grpc.cli.main import main
+from gaia_grpc.client import Client
+from gaia_grpc.errors import NotFoundError, UnauthenticatedError
+from gaia_grpc.testing import Cluster, JetStreamCluster
+from tests.support.patience import PATIENCE_S
+
+SHIFTED = ("-m", "tests.support.shifted_peer")
+HOUR_S = 3_600
+
+
+async def gaia(*arguments):
+    assert await asyncio.to_thread(main, [str(each) for each in arguments]) == 0
+
+
+async def restart_at(cluster, **hours):
+    """Switches all peers off, and on again with clocks that are ahead by these hours."""
+    await cluster.aio.kill(*cluster.node_ids)
+    for name in cluster.node_ids:
+        cluster.set_environment(name, {"PEER_WALL_SHIFT_S": str(hours.get(name, 0) * HOUR_S)})
+    await cluster.aio.restart(*cluster.node_ids)
+
+
+async def hours_ahead(client):
+    """Returns by how many hours the date of a new task is ahead of this machine's clock."""
+    task = (await client.tasks.enqueue("date", b"")).task
+    return round((task.create_time.ToSeconds() - time.time()) / HOUR_S)
+
+
+async def test_a_weekend_ends_a_token_and_no_claim_and_one_wrong_clock_ends_nothing(
+    tmp_path, capsys
+):
+    async with Cluster(
+        3, secure=True, program=SHIFTED, settings={"session.failed_after": "1h"}
+    ) as cluster:
+        operator = ("--credentials", cluster.credentials)
+        lasting = ("--role", "teacher", "--expires", "12h", "--to", tmp_path)
+        await gaia("classrooms", "add", "5b", "--teacher", "lee", "--student", "ana", *operator)
+        await gaia("access", "add", "lee", *lasting, *operator)
+        async with (
+            cluster.client(timeout=PATIENCE_S) as client,
+            Client.connect(credentials=tmp_path / "lee.json", timeout=PATIENCE_S) as lee,
+        ):
+            session_id = (await client.sessions.register("grader")).session.session_id
+            await client.tasks.enqueue("grade", b"essay")
+            [claimed] = (await client.tasks.claim(session_id)).tasks
+
+            await restart_at(cluster, n1=1_000)
+            assert await hours_ahead(client) == 0
+            await lee.classrooms.get("5b")
+
+            await restart_at(cluster, n1=1_000, n2=64, n3=64)
+            with pytest.raises(UnauthenticatedError, match="expired"):
+                await lee.classrooms.get("5b")
+            assert await hours_ahead(client) == 64
+            await client.tasks.complete(claimed, b"A")
+
+            await restart_at(cluster)
+            with pytest.raises(UnauthenticatedError, match="expired"):
+                await lee.classrooms.get("5b")
+        capsys.readouterr()
+        await asyncio.to_thread(main, ["doctor", *operator, "--json"])
+        found = {each["subject"]: each for each in json.loads(capsys.readouterr().out)}
+        assert found["log time"]["warning"]
+        assert "ahead" in found["log time"]["text"]
+        await cluster.aio.assert_equal_logs_and_hashes()
+
+
+async def test_a_cell_on_jetstream_catches_up_to_the_clock_of_its_servers():
+    past = {"PEER_WALL_SHIFT_S": str(-30 * HOUR_S)}
+    async with JetStreamCluster(1, program=SHIFTED, environment_of={"n1": past}) as cell:
+        async with cell.client(timeout=PATIENCE_S) as client:
+            assert await hours_ahead(client) == -30
+        await restart_at(cell, n1=1_000)
+        async with cell.client(timeout=PATIENCE_S) as client:
+            assert await hours_ahead(client) == 0
+
+
+async def numbers_of(cluster, payload):
+    """Gives out a task id and a fencing token."""
+    async with cluster.client(timeout=PATIENCE_S) as client:
+        task_id = (await client.tasks.enqueue("grade", payload)).task.task_id
+        async with client.locks.hold("grades", owner="app") as lock:
+            return task_id, lock.token
+
+
+@pytest.mark.parametrize("level", ["13", "0"], ids=["older backup", "current backup"])
+async def test_no_restore_repeats_a_number_and_a_waiting_client_is_told(tmp_path, level):
+    backup = tmp_path / "night.backup"
+    async with Cluster(
+        1, environment_of={"n1": {"GAIA_CONSENSUS_MAX_FEATURE_LEVEL": level}}
+    ) as cluster:
+        peer = cluster.peer("n1")
+        cluster.set_environment("n1", {})
+        await gaia("backup", backup, "--cluster", cluster.addresses[0])
+        seen = [await numbers_of(cluster, b"essay of ana")]
+        for payload in (b"essay of ben", b"essay of cem"):
+            async with cluster.client(timeout=PATIENCE_S) as client:
+                await client.tasks.get(seen[-1][0])
+                waiting = asyncio.create_task(client.tasks.result(seen[-1][0]))
+                await cluster.aio.terminate("n1")
+                cluster.wipe("n1")
+                place = ("--data-dir", peer.data_dir, "--peer-listen", peer.peer_address)
+                await gaia("restore", backup, *place)
+                await cluster.aio.restart("n1")
+                seen.append(await numbers_of(cluster, payload))
+                with pytest.raises(NotFoundError, match="restored"):
+                    await waiting
+        for numbers in zip(*seen, strict=True):
+            assert list(numbers) == sorted(set(numbers))
