@@ -10,6 +10,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from gaia.raft.v1 import raft_pb2
+
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.node.clock import Clock, SystemClock
@@ -19,6 +21,7 @@ from gaia_grpc.node.stream.opening import make_stream
 from gaia_grpc.node.stream.patience import insist
 from gaia_grpc.server.hosted import Hosted, open_traces
 from gaia_grpc.services.access.first_operator import appoint
+from gaia_grpc.services.access.recovery import note_recovery
 from gaia_grpc.services.port.exposure import check_exposure
 from gaia_grpc.services.port.security import open_tls
 
@@ -62,6 +65,8 @@ async def appoint_operator(config: PeerConfig, name: str, token_sha256: bytes) -
     try:
         await streamed.start()
         await appoint(streamed, name, token_sha256)
+        request = raft_pb2.AppointOperatorRequest(principal_id=name)
+        await note_recovery(streamed, config.data_dir, request)
     finally:
         await streamed.stop()
 

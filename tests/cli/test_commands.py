@@ -684,7 +684,8 @@ def test_classrooms_are_put_listed_shown_and_lose_a_student(gaia: Gaia, cluster3
     assert code == 0, err
     assert out.splitlines() == [
         f"deleted {student}: 1 window, 0 records of history, 1 alert, 1 membership",
-        "every peer has taken a snapshot and cleans its disk; delete old backups yourself",
+        "every peer has taken a snapshot and cleans its disk, except an audit log; "
+        "delete old backups yourself",
     ]
     assert answer(gaia, "classrooms", "show", room, "--json")["studentIds"] == ["ben"]
     for node_id in cluster3.node_ids:

@@ -9,6 +9,7 @@ import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from pathlib import Path
 
 import grpc
 import pytest
@@ -205,6 +206,8 @@ def test_a_secure_cell_lets_in_only_who_has_a_credential(nats, tmp_path):
         watch.wait_until(lambda: "READY" in second.log(), "n2 is ready", PATIENCE_S)
         recovered = tmp_path / "operator.json"
         recovered.write_text(gaia("access", "recover", "--data-dir", second.data_dir))
+        audit = Path(second.data_dir).glob("audit/*.jsonl")
+        assert any("AppointOperator" in each.read_text() for each in audit)
         with connect_blocking(credentials=str(recovered), timeout=PATIENCE_S) as client:
             assert client.tasks.enqueue("grade").task.task_id
         tls = grpc.ssl_channel_credentials((first.data_dir / "tls" / "ca.pem").read_bytes())

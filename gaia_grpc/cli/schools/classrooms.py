@@ -256,7 +256,10 @@ def forget_student(
             "one, run the same command again"
         )
     if not json_output:
-        print("every peer has taken a snapshot and cleans its disk; delete old backups yourself")
+        print(
+            "every peer has taken a snapshot and cleans its disk, except an audit log; "
+            "delete old backups yourself"
+        )
 
 
 def _compact(cluster: str, through_index: int) -> list[str]:

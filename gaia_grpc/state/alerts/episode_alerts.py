@@ -6,7 +6,8 @@ alert at a time. episodes.py decides its severity. An alert ends when its patter
 
 If the student's app names another classroom, the alert is closed in the former one and opened anew
 in the other, from feature level 5 on. So the lists of both classrooms are right, and the alert goes
-to a teacher of the student's classroom like any new one.
+to a teacher of the student's classroom like any new one. In a secure cluster it is only closed,
+from level 14 on, because its figures are those of the former classroom.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from gaia_grpc.state.alerts.notification import AlertNotifier
 from gaia_grpc.state.alerts.record import AlertRecord
 from gaia_grpc.state.alerts.store import AlertStore, Change
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
-from gaia_grpc.state.base.commands import LIFE_LEVEL, MOVES_LEVEL
+from gaia_grpc.state.base.commands import LIFE_LEVEL, MOVES_LEVEL, RECORD_RIGHTS_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Part, records_section
 from gaia_grpc.state.detector.error_patterns import Finding
@@ -208,13 +209,21 @@ class EpisodeAlerts:
         """Moves the open alerts of a student in an app to the classroom that the app names now."""
         if self._context.feature_level < MOVES_LEVEL:
             return
+        follows = not self._context.secure or self._context.feature_level < RECORD_RIGHTS_LEVEL
         self._model.forget_push(timeline_id, key)
+        if not follows:
+            self._model.forget_severity(timeline_id, key)
         groups = (*ALL_GROUPS, HELP_GROUP)
         found = [self.episodes.get((timeline_id, *key, group)) for group in groups]
         known = [episode for episode in found if episode is not None]
         for episode in sorted(known, key=lambda each: each.number):
             if not episode.is_open:
                 # Its quiet time was for the former teachers.
+                self.forget(episode)
+                continue
+            if not follows:
+                note = "the student is in another classroom now"
+                self._close(episode, self._store.clock_ms(timeline_id), note=note)
                 self.forget(episode)
                 continue
             moved = replace(episode)

@@ -17,7 +17,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
-from typing import Final, Protocol, cast
+from typing import Final
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2, metrics_record_pb2, query_pb2
@@ -44,16 +44,6 @@ KINDS: Final = (
     "help", "encouragement", "feedback", "reassign", "referral", "guidance", "technical_help",
 )  # fmt: skip
 MAX_NOTE_CHARACTERS: Final = 4_096
-
-
-class TeacherSight(Sight, Protocol):
-    """A `Sight` that also names the teacher and the classrooms."""
-
-    teacher_id: str
-
-    def classrooms_with(self, student_id: str) -> Sequence[str]:
-        """Returns the teacher's classrooms whose rosters name the student, sorted."""
-        ...
 
 
 @dataclass(slots=True)
@@ -99,10 +89,6 @@ class Interventions:
         timers.register(TIMER, self._due)
         self.queries: Mapping[str, QueryHandler] = {"list_interventions": self.list_page}
         self.parts: Sequence[Part] = (records_section("intervention", self._frozen, self._load),)
-
-    @property
-    def _sight(self) -> TeacherSight | None:
-        return cast("TeacherSight | None", self._context.sight)
 
     def __len__(self) -> int:
         return len(self._records)
@@ -159,8 +145,8 @@ class Interventions:
             if not found.alert_id:
                 raise not_found("timeline", found.timeline_id)
             return
-        if self._sight is not None and not found.alert_id:
-            found.classroom_id = _choose_classroom(timeline, found, self._sight)
+        if self._context.sight is not None and not found.alert_id:
+            found.classroom_id = _choose_classroom(timeline, found, self._context.sight)
         window = self._window_of(found)
         if window is None:
             return
@@ -288,7 +274,7 @@ class Interventions:
     ) -> query_pb2.QueryResult:
         """Newest first."""
         del now_ms
-        sight = self._sight
+        sight = self._context.sight
 
         def select(number: int) -> alert_pb2.Intervention | None:
             record = self._records.get(number)
@@ -326,7 +312,7 @@ def _matches(record: Record, body: alert_pb2.ListInterventionsRequest) -> bool:
     )
 
 
-def _classrooms_seen(record: Record, sight: TeacherSight | None) -> Sequence[str]:
+def _classrooms_seen(record: Record, sight: Sight | None) -> Sequence[str]:
     """Returns the classrooms in whose lists the caller finds a record; none if it is hidden."""
     if sight is None or sight.sees(record.classroom_id, record.student_id):
         return (record.classroom_id,)
@@ -335,9 +321,7 @@ def _classrooms_seen(record: Record, sight: TeacherSight | None) -> Sequence[str
     return ()
 
 
-def _choose_classroom(
-    timeline: Timeline, found: alert_pb2.Intervention, sight: TeacherSight
-) -> str:
+def _choose_classroom(timeline: Timeline, found: alert_pb2.Intervention, sight: Sight) -> str:
     """Returns the teacher's classroom in which the student has used this app, or any app last.
 
     Without such a window it is the teacher's first classroom with the student.

@@ -232,9 +232,9 @@ class ModelSeverities:
         for place in [place for place in self._severities if place[1] == student_id]:
             self._drop(place)
 
-    def forget_window(self, window: StudentWindow) -> None:
-        """Drops the severity of a window that was deleted."""
-        self._drop((window.timeline_id, *window.key))
+    def forget_severity(self, timeline_id: str, key: Key) -> None:
+        """Drops the severity of a window that was deleted or emptied."""
+        self._drop((timeline_id, *key))
 
     def _load(self, data: bytes) -> None:
         stored = metrics_record_pb2.StruggleRecord.FromString(data)

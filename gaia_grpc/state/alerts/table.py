@@ -209,7 +209,7 @@ class AlertsTable:
         """Drops the alerts and interventions of classrooms, and the episodes of their deleted
         windows; returns how many alerts and interventions."""
         for window in windows:
-            self._model.forget_window(window)
+            self._model.forget_severity(window.timeline_id, window.key)
         self._episode_alerts.forget_classrooms(
             set(self._store.index.in_classrooms(classroom_ids)), windows
         )

@@ -68,6 +68,12 @@ class Judge(Protocol):
 class Sight(Protocol):
     """The part of the classrooms that a teacher sees."""
 
+    teacher_id: str
+
+    def classrooms_with(self, student_id: str) -> Sequence[str]:
+        """Returns the teacher's classrooms whose rosters name the student, sorted."""
+        ...
+
     def sees(self, classroom_id: str, student_id: str) -> bool:
         """Returns whether a roster names the teacher and the student; "" is every student."""
         ...
@@ -106,7 +112,7 @@ class Context:
     only). `principal` is the caller, and `school_id` the school that the call named, if any.
 
     `secure`: the cluster has principals. Only then are the last three used (access/rules.py):
-    `owner` is the number of the caller, to whom new records belong, and `sight` limits a query to
+    `owner` is the number of the caller, to whom new records belong, and `sight` limits a call to
     what a teacher sees. `slim` leaves the content of tasks out of an answer.
     """
 

@@ -142,7 +142,7 @@ class World:
 
     async def _move_students(self):
         """What happens in 6a happens to the student in one school, and to a twin in the other."""
-        hide, marked = self.hidden, ["error", "error"]
+        hide, marked = self.hidden, STRUGGLE
         for student, twin in (("mia", other("mia")), ("ben", other("ben"))):
             rooms = {student: "5b", twin: other("5b")}
             if student == "ben":

@@ -139,3 +139,15 @@ def test_a_snapshot_during_a_move_holds_the_window_as_it_was():
     assert b"".join(iter(lambda: encoder.take(1_000), b"")) == before
     after = whole_snapshot(school.machine)
     assert whole_snapshot(restored(after)) == after != before
+
+
+@pytest.mark.parametrize(("level", "followed"), [(BEFORE, 1), (RECORD_RIGHTS_LEVEL, 0)])
+def test_an_alert_does_not_take_its_figures_to_another_classroom(level, followed):
+    school = shared_student(level)
+    school.errors(*FIVE)
+    school.publish([("correct", 1, school.now_ms)], classroom_id=OTHER)
+    school.advance(20_000)
+    assert len(school.alerts(classroom_id=OTHER)) == followed
+    [closed] = school.alerts(classroom_id=ROOM)
+    assert closed.resolved_at_ms
+    assert (OTHER in closed.resolution_note) == bool(followed)
