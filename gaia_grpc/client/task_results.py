@@ -68,12 +68,17 @@ async def _finished(get: Get, watch: Watch, last: list[task_pb2.Task]) -> task_p
         if task.state in FINISHED:
             return task
         async with watch() as changes:
+            is_shown = False
             async for change in changes:
                 seen = [*change.tasks, *([change.task] if change.HasField("task") else [])]
                 # A peer that is behind reports old states. It may not even know the task yet.
                 if any(one.state in FINISHED or one.state == GONE for one in seen):
                     break
                 last[:] = seen[-1:] or last
+                is_shown = bool(seen) or (is_shown and change.kind != task_pb2.WATCH_KIND_RESYNC)
+                if change.kind == task_pb2.WATCH_KIND_COMPLETE and not is_shown:
+                    # No event tells of a task that a restore lost, or that went during a gap.
+                    await get()
 
 
 def result_of(task: task_pb2.Task) -> bytes:
