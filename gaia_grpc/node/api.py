@@ -15,6 +15,9 @@ from typing import Protocol
 from gaia_grpc.common.histogram import Histogram
 from gaia_grpc.raft.effects import RoleName as RoleName  # users of a status need it
 
+MAX_STALE_MS = 65_000
+"""Longest time between two entries of an idle cluster (clock.py), and a margin."""
+
 
 class ReadConsistency(StrEnum):
     LINEARIZABLE = "linearizable"
@@ -100,6 +103,25 @@ class NodeStatus:
     """Name of this cluster among the cells of a platform; empty if it has none."""
     engine: str = "raft"
     """Where the order of the log comes from."""
+    gaps: tuple[tuple[int, int], ...] = ()
+    """Log time and length of the skips that do not count towards retention, oldest first."""
+
+    @property
+    def now_ms(self) -> int:
+        """Log time now, as far as this peer can tell.
+
+        An idle cluster writes its time once a minute. The wall clock fills that in, if it fits.
+        """
+        fits = 0 < self.wall_ms - self.elapsed_ms <= MAX_STALE_MS
+        return self.wall_ms if fits else self.elapsed_ms
+
+    def retained_since_ms(self, retention_ms: int) -> int:
+        """Returns the log time of the oldest data that is still within its retention."""
+        since_ms = self.elapsed_ms - retention_ms
+        for at_ms, length_ms in reversed(self.gaps):
+            if since_ms < at_ms + length_ms:
+                since_ms -= length_ms
+        return since_ms
 
 
 @dataclass(frozen=True, slots=True)

@@ -84,6 +84,7 @@ def status_of(
         resources=resources and _with_writes(resources, engine),
         wall_ms=wall_ms,
         cell_id=cell_id,
+        gaps=machine.calendar.spans(),
     )
 
 

@@ -35,7 +35,7 @@ class SnapshotDecoder:
         buffer += data
         start = 0
         while True:
-            found = _varint(buffer, start)
+            found = read_varint(buffer, start)
             if found is None:
                 break
             body, size = found
@@ -63,8 +63,8 @@ class SnapshotDecoder:
 
     def _record(self, data: bytes, start: int) -> None:
         """Loads one record: from `start` on a tag, the size of its message, and the message."""
-        tag = _varint(data, start)
-        size = _varint(data, tag[0]) if tag is not None else None
+        tag = read_varint(data, start)
+        size = read_varint(data, tag[0]) if tag is not None else None
         if tag is None or size is None or size[0] + size[1] != len(data):
             raise damaged("a record that is no record")
         try:
@@ -116,7 +116,7 @@ def damaged(what: str) -> StorageDamagedError:
     return StorageDamagedError(f"the snapshot is damaged: {what}")
 
 
-def _varint(data: bytes | bytearray, start: int) -> tuple[int, int] | None:
+def read_varint(data: bytes | bytearray, start: int) -> tuple[int, int] | None:
     """Reads a size or tag; returns (position after it, value), or None if it is cut short."""
     value = 0
     for place in range(start, min(start + MAX_VARINT_BYTES, len(data))):

@@ -8,7 +8,8 @@ import pytest
 
 from gaia_grpc.cli.main import main
 from gaia_grpc.client import Client
-from gaia_grpc.errors import NotFoundError, UnauthenticatedError
+from gaia_grpc.client.resources import LOCAL
+from gaia_grpc.errors import NotFoundError, UnauthenticatedError, UnavailableError
 from gaia_grpc.testing import Cluster, JetStreamCluster
 from tests.support.patience import PATIENCE_S
 
@@ -55,6 +56,14 @@ async def test_a_weekend_ends_a_token_and_no_claim_and_one_wrong_clock_ends_noth
             await restart_at(cluster, n1=1_000)
             assert await hours_ahead(client) == 0
             await lee.classrooms.get("5b")
+
+            # One peer alone is back after the weekend. It can't know, and must not answer.
+            await cluster.aio.kill(*cluster.node_ids)
+            cluster.set_environment("n2", {"PEER_WALL_SHIFT_S": str(64 * HOUR_S)})
+            cluster.respawn("n2")
+            await client.classrooms.get("5b", consistency=LOCAL)
+            with pytest.raises(UnavailableError):
+                await lee.classrooms.get("5b", consistency=LOCAL, timeout=3)
 
             await restart_at(cluster, n1=1_000, n2=64, n3=64)
             with pytest.raises(UnauthenticatedError, match="expired"):

@@ -210,11 +210,28 @@ async def test_the_retention_of_lines_is_a_setting(tmp_path: Path) -> None:
     names = sorted(path.stem for path in (tmp_path / "audit").iterdir())
     assert len(names) == 3
     shorter = command_pb2.UpdateSettings()
-    shorter.changes.add(name="access.audit_retention", value="5d")
+    shorter.changes.add(name="access.audit_retention", value="9d")
     command = command_pb2.Command(update_settings=shorter)
     await node.propose(command.SerializeToString(), timeout_s=1)
     await audit.write()
     assert sorted(path.stem for path in (tmp_path / "audit").iterdir()) == names[1:]
+    await audit.close()
+
+
+async def test_lines_keep_their_time_at_the_first_skip_after_a_restore_and_not_at_later_ones(
+    tmp_path,
+):
+    node = FakeNode()
+    audit = AuditLog(tmp_path / "audit", node)
+    audit.note(access_pb2.AuditEvent(method="m"))
+    await audit.write()
+    renewal = command_pb2.Command(renew_cluster={"number_floor": 1})
+    await node.propose(renewal.SerializeToString(), timeout_s=1)
+    for days, lines in ((100, ["m"]), (89, ["m"]), (2, [])):
+        body = {"to_ms": node.machine.elapsed_ms + days * DAY_MS, "clocks": 2, "agreed": True}
+        await node.propose(command_pb2.Command(catch_up=body).SerializeToString(), timeout_s=1)
+        await audit.write()
+        assert lines_in(tmp_path / "audit") == lines
     await audit.close()
 
 

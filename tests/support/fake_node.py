@@ -155,6 +155,7 @@ class FakeNode(HandledLog):
             applied_index=index,
             last_log_index=index,
             elapsed_ms=self.machine.elapsed_ms,
+            gaps=self.machine.calendar.spans(),
             hash_index=found[0],
             state_hash=found[1],
         )

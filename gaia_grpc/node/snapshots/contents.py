@@ -12,7 +12,7 @@ from gaia.command.v1 import access_record_pb2, snapshot_pb2
 from google.protobuf.message import DecodeError
 
 from gaia_grpc.state.base.snapshot_codec import HEADER, MAX_RECORD_BYTES
-from gaia_grpc.state.restore import _varint, damaged
+from gaia_grpc.state.restore import damaged, read_varint
 
 
 class Principal(NamedTuple):
@@ -106,7 +106,7 @@ def _records(content: Iterable[bytes]) -> Iterator[snapshot_pb2.SnapshotRecord]:
     for data in content:
         buffer += data
         start = 0
-        while (found := _varint(buffer, start)) is not None:
+        while (found := read_varint(buffer, start)) is not None:
             body, size = found
             if size > MAX_RECORD_BYTES:
                 raise damaged(f"a record of {size} bytes")

@@ -160,6 +160,7 @@ class StreamLog:
             applied_index=0 if machine is None else machine.applied_index,
             last_log_index=last_index,
             elapsed_ms=0 if machine is None else machine.elapsed_ms,
+            gaps=() if machine is None else machine.calendar.spans(),
             hash_index=state_hash[0],
             state_hash=state_hash[1],
             writable=self._is_ready and upkeep is not None and upkeep.replica.writable,

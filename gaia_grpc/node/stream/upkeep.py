@@ -143,8 +143,8 @@ class Upkeep:
     async def _found(self) -> None:
         if not self._config.bootstrap:
             raise StartupError(
-                f"the stream of cell {self._config.cell} is empty; start with --bootstrap to "
-                "create the cluster"
+                f"the stream of cell {self._config.cell} is empty: restore a backup if it is lost "
+                "(gaia restore --engine), or start once with --bootstrap to create the cluster"
             )
         level = announced_level(self._config.consensus)
         command = founding_command(uuid.uuid4().hex, level, self._config, self._clock)

@@ -127,10 +127,10 @@ class AuditLog:
         A cancelled call has written them all the same: it only waits for the disk.
         """
         noted, self._waiting, self._refusals = self._waiting, [], {}
+        status, now_s = self._replicated.status(), self._now_s()
         if noted:
-            status, now_s = self._replicated.status(), self._now_s()
             lines = [
-                (self._time_ms(status.elapsed_ms - round((now_s - noted_s) * 1000)), event)
+                (self._time_ms(status.now_ms - round((now_s - noted_s) * 1000)), event)
                 for noted_s, event in noted
             ]
             try:
@@ -140,13 +140,12 @@ class AuditLog:
                 log.warning("audit not written", error=str(error), dropped=self.dropped)
         with contextlib.suppress(GaiaError, OSError):  # the next call tries again
             kept_ms = await self._settings.number("access.audit_retention")
-            is_due = self._now_s() >= self._save_uses_s
-            if is_due:  # a peer that gets no calls must delete too
-                self._time_ms(self._replicated.status().elapsed_ms)
-            await self._delete_old(kept_ms)
-            if is_due:
+            # Not by the wall clock: a wrong one must delete nothing.
+            oldest_ms = status.retained_since_ms(kept_ms)
+            await self._delete_old(oldest_ms)
+            if self._now_s() >= self._save_uses_s:
                 self._save_uses_s = self._now_s() + SAVE_USES_EVERY_S
-                await self._disk.run(partial(self.uses.save, self.uses.kept(kept_ms)))
+                await self._disk.run(partial(self.uses.save, self.uses.kept(oldest_ms)))
 
     def _time_ms(self, time_ms: int) -> int:
         self._last_ms = max(self._last_ms, time_ms)
@@ -155,9 +154,9 @@ class AuditLog:
     def _append(self, node_id: str, lines: Sequence[tuple[int, access_pb2.AuditEvent]]) -> None:
         append_lines(self._folder, node_id, lines)
 
-    async def _delete_old(self, kept_ms: int) -> None:
+    async def _delete_old(self, oldest_ms: int) -> None:
         """Deletes files each day, and when the setting has changed."""
-        oldest = _time_text(max(self._last_ms - kept_ms, 0))[:DATE_LENGTH]
+        oldest = _time_text(max(oldest_ms, 0))[:DATE_LENGTH]
         if oldest != self._oldest:
             await self._disk.run(partial(self._delete_before, oldest))
             self._oldest = oldest

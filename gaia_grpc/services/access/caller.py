@@ -35,8 +35,8 @@ class Caller:
     principal_id: str
     role: access_pb2.Role.ValueType
     teacher_id: str = ""
-    ends: bool = False
-    """Whether the credential expires."""
+    expire_ms: int = 0
+    """Log time at which the credential expires; 0 if it does not."""
     mark: bytes = field(init=False, repr=False)
     """A serialized Command with only the credential; commands are extended by it."""
 

@@ -44,9 +44,9 @@ class LastUses:
                 if time_ms is not None:
                     credential.last_use_time.FromMilliseconds(time_ms)
 
-    def kept(self, kept_ms: int) -> Mapping[str, int]:
-        """Forgets what is older than `kept_ms`; returns a copy of the rest for `save`."""
-        oldest_ms = self._settle() - kept_ms
+    def kept(self, oldest_ms: int) -> Mapping[str, int]:
+        """Forgets the uses before a log time; returns a copy of the rest for `save`."""
+        self._settle()
         self._times_ms = {key: at for key, at in self._times_ms.items() if at >= oldest_ms}
         return dict(self._times_ms)
 
@@ -55,10 +55,9 @@ class LastUses:
         self._path.parent.mkdir(mode=FOLDER_MODE, exist_ok=True)
         write_private(self._path, json.dumps(times_ms).encode())
 
-    def _settle(self) -> int:
-        """Gives each noted call its log time; returns the one of now."""
-        log_ms, now_s = self._replicated.status().elapsed_ms, self._now_s()
+    def _settle(self) -> None:
+        """Gives each noted call its log time."""
+        log_ms, now_s = self._replicated.status().now_ms, self._now_s()
         for credential_id, noted_s in self._noted.items():
             self._times_ms[credential_id] = log_ms - round((now_s - noted_s) * 1000)
         self._noted.clear()
-        return log_ms

@@ -199,7 +199,7 @@ class Directory:
             try:
                 self._entries = await asyncio.to_thread(read_cells, path, self.own_id)
             except ConfigError as error:
-                log.warning("the file of cells is not used", reason=error.message)
+                log.warning("the cells file is not used", reason=error.message)
                 continue
             self._follow_all()
 

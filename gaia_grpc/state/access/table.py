@@ -237,7 +237,6 @@ class AccessTable:
             principal, credential = self._credentials[number]
             answer.principal.CopyFrom(principal.message(credentials=False))
             answer.principal.credentials.append(credential.message())
-            answer.ends = credential.expire_ms > 0
         answer.invitation = self._invitations.holds(body.token_sha256, now_ms)
         return query_pb2.QueryResult(find_credential=answer)
 

@@ -42,6 +42,10 @@ class Calendar:
         """Returns by how much the retention of data of this log time is lengthened."""
         return sum([gap.length_ms for gap in self.gaps if time_ms <= gap.at_ms])
 
+    def spans(self) -> tuple[tuple[int, int], ...]:
+        """Returns log time and length of each gap, for retention outside of the state."""
+        return tuple([(gap.at_ms, gap.length_ms) for gap in self.gaps])
+
     def add_gap(self, gap: Gap) -> None:
         """Adds a gap. If there are too many, the oldest two become one, which erases no sooner."""
         self.gaps.append(gap)

@@ -86,7 +86,8 @@ class JetStreamLog:
         if not await self.exists():
             if not create:
                 raise StartupError(
-                    f"these NATS servers have no cell {self._names.cell}: correct --cell, or start "
+                    f"these NATS servers have no cell {self._names.cell}: correct --cell, restore "
+                    "a backup if its streams are lost (gaia restore --engine), or start once "
                     "with --bootstrap to create the cluster"
                 )
             await streams.create_bucket(self._connection, self._names, self._config)

@@ -190,7 +190,7 @@ class AuditEvent(_message.Message):
     method: _builtins.str
     """Full name of the method."""
     target: _builtins.str
-    """Kind and id of what the call was about, like `classroom:5b` or `student:pupil-17`."""
+    """Kind and id of what the call was about, like `classroom:5b` or `student:student-17`."""
     code: _builtins.str
     """Status code, like OK or PERMISSION_DENIED."""
     reason: _builtins.str
@@ -643,7 +643,7 @@ class ListAuditEventsRequest(_message.Message):
     principal_id: _builtins.str
     """Only calls of this principal, if set."""
     target: _builtins.str
-    """Only calls about this, if set, like `student:pupil-17`. A student is also found in student_ids,
+    """Only calls about this, if set, like `student:student-17`. A student is also found in student_ids,
     which then holds no other.
     """
     @_builtins.property

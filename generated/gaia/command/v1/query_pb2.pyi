@@ -334,7 +334,7 @@ class FindCredentialResult(_message.Message):
     invitation: _builtins.bool
     """It is the secret of a join token."""
     ends: _builtins.bool
-    """Whether the credential has an end."""
+    """Not set: the credential's expire_time tells."""
     @_builtins.property
     def principal(self) -> _access_pb2.Principal:
         """The principal, without its credentials."""

@@ -31,7 +31,7 @@ class LockServiceStub:
     notice that its lease has ended. So send the token with each write to the protected resource, and
     let that resource reject lower tokens.
 
-    A lease is measured in log time, which pauses while the cluster has no leader. It never ends
+    A lease is lengthened by the time in which the cluster has no leader. It never ends
     before its full length has passed since the last accepted call of the holder. Each change of the
     leader may lengthen it by the time without a leader and by up to 5 s. Only the lease ends a lock:
     a session that fails keeps its locks until their leases end.
@@ -70,7 +70,7 @@ class LockServiceAsyncStub(LockServiceStub):
     notice that its lease has ended. So send the token with each write to the protected resource, and
     let that resource reject lower tokens.
 
-    A lease is measured in log time, which pauses while the cluster has no leader. It never ends
+    A lease is lengthened by the time in which the cluster has no leader. It never ends
     before its full length has passed since the last accepted call of the holder. Each change of the
     leader may lengthen it by the time without a leader and by up to 5 s. Only the lease ends a lock:
     a session that fails keeps its locks until their leases end.
@@ -105,7 +105,7 @@ class LockServiceServicer:
     notice that its lease has ended. So send the token with each write to the protected resource, and
     let that resource reject lower tokens.
 
-    A lease is measured in log time, which pauses while the cluster has no leader. It never ends
+    A lease is lengthened by the time in which the cluster has no leader. It never ends
     before its full length has passed since the last accepted call of the holder. Each change of the
     leader may lengthen it by the time without a leader and by up to 5 s. Only the lease ends a lock:
     a session that fails keeps its locks until their leases end.

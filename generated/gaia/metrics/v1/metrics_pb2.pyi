@@ -32,7 +32,7 @@ class _OmissionReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Omissi
     OMISSION_REASON_BUFFER_FULL: _OmissionReason.ValueType  # 1
     """The sender's buffer was full."""
     OMISSION_REASON_SAMPLED: _OmissionReason.ValueType  # 2
-    """The sender or an overloaded peer kept one in so many, as metrics.sampling allows."""
+    """The sender or an overloaded peer kept one in N, as metrics.sampling allows."""
     OMISSION_REASON_REFUSED: _OmissionReason.ValueType  # 3
     """The cluster refused them for good."""
 
@@ -44,7 +44,7 @@ OMISSION_REASON_UNSPECIFIED: OmissionReason.ValueType  # 0
 OMISSION_REASON_BUFFER_FULL: OmissionReason.ValueType  # 1
 """The sender's buffer was full."""
 OMISSION_REASON_SAMPLED: OmissionReason.ValueType  # 2
-"""The sender or an overloaded peer kept one in so many, as metrics.sampling allows."""
+"""The sender or an overloaded peer kept one in N, as metrics.sampling allows."""
 OMISSION_REASON_REFUSED: OmissionReason.ValueType  # 3
 """The cluster refused them for good."""
 Global___OmissionReason: _TypeAlias = OmissionReason  # noqa: Y015

@@ -68,7 +68,7 @@ class Cell(_message.Message):
     REACHABLE_FIELD_NUMBER: _builtins.int
     SCHOOL_COUNT_FIELD_NUMBER: _builtins.int
     cell_id: _builtins.str
-    """Name, as in the file of cells."""
+    """Name, as in the cells file."""
     cluster_id: _builtins.str
     """Id of the cluster; empty if it was not heard yet."""
     reachable: _builtins.bool
@@ -364,7 +364,7 @@ class ListCellsResponse(_message.Message):
     CELLS_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def cells(self) -> _containers.RepeatedCompositeFieldContainer[Global___Cell]:
-        """The cells in the order of their names. Without a file of cells there are none."""
+        """The cells in the order of their names. Without a cells file there are none."""
 
     def __init__(
         self,

@@ -304,7 +304,7 @@ class Task(_message.Message):
 
     @_builtins.property
     def deadline_time(self) -> _timestamp_pb2.Timestamp:
-        """Deadline in log time; unset if there is none."""
+        """Deadline in log time, which an outage of the cluster postpones; unset if there is none."""
 
     @_builtins.property
     def depends_on(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
