@@ -133,3 +133,11 @@ groups:
         annotations:
           summary: A certificate of {{ $labels.job }} ends soon, and no peer renews it.
           description: "`gaia status` says which."
+
+      - alert: GaiaClockWrong
+        expr: max by (job) (gaia_operational_alerts{pattern="clock_wrong"}) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The log time of {{ $labels.job }} does not fit the clocks of its peers.
+          description: "`gaia doctor` says by how much, and what to do."
