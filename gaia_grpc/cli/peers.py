@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
-from gaia_grpc.cli.output import ListByDefault, print_json, print_table
+from gaia_grpc.cli.output import ListByDefault, counted, print_json, print_table
 from gaia_grpc.cli.upkeep.peers import release_of
 from gaia_grpc.common.credentials import VARIABLE
 from gaia_grpc.errors import ConfigError, NotFoundError, UnavailableError
@@ -103,8 +103,8 @@ def remove_peer(
     left = voters - members[node_id].voter
     if left < 3 and not yes:
         raise ConfigError(
-            f"{left} peers with a vote would remain, and the cluster would survive no failure; add "
-            f"another peer first, or add --yes if {node_id} is lost already"
+            f"{counted(left, 'voting peer')} would remain, and the cluster would survive no "
+            f"failure; add another peer first, or add --yes if {node_id} is lost already"
         )
     request = cluster_pb2.RemovePeerRequest(node_id=node_id)
     answer = ask(cluster, lambda each: each.cluster.RemovePeer, request, CHANGE_TIMEOUT_S)

@@ -17,7 +17,7 @@ from gaia_grpc.cli.options import (
     TimeoutOption,
     run_async,
 )
-from gaia_grpc.cli.output import enum_word, print_plain_json, print_table
+from gaia_grpc.cli.output import counted, enum_word, print_plain_json, print_table
 from gaia_grpc.cli.status_view import are_replicas, find_writer, peers_as_json, who_writes
 from gaia_grpc.common.addresses import is_loopback
 from gaia_grpc.common.credentials import find_credentials
@@ -129,7 +129,7 @@ def _print_days_left(answers: Answers) -> None:
         living = [address for address, answer in answers.items() if answer]
         days = run_async(days_left(living, credentials))
         if days is not None:
-            print(f"certificates: {days} days left")
+            print(f"certificates: {counted(days, 'day')} left")
 
 
 def _print_unknown(answers: Answers) -> None:

@@ -86,5 +86,5 @@ def parse_targets(targets: str | Iterable[str]) -> tuple[str, ...]:
         raise ConfigError("no peer address was given; write it as HOST:PORT")
     for address in addresses:
         if split_address(address)[1] == 0:
-            raise ConfigError(f"{address!r}: port 0 is no port of a peer")
+            raise ConfigError(f"{address!r}: port 0 is not a port of a peer")
     return addresses

@@ -98,18 +98,18 @@ def read_credentials(path: Path) -> Credentials:
     except OSError as error:
         raise ConfigError(f"{path}: can't be read: {error.strerror}") from error
     except ValueError as error:
-        raise ConfigError(f"{path}: is no credentials file: it holds no JSON") from error
+        raise ConfigError(f"{path}: is not a credentials file: it holds no JSON") from error
     if not isinstance(content, dict):
-        raise ConfigError(f"{path}: is no credentials file")
+        raise ConfigError(f"{path}: is not a credentials file")
     addresses, ca, token = (content.get(key, "") for key in ("addresses", "ca", "token"))
     if not isinstance(ca, str) or (ca and "-----BEGIN CERTIFICATE-----" not in ca):
-        raise ConfigError(f"{path}: ca is no certificate in PEM form")
+        raise ConfigError(f"{path}: ca is not a certificate in PEM form")
     if not isinstance(token, str) or not token.isascii() or not token.isprintable():
         raise ConfigError(f"{path}: token is not plain text")
     try:
         return Credentials(parse_targets(addresses), ca.encode(), token, path)
     except (ConfigError, AttributeError, TypeError) as error:
-        raise ConfigError(f"{path}: addresses is no list of HOST:PORT") from error
+        raise ConfigError(f"{path}: addresses is not a list of HOST:PORT") from error
 
 
 def make_token() -> str:

@@ -10,7 +10,7 @@ from gaia_grpc.common.addresses import split_address
 
 
 async def shown_certificate(address: str, timeout_s: float, name: str = "") -> bytes | None:
-    """Returns the certificate (DER) that the port at `address` shows; None if it speaks no TLS.
+    """Returns the certificate (DER) that the port at `address` shows; None if it does not use TLS.
 
     `name` is the one to ask for, by default the host. Raises `OSError`, also `TimeoutError`, if
     there is no answer.

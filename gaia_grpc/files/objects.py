@@ -40,7 +40,7 @@ def read_objects(source: Source, list_name: str) -> Iterator[dict[str, Any]]:
         try:
             for item in ijson.items(_Utf8(text), place, use_float=True, multiple_values=True):
                 if not isinstance(item, dict):
-                    raise InvalidArgumentError(f"{source.name} is no list of JSON objects")
+                    raise InvalidArgumentError(f"{source.name} is not a list of JSON objects")
                 yield item
         except (ijson.JSONError, UnicodeDecodeError) as error:
             reason = " ".join(str(error).split())

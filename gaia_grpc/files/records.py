@@ -63,7 +63,7 @@ class _Lines:
         line = self._text.readline(MAX_LINE_LENGTH)
         if len(line) == MAX_LINE_LENGTH:
             raise InvalidArgumentError(
-                f"{self._name} is no table: a line has more than {MAX_LINE_LENGTH:,} characters"
+                f"{self._name} is not a table: a line has more than {MAX_LINE_LENGTH:,} characters"
             )
         return line
 

@@ -9,7 +9,10 @@ MAX_SHOWN_LENGTH = 60
 
 
 class CellError(Exception):
-    """Why a row can't be used, such as `value is no number`, and the text of the cell."""
+    """Why a row can't be used, such as `value is no number`, and the text of the cell.
+
+    The reasons are keys in the JSON of `gaia replay`, so their wording stays.
+    """
 
     def __init__(self, reason: str, text: str = "") -> None:
         super().__init__(reason)

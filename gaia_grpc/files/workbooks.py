@@ -47,7 +47,7 @@ def read_sheets(source: Source) -> Iterator[tuple[str, Iterator[list[str]]]]:
         ) from error
     except python_calamine.CalamineError as error:
         raise InvalidArgumentError(
-            f"{source.name} is no workbook that can be read ({error}): save it as CSV"
+            f"{source.name} is not a workbook that can be read ({error}): save it as CSV"
         ) from error
 
 

@@ -19,7 +19,7 @@ from gaia_grpc.raft.types import NO_NODE, Entry, EntryId, EntryKind, Index, Node
 def start_transfer(core: Core, leader: Leader, to_node: NodeId) -> None:
     """Stops taking proposals, and starts to hand over to `to_node` (thesis 3.10)."""
     if to_node not in core.members.voters:
-        raise InvalidArgumentError(f"{to_node} is no voter of this cluster")
+        raise InvalidArgumentError(f"{to_node} is not a voter of this cluster")
     if to_node == core.node_id or leader.transfer_to == to_node:
         return
     leader.transfer_to = to_node

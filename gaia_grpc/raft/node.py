@@ -139,7 +139,7 @@ class RaftNode:
     def transfer(self, to: NodeId) -> None:
         """Hands leadership over to a voter; gives up after one election timeout.
 
-        Raises `NotLeaderError`, and `InvalidArgumentError` if `to` is no voter.
+        Raises `NotLeaderError`, and `InvalidArgumentError` if `to` is not a voter.
         """
         handover.start_transfer(self._core, self._leader_or_raise(), to)
 

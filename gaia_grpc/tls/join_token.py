@@ -64,7 +64,7 @@ class JoinToken:
                 f"{self.address}, which the join token names: {reason}"
             ) from error
         if certificate is None:
-            raise StartupError(f"{self.address} speaks no TLS: it is no secure peer")
+            raise StartupError(f"{self.address} does not use TLS: it is not a secure peer")
         if not secrets.compare_digest(pin_of(certificate), self.pin):
             raise StartupError(
                 f"another peer answers at {self.address} than the one that made the join token: "

@@ -62,7 +62,7 @@ class PeerCredentials:
         except OSError:
             return ""  # nobody is there
         if certificate is None:
-            return "it speaks no TLS: its data directory has no folder tls/"
+            return "it does not use TLS: its data directory has no folder tls/"
         folder = self.folder
         return explain_certificate(certificate, folder.current.ca, peer_uuid, folder.now())
 

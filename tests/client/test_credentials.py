@@ -115,7 +115,7 @@ def test_the_blocking_client_takes_the_file_too(tmp_path: Path, authority: Autho
     ("content", "message"),
     [
         ('{"addresses"', "holds no JSON"),
-        ("[]", "is no credentials file"),
+        ("[]", "is not a credentials file"),
         ('{"ca": ""}', "addresses is no list"),
         ('{"addresses": ["nowhere"]}', "addresses is no list"),
         ('{"addresses": 3}', "addresses is no list"),

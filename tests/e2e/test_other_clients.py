@@ -225,8 +225,9 @@ def run_node(code: str, folder: Path, modules: Path, **environment: str) -> str:
 
 def run_go(code: str, folder: Path) -> str:
     need("go", "protoc-gen-go", "protoc-gen-go-grpc")
-    if not Path(GO_LIBRARIES, "src/google.golang.org/grpc").exists():
-        pytest.skip("golang-google-grpc-dev is not installed")
+    connections = Path(GO_LIBRARIES, "src/google.golang.org/grpc/clientconn.go")
+    if not connections.exists() or "func NewClient(" not in connections.read_text():
+        pytest.skip("golang-google-grpc-dev 1.63 or newer is not installed")
     module = folder / "src/example.com/school"
     module.mkdir(parents=True)
     generate("Go", module)

@@ -317,7 +317,7 @@ async def test_a_secure_cell_answers_whoever_has_its_credentials_file(tmp_path: 
     cells = tmp_path / "cells.toml"
     async with Cluster(1, secure=True, arguments=("--cell", "south")) as south:
         shutil.copy(south.credentials, tmp_path / "south.json")
-        stranger = json.dumps(south.addresses)  # speaks no TLS
+        stranger = json.dumps(south.addresses)  # does not use TLS
         lines = ["[cells]", 'north = "127.0.0.1:1"', 'south = "south.json"', f"west = {stranger}"]
         cells.write_text("\n".join(lines), encoding="utf-8")
         async with (

@@ -197,7 +197,7 @@ def test_b25_no_leadership_for_one_without_a_vote() -> None:
     leader = cluster.elect("n1")
     cluster.change(["n1", "n2"], ["n3"])
     cluster.stabilize()
-    with pytest.raises(InvalidArgumentError, match="n3 is no voter"):
+    with pytest.raises(InvalidArgumentError, match="n3 is not a voter"):
         leader.node.transfer(N3)
     step(cluster["n3"], TimeoutNow(), 1, "n1")
     cluster["n3"].settle()

@@ -157,7 +157,7 @@ async def test_removed_peer_that_does_not_know_it_reaches_the_leader_no_more(
 
         with pytest.raises(UnavailableError):
             await call_on()
-        with pytest.raises(UnavailableError, match="is no member"):
+        with pytest.raises(UnavailableError, match="is not a member"):
             await driver._transport.forward(leader, call, TIMEOUT_S)
         await via.enqueue("others go on")
 

@@ -223,7 +223,7 @@ class Cluster:
             self.peers[name] = Peer(config(name, self.voters), MemoryLog(start), self.wire.append)
 
     def join(self, name: str) -> Peer:
-        """Adds a peer with an empty disk that is no member yet."""
+        """Adds a peer with an empty disk that is not a member yet."""
         peer = Peer(make_config(name, ()), MemoryLog(), self.wire.append)
         self.peers[NodeId(name)] = peer
         return peer

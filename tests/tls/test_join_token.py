@@ -43,7 +43,7 @@ async def test_a_token_says_if_its_peer_is_gone_or_open(tmp_path: Path, peer: Fa
     certificate = Authority(tmp_path / "cluster").credentials("uuid").folder.current.own.certificate
     await peer.start()
     token = make_token(peer.address, certificate)
-    with pytest.raises(StartupError, match="speaks no TLS"):
+    with pytest.raises(StartupError, match="does not use TLS"):
         await token.trust()
     await peer.stop()
     with pytest.raises(UnavailableError, match=f"{peer.address}, which the join token names"):

@@ -73,7 +73,7 @@ class Recorder(Snapshots):
         if hello.from_peer_uuid in self.refused:
             return f"{self.node_id} does not want {hello.from_peer_uuid}"
         if hello.from_node not in self.accepted:
-            return f"{hello.from_node} is no member"
+            return f"{hello.from_node} is not a member"
         if hello.from_peer_uuid != self.accepted[hello.from_node]:
             return f"{hello.from_node} has another data directory"
         if (hello.to_node, hello.to_peer_uuid) != (self.node_id, self.peer_uuid):

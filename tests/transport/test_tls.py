@@ -162,7 +162,7 @@ async def test_the_log_says_why_a_peer_is_not_reached(
     a.transport.set_peers(a.addresses)
     expected = {
         "b": "its certificate is of another cluster",
-        "c": "it speaks no TLS: its data directory has no folder tls/",
+        "c": "it does not use TLS: its data directory has no folder tls/",
         "d": "its certificate is that of another data directory than uuid-replaced",
     }
     with structlog.testing.capture_logs() as logs:

@@ -60,7 +60,7 @@ def call(
         ),
     ] = None,
     count: Annotated[
-        int | None, typer.Option("--count", min=1, help="Stop a stream after so many answers.")
+        int | None, typer.Option("--count", min=1, help="Stop a stream after this many answers.")
     ] = None,
     show_help: Annotated[
         bool,

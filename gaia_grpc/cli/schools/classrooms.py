@@ -12,6 +12,7 @@ from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, Li
 from gaia_grpc.cli.output import (
     LOG_TIME,
     ListByDefault,
+    counted,
     print_cut_off,
     print_json,
     print_table,
@@ -208,10 +209,10 @@ def delete_classroom(
         return
     removed = answer.removed
     print(
-        f"deleted {classroom}: {_count(removed.windows, 'window')}, "
-        f"{_count(removed.history, 'record')} of history, {_count(removed.alerts, 'alert')}, "
-        f"{_count(removed.interventions, 'intervention')}"
-        + (f"; taken from {_count(removed.apps, 'app')}" if removed.apps else "")
+        f"deleted {classroom}: {counted(removed.windows, 'window')}, "
+        f"{counted(removed.history, 'record')} of history, {counted(removed.alerts, 'alert')}, "
+        f"{counted(removed.interventions, 'intervention')}"
+        + (f"; taken from {counted(removed.apps, 'app')}" if removed.apps else "")
     )
 
 
@@ -241,10 +242,10 @@ def forget_student(
         print_json(answer)
     else:
         print(
-            f"deleted {student}: {_count(answer.removed_windows, 'window')}, "
-            f"{_count(answer.removed_history, 'record')} of history, "
-            f"{_count(answer.removed_alerts, 'alert')}, "
-            f"{_count(answer.removed_memberships, 'membership')}"
+            f"deleted {student}: {counted(answer.removed_windows, 'window')}, "
+            f"{counted(answer.removed_history, 'record')} of history, "
+            f"{counted(answer.removed_alerts, 'alert')}, "
+            f"{counted(answer.removed_memberships, 'membership')}"
         )
     if not compact:
         return
@@ -301,11 +302,7 @@ def _take_snapshot(address: str, through_index: int, deadline_s: float) -> str:
 
 def _print_size(room: Classroom) -> None:
     teachers, students = len(room.teacher_ids), len(room.student_ids)
-    print(f"{room.classroom_id}: {_count(teachers, 'teacher')}, {_count(students, 'student')}")
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number} {noun}{'' if number == 1 else 's'}"
+    print(f"{room.classroom_id}: {counted(teachers, 'teacher')}, {counted(students, 'student')}")
 
 
 def _split(text: str) -> list[str]:

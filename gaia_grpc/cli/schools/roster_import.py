@@ -28,7 +28,7 @@ def _percent(text: str) -> float:
     except ValueError:
         percent = -1
     if not 0 <= percent <= 100:
-        raise typer.BadParameter(f"{text!r} is no number from 0 to 100")
+        raise typer.BadParameter(f"{text!r} is not a number from 0 to 100")
     return percent
 
 

@@ -301,7 +301,7 @@ class Membership:
                 if other.peer_uuid == hello.from_peer_uuid:
                     return f"{hello.from_node} has the data of {other.node_id}"
             if is_settled_leader and claimed <= standing:
-                return f"{hello.from_node} is no member of cluster {self.cluster_id}"
+                return f"{hello.from_node} is not a member of cluster {self.cluster_id}"
         return None
 
     def note(self, hello: Hello) -> bool:

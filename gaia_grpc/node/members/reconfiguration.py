@@ -225,7 +225,7 @@ class Reconfiguration:
         cluster_id, members = self._configuration()
         kept = tuple(member for member in members if member.node_id != name)
         if len(kept) == len(members):
-            raise NotFoundError(f"{name} is no member of cluster {cluster_id}")
+            raise NotFoundError(f"{name} is not a member of cluster {cluster_id}")
         if all(member.learner for member in kept):
             raise ConfigurationRefusedError(f"{name} is the last member with a vote")
         log.info("removing", peer=name)

@@ -136,7 +136,7 @@ class MetricsPage:
         line, _, rest = head.partition(b"\r\n")
         words = line.split()
         if len(words) != 3 or not words[2].startswith(b"HTTP/1."):
-            return HTTPStatus.BAD_REQUEST, b"this is no request of HTTP/1.1\n"
+            return HTTPStatus.BAD_REQUEST, b"this is not a request of HTTP/1.1\n"
         if words[0] not in (b"GET", b"HEAD"):
             return HTTPStatus.METHOD_NOT_ALLOWED, b"only GET and HEAD\n"
         if words[1].partition(b"?")[0] != PATH.encode():

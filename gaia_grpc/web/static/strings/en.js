@@ -30,7 +30,7 @@ export const common = {
 export const home = {
   title: "Your classes",
   none: "There are no classes yet. This command makes one:",
-  command: "gaia classrooms put 5b --teachers kim --students pupil-17,pupil-18",
+  command: "gaia classrooms put 5b --teachers kim --students student-17,student-18",
   whoAreYou: "Who are you?",
   whoHelp: "The other teachers of a class see with whom you are.",
   otherId: "Another teacher id",
@@ -106,7 +106,7 @@ export const board = {
   noStartHelp: "The first answer appears here within a second.",
   noStudents: "This class has no students yet",
   noStudentsHelp: "They appear as soon as an app reports something. This command names them before:",
-  command: (id) => `gaia classrooms put ${id} --teachers kim --students pupil-17,pupil-18`,
+  command: (id) => `gaia classrooms put ${id} --teachers kim --students student-17,student-18`,
 
   quiet: "Quiet",
   gone: "No signal",
@@ -187,7 +187,7 @@ export const board = {
   // The dialog behind "More".
   namesTitle: "Names",
   namesHelp: "One student a line: id, name. The names stay in this browser.",
-  namesExample: "pupil-17, Ben",
+  namesExample: "student-17, Ben",
   save: "Save",
   roomTitle: "Room",
   arrange: "Move seats",
