@@ -54,6 +54,9 @@ _LABEL_LEVEL = 14
 must open the backups of a cluster that can still be rolled back."""
 MAX_WALL_MS = 8_000_000_000_000
 """The year 2223. Numbers stay below 2**53, which JavaScript and the task queue can hold."""
+MAX_AGE_MS = 10 * 365 * 86_400_000
+RANGE = 1 << 32
+"""More numbers than a cluster gives out between two restores."""
 
 log = structlog.get_logger("gaia.recovery")
 
@@ -261,20 +264,12 @@ async def restore_stream(
 
 
 def _first_command(found: Recovered, machine: StateMachine, cluster_id: str) -> bytes:
-    """Returns the command that makes a new cluster of the backup's state.
-
-    Its numbers begin at the microseconds since 1970. No cluster gives out a million in a second, so
-    they are higher than all of the lost cluster, and than all of an earlier restore.
-    """
+    """Returns the command that makes a new cluster of the backup's state."""
     wall_ms = SystemClock().wall_ms()
     renewal = command_pb2.Renewal(
-        number_floor=min(max(wall_ms, machine.wall_ms), MAX_WALL_MS) * 1000,
+        number_floor=_number_floor(machine, wall_ms),
         behind_ms=max(min(machine.wall_ms, wall_ms) - machine.elapsed_ms, 0),
     )
-    if wall_ms < machine.wall_ms:
-        # One of the two clocks is wrong, so each restore of this backup would get the same floor.
-        log.warning("clock_is_before_the_backup", seconds=(machine.wall_ms - wall_ms) // 1000)
-        renewal.number_floor += secrets.randbits(40)
     command = command_pb2.Command(
         restore_cluster=command_pb2.RestoreCluster(
             cluster_id=cluster_id,
@@ -284,6 +279,25 @@ def _first_command(found: Recovered, machine: StateMachine, cluster_id: str) -> 
         )
     )
     return stamp(command.SerializeToString(deterministic=True), machine.elapsed_ms, wall_ms)
+
+
+def _number_floor(machine: StateMachine, wall_ms: int) -> int:
+    """Returns where the numbers of the new cluster begin: at the microseconds since 1970.
+
+    No cluster gives out a million in a second, so they are higher than all of the lost cluster, and
+    than all of an earlier restore.
+    """
+    age_ms = wall_ms - machine.wall_ms
+    floor = min(max(wall_ms, machine.wall_ms), MAX_WALL_MS) * 1000
+    if machine.calendar.number_floor:
+        # A wrong clock at an earlier restore may have put that one's numbers into the future.
+        lost = 1000 * min(max(age_ms, 0), MAX_AGE_MS)
+        floor = max(floor, machine.calendar.number_floor + RANGE + lost)
+    if age_ms < 0:
+        # One of the two clocks is wrong, so each restore of this backup would get the same floor.
+        log.warning("clock_is_before_the_backup", seconds=-age_ms // 1000)
+        floor += secrets.randbelow(RANGE)
+    return floor
 
 
 def _describe_restored(found: Recovered, machine: StateMachine, first: bytes) -> Recovered:

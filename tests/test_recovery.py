@@ -8,12 +8,14 @@ from pathlib import Path
 import pytest
 from gaia.command.v1 import command_pb2
 
+from gaia_grpc import recovery
 from gaia_grpc.errors import ConfigError, NotFoundError, StartupError, StorageDamagedError
 from gaia_grpc.node.members.membership import decode_configuration
 from gaia_grpc.raft.types import EntryKind, Index, NodeId, SnapshotMeta, Term
 from gaia_grpc.recovery import back_up_directory, restore_directory, verify_backup
 from gaia_grpc.storage.backup_file import read_backup, write_backup
 from gaia_grpc.storage.directory import DataDirectory
+from tests.state.harness import START_MS, Log
 from tests.support.local_cluster import LocalCluster, enqueue, running
 
 ADDRESS = "127.0.0.1:50151"
@@ -121,3 +123,14 @@ def test_what_is_not_there_can_be_neither_saved_nor_checked(tmp_path: Path) -> N
         verify_backup(tmp_path / "nothing")
     with pytest.raises(StartupError):
         back_up_directory(tmp_path / "nothing", tmp_path / "backup")
+
+
+@pytest.mark.parametrize("first_ms", [-20_000, 3_600_000, 400 * 86_400_000])
+def test_numbers_do_not_repeat_after_an_earlier_restore_with_a_wrong_clock(first_ms):
+    log = Log()
+    log.do(renew_cluster={"number_floor": recovery._number_floor(log.machine, START_MS + first_ms)})
+    log.advance(6 * 3_600_000)
+    log.enqueue()
+    lost = log.machine.calendar.number_floor + 10**9
+    first, second = (recovery._number_floor(log.machine, log.now_ms + age) for age in (1, 60_000))
+    assert lost < first < second - 10**7
