@@ -133,18 +133,32 @@ async def test_a_skip_that_is_too_long_stops_no_client(cluster):
     assert await hours_at_leader(cluster) == 200 * 24
 
 
+async def test_a_bug_in_a_check_holds_no_client(cluster, monkeypatch):
+    monkeypatch.setattr(Clocks, "catch_up", lambda *_: 1 / 0)
+    shift(cluster, HOUR)
+    assert await hours_at_leader(cluster) == 0
+
+
+async def let_pass(length_s):
+    loop = asyncio.get_running_loop()
+    end_s = loop.time() + length_s
+    await until(lambda: loop.time() > end_s, timeout_s=2 * length_s)
+
+
 @in_virtual_time
-async def test_a_replica_skips_only_as_far_as_its_servers_clock_has_come():
+async def test_a_replica_skips_only_as_far_as_the_server_and_most_replicas_have_come():
     cell, servers = StreamCell(), SetClock(VirtualClock())
     cell.servers.wall_ms = servers.wall_ms
-    cell.clocks = {name: SetClock(VirtualClock()) for name in ("n1", "n2")}
-    async with running_cell("n1", "n2", cell=cell):
+    cell.clocks = {name: SetClock(VirtualClock()) for name in ("n1", "n2", "n3")}
+    async with running_cell("n1", "n2", "n3", cell=cell):
         cell.clocks["n1"].shift_ms = 50 * DAY
         assert await hours_skipped(cell.logs["n1"], servers) == 0
-        servers.shift_ms = cell.clocks["n2"].shift_ms = 14 * HOUR
+        servers.shift_ms = 50 * DAY  # the server that answers is on the machine of n1
+        await let_pass(30)
+        assert machine_of(cell.logs["n1"]).calendar.paused_ms < HOUR
+        servers.shift_ms = cell.clocks["n2"].shift_ms = cell.clocks["n3"].shift_ms = 14 * HOUR
         assert await hours_skipped(cell.logs["n2"], servers) == 14
-        end_s = asyncio.get_running_loop().time() + 30
-        await until(lambda: asyncio.get_running_loop().time() > end_s, timeout_s=60)
+        await let_pass(30)
         calendar = machine_of(cell.logs["n1"]).calendar
         assert (round(calendar.paused_ms / HOUR), calendar.is_ahead) == (14, False)
         await cell.agree()

@@ -83,6 +83,19 @@ def test_a_session_and_its_claim_keep_the_time_that_they_had_left():
     assert log.session(session_id).health == session_pb2.HEALTH_HEALTHY
 
 
+def test_a_claim_is_shown_with_its_true_length_after_a_skip():
+    log = Log()
+    log.enqueue(deadline_ms=HOUR)
+    claim = {"claim_tasks": {"session_id": log.register("w"), "max_tasks": 1}, "request_id": "r"}
+    log.do(**claim)
+    off_for(log, WEEKEND)
+    [task] = log.do(**claim).claim.tasks
+    assert task.claim_expire_time.ToSeconds() - task.update_time.ToSeconds() == 600
+    explained = str(log.ask(explain_assignment={"task_id": task.task_id}))
+    assert "ends in 600.0 s" in explained
+    assert "passes in 3600.0 s" in explained
+
+
 def test_locks_and_waits_keep_the_time_that_they_had_left():
     log = Log()
     log.do(acquire_lock={"name": "l", "holder": "a", "lease_ms": 9_000})
@@ -227,6 +240,17 @@ def test_one_clock_alone_ends_tokens_at_once_and_erases_after_an_hour(stopped):
     assert has_history(school) is stopped
 
 
+def test_no_outage_uses_up_the_hour_before_erasure_and_a_corrected_clock_stops_it():
+    school = with_substitute()
+    off_for(school, 100 * DAY, clocks=1)
+    off_for(school, 2 * HOUR, clocks=1)
+    school.advance(2 * MINUTE)
+    assert has_history(school)
+    school.do(catch_up={"to_ms": START_MS + 3 * HOUR, "clocks": 1, "agreed": True})
+    school.advance(2 * HOUR)
+    assert has_history(school)
+
+
 def test_a_very_long_skip_waits_for_an_operator_and_tokens_are_refused_meanwhile():
     school = with_substitute()
     off_for(school, 200 * DAY)
@@ -258,11 +282,14 @@ def test_a_wrong_clock_that_is_put_right_has_cost_nothing():
 def test_a_cluster_that_was_behind_catches_up_once_and_loses_nothing():
     school = with_substitute(level=CALENDAR_LEVEL - 1)
     delayed = school.enqueue(delay_ms=DAY)
+    school.publish([("keypress", 1, 5)], timeline_id="replay", sent_at_ms=5)
     assert school.refuse(catch_up={"to_ms": START_MS + DAY}).reason == "FEATURE_LEVEL"
     school.do(raise_feature_level={"level": CALENDAR_LEVEL})
     off_for(school, 0, agreed=False)  # one of two clocks is behind
     off_for(school, 100 * DAY)
-    school.advance(7 * HOUR)
+    school.advance(50 * MINUTE)
+    assert len(school.windows(timeline_id="replay")) == 1
+    school.advance(370 * MINUTE)
     assert (works(school, "sub"), has_history(school)) == (True, True)
     assert school.task(delayed).state == task_pb2.TASK_STATE_SCHEDULED
     off_for(school, 17 * HOUR)

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from typing import TypeAlias
@@ -43,6 +42,8 @@ class Clocks:
     leads_ms: Sequence[int]
     majority: int
     """A time counts once this many clocks have reached it."""
+    is_one_machine: bool = False
+    """The clocks may all be the same."""
 
     def catch_up(self, wall_ms: int) -> command_pb2.CatchUp | None:
         """Returns the latest time that a majority has reached; None if too few have answered.
@@ -54,7 +55,9 @@ class Clocks:
         lead_ms = sorted(self.leads_ms)[-self.majority]
         near = sum(abs(each - lead_ms) <= TOLERANCE_MS for each in self.leads_ms)
         return command_pb2.CatchUp(
-            to_ms=wall_ms + lead_ms, clocks=self.majority, agreed=near >= self.majority
+            to_ms=wall_ms + lead_ms,
+            clocks=1 if self.is_one_machine else self.majority,
+            agreed=near >= self.majority,
         )
 
 
@@ -85,6 +88,7 @@ class RealTime:
         self._wake = wake
         self._check: asyncio.Task[None] | None = None
         self._holds = False
+        self._agreed = True
         self._drift_ms: int | None = None
         """Own wall time minus work time at the last check. A skip changes neither."""
         self._next_ms = 0
@@ -117,9 +121,13 @@ class RealTime:
 
     def _begin(self, check: Callable[[], Awaitable[None]], *, holds: bool) -> None:
         async def run() -> None:
-            with suppress(GaiaError, TimeoutError):  # the next check tries again
+            try:
                 async with asyncio.timeout(CHECK_TIMEOUT_S):
                     await check()
+            except (GaiaError, TimeoutError):
+                pass  # the next check tries again
+            except Exception:  # a bug here must not hold all clients for ever
+                log.exception("clock_check_failed")
             self._check, self._holds = None, False
             self._wake()
 
@@ -135,7 +143,9 @@ class RealTime:
         body = (await self._read_clocks()).catch_up(self._clock.wall_ms())
         if body is None:
             return
-        now_ms = self._now_ms
+        if self._agreed and not body.agreed:
+            log.warning("clocks_disagree", effect="log time follows the earlier clock")
+        self._agreed, now_ms = body.agreed, self._now_ms
         if self._applier.machine.needs(body, now_ms):
             await self._propose_first(command_pb2.Command(catch_up=body).SerializeToString())
             lag_s = (body.to_ms - now_ms) // 1000

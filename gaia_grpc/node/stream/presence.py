@@ -30,6 +30,8 @@ log = structlog.get_logger("gaia.node")
 class _Heard:
     said: raft_pb2.ReplicaAnnouncement
     at_s: float
+    wall_ms: int
+    """This replica's wall clock at that moment."""
 
 
 class Presence:
@@ -47,7 +49,7 @@ class Presence:
         self._began_s = self._loop.time()
         self._heard: dict[str, _Heard] = {}
 
-    def note(self, data: bytes) -> raft_pb2.ReplicaAnnouncement | None:
+    def note(self, data: bytes, wall_ms: int) -> raft_pb2.ReplicaAnnouncement | None:
         """Notes what a replica has said; returns it unless it is this one or of another cluster."""
         try:
             said = raft_pb2.ReplicaAnnouncement.FromString(data)
@@ -65,7 +67,7 @@ class Presence:
             known = self._heard.get(said.node_id)
             if known is None or known.said.peer_uuid != said.peer_uuid:
                 self._on_newcomer()
-            self._heard[said.node_id] = _Heard(said, self._loop.time())
+            self._heard[said.node_id] = _Heard(said, self._loop.time(), wall_ms)
         return said
 
     @property
@@ -76,6 +78,11 @@ class Presence:
     def rank(self) -> int:
         """Returns how many living replicas come before this one by their name."""
         return sum(name < self.own.node_id for name in self._living())
+
+    def clock_leads_ms(self) -> list[int]:
+        """Returns by how much the wall clock of each living replica was ahead of this one's."""
+        living = [self._heard[name] for name in self._living()]
+        return [each.said.wall_ms - each.wall_ms for each in living if each.said.wall_ms]
 
     def _living(self) -> list[str]:
         since_s = self._loop.time() - LIVING_S

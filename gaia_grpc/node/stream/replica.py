@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import deque
+from collections.abc import Sequence
 from functools import partial
 from typing import Protocol
 
@@ -73,6 +74,10 @@ class ReplicaEvents(Protocol):
         """Returns how many living replicas come before this one."""
         ...
 
+    def clock_leads_ms(self) -> Sequence[int]:
+        """Returns by how much the wall clock of each other living replica is ahead of the own."""
+        ...
+
     def speaks_for_all(self) -> bool:
         """Returns whether this replica reports about the others."""
         ...
@@ -110,7 +115,7 @@ class Replica(Turns):
             applier,
             clock,
             max_level=announced_level(config.consensus),
-            read_clocks=partial(read_clocks, stream, clock),
+            read_clocks=partial(read_clocks, stream, clock, events.clock_leads_ms),
             propose_first=self._propose_first,
             wake=self.wake,
         )

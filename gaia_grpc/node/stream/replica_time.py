@@ -8,7 +8,7 @@ time stands still. It catches up by the replica's and the servers' wall clocks.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from gaia.command.v1 import command_pb2
 
@@ -24,10 +24,22 @@ ADVANCE_TIME = command_pb2.Command(advance_time=command_pb2.AdvanceTime()).Seria
 TURN_MS = 100
 
 
-async def read_clocks(stream: LogStream, clock: Clock) -> Clocks:
-    """Returns this replica's clock and that of the servers: both must have reached a time."""
-    wall_ms = await stream.wall_ms()
-    return Clocks((0, wall_ms - clock.wall_ms()), 2) if wall_ms else Clocks((0,), 1)
+async def read_clocks(
+    stream: LogStream, clock: Clock, other_leads_ms: Callable[[], Sequence[int]]
+) -> Clocks:
+    """Returns two clocks that must both have reached a time: the own one, and that of the others.
+
+    The latter is the server's, unless most replicas show an earlier time: a server may share this
+    replica's machine, and with it a wrong clock.
+    """
+    server_ms = await stream.wall_ms()
+    leads_ms = [server_ms - clock.wall_ms()] if server_ms else []
+    if others_ms := other_leads_ms():
+        replicas_ms = sorted([0, *others_ms])
+        leads_ms.append(replicas_ms[(len(replicas_ms) - 1) // 2])
+    if not leads_ms:
+        return Clocks((0,), 1)
+    return Clocks((0, min(leads_ms)), 2, is_one_machine=not others_ms)
 
 
 class ReplicaTime:

@@ -223,14 +223,14 @@ class Upkeep:
         """Tells the other replicas how this one is; raises `UnavailableError`."""
         own, machine = self.presence.own, self.replica.applier.machine
         index, state_hash = machine.state_hash() or (0, b"")
-        own.cluster_id = machine.cluster_id
+        own.cluster_id, own.wall_ms = machine.cluster_id, self._clock.wall_ms()
         own.applied.index, own.applied.state_hash = index, state_hash
         own.leaving, own.damage = leaving, self.replica.damage
         own.snapshot_index = self.snapshots.newest_index
         await self._stream.announce(own.SerializeToString())
 
     def _on_announced(self, data: bytes) -> None:
-        said = self.presence.note(data)
+        said = self.presence.note(data, self._clock.wall_ms())
         if said is None:
             return
         self.snapshots.note_shared(said.snapshot_index)
@@ -303,6 +303,9 @@ class Upkeep:
 
     def rank(self) -> int:
         return self.presence.rank()
+
+    def clock_leads_ms(self) -> list[int]:
+        return self.presence.clock_leads_ms()
 
     def speaks_for_all(self) -> bool:
         return self.presence.is_settled and self.presence.rank() == 0

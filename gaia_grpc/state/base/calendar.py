@@ -24,7 +24,8 @@ class Gap(NamedTuple):
     at_ms: int
     length_ms: int
     lasting: bool
-    """If not, it counts once `clock.erase_after` has passed."""
+    """If not, it counts once `clock.erase_after` has passed since `work_ms`."""
+    work_ms: int
 
 
 @dataclass(slots=True)
@@ -38,9 +39,13 @@ class Calendar:
     gaps: list[Gap] = field(default_factory=list)
     number_floor: int = 0
 
-    def spared_ms(self, time_ms: int) -> int:
-        """Returns by how much the retention of data of this log time is lengthened."""
-        return sum([gap.length_ms for gap in self.gaps if time_ms <= gap.at_ms])
+    def spared_ms(self, time_ms: int, *, lasting: bool = False) -> int:
+        """Returns by how much the retention of data of this log time is lengthened.
+
+        With `lasting` it counts only the gaps that stay, so the result never falls.
+        """
+        gaps = [gap for gap in self.gaps if time_ms <= gap.at_ms and (gap.lasting or not lasting)]
+        return sum([gap.length_ms for gap in gaps])
 
     def spans(self) -> tuple[tuple[int, int], ...]:
         """Returns log time and length of each gap, for retention outside of the state."""
@@ -52,7 +57,9 @@ class Calendar:
         if len(self.gaps) > MAX_GAPS:
             first, second = self.gaps[:2]
             lasting = first.lasting or second.lasting
-            self.gaps[:2] = [Gap(second.at_ms, first.length_ms + second.length_ms, lasting)]
+            self.gaps[:2] = [
+                second._replace(length_ms=first.length_ms + second.length_ms, lasting=lasting)
+            ]
 
     @property
     def token_lag_ms(self) -> int:
@@ -84,5 +91,5 @@ class Calendar:
         self.owed = record.owed
         self.doubted_ms = record.doubted_ms
         self.is_ahead = record.is_ahead
-        self.gaps = [Gap(gap.at_ms, gap.length_ms, gap.lasting) for gap in record.gaps]
+        self.gaps = [Gap(gap.at_ms, gap.length_ms, gap.lasting, gap.work_ms) for gap in record.gaps]
         self.number_floor = record.number_floor

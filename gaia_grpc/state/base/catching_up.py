@@ -90,9 +90,9 @@ class CatchingUp:
             calendar.doubted_ms = 0
             context.report(CLOCK_WRONG, BEHIND, over=True)
         if calendar.owed != NOTHING or is_confirmed:
-            calendar.add_gap(Gap(context.now_ms, length_ms, lasting=True))
+            calendar.add_gap(Gap(context.now_ms, length_ms, True, context.work_ms))
         elif by_one_clock and length_ms > DAY_MS:
-            calendar.add_gap(Gap(context.now_ms, length_ms, lasting=False))
+            calendar.add_gap(Gap(context.now_ms, length_ms, False, context.work_ms))
         if calendar.owed == UPGRADE:
             for postpone in self._postponers:
                 postpone(length_ms)
@@ -106,10 +106,8 @@ class CatchingUp:
         """
         context, calendar = self._context, self._calendar
         if calendar.gaps:
-            since_ms = context.now_ms - context.settings.milliseconds("clock.erase_after")
-            calendar.gaps = [
-                gap for gap in calendar.gaps if gap.lasting or gap.at_ms + gap.length_ms > since_ms
-            ]
+            since_ms = context.work_ms - context.settings.milliseconds("clock.erase_after")
+            calendar.gaps = [gap for gap in calendar.gaps if gap.lasting or gap.work_ms > since_ms]
         for erase in self._erasers:
             erase()
 
@@ -120,7 +118,9 @@ class CatchingUp:
         if is_ahead != calendar.is_ahead:
             calendar.is_ahead = is_ahead
             context.report(CLOCK_WRONG, AHEAD, over=not is_ahead)
-        if not is_ahead:
+        if is_ahead:  # so the skip that has not erased anything yet was wrong
+            calendar.gaps = [gap._replace(lasting=True) for gap in calendar.gaps]
+        else:
             calendar.owed = NOTHING
 
     def _max_skip_ms(self) -> int:

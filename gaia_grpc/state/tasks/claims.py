@@ -185,7 +185,7 @@ class TaskClaims:
 
     def _granted(self, tasks: Iterable[Task]) -> list[task_pb2.Task]:
         """Returns the tasks as messages with their payloads."""
-        return [self._store.message(task, payload=True) for task in tasks]
+        return [self._store.granted(task) for task in tasks]
 
     def _result(self, tasks: Iterable[Task], waiter_id: int = 0) -> command_pb2.CommandResult:
         claim = command_pb2.ClaimResult(tasks=self._granted(tasks), waiter_id=waiter_id)

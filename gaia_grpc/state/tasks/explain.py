@@ -143,7 +143,7 @@ class TaskExplainer:
         text = self._describe_state(task, now_ms, sessions, epoch)
         deadline_ms = self._store.extras.deadline_of(task.number)
         if deadline_ms is not None and task.state in OPEN_STATES:
-            left_s = max(deadline_ms - now_ms, 0) / 1000
+            left_s = self._store.seconds_until(deadline_ms, now_ms)
             text = f"{text}; its deadline passes in {left_s:.1f} s"
         return text
 
@@ -159,7 +159,7 @@ class TaskExplainer:
         if task.state == BLOCKED:
             return self._describe_blocked(task)
         if task.state == CLAIMED:
-            left_s = max(task.claim_expire_ms - now_ms, 0) / 1000
+            left_s = self._store.seconds_until(task.claim_expire_ms, now_ms)
             return (
                 f"claimed by {task.session_id} under the claim {task.claim_token}; "
                 f"the claim ends in {left_s:.1f} s unless it is extended"

@@ -134,6 +134,21 @@ class TaskStore:
             extra.show(message, paused_ms)
         return message
 
+    def granted(self, task: Task) -> task_pb2.Task:
+        """Returns a claimed task for its holder.
+
+        Clients take the length of the claim from its end and `update_time`, so a skip moves both.
+        """
+        message = self.message(task, payload=True)
+        if paused_ms := self._context.calendar.paused_ms:
+            began_ms = task.claim_expire_ms - self._policies.claim_timeout_ms(task.task_type)
+            message.update_time.FromMilliseconds(max(task.update_ms, began_ms + paused_ms))
+        return message
+
+    def seconds_until(self, work_ms: int, now_ms: int) -> float:
+        """Returns the time from a log time to a work time; 0 if that has passed."""
+        return max(work_ms + self._context.calendar.paused_ms - now_ms, 0) / 1000
+
     @property
     def has_rules(self) -> bool:
         return self._context.feature_level >= RULES_LEVEL

@@ -176,9 +176,13 @@ class Timeline:
 class Timelines:
     """All timelines; the live one is always there."""
 
-    __slots__ = ("_copies", "_due", "_loading", "_timelines", "live", "spellings", "window_count")
+    __slots__ = (
+        "_calendar", "_copies", "_due", "_loading", "_timelines", "live", "spellings",
+        "window_count",
+    )  # fmt: skip
 
     def __init__(self, context: Context) -> None:
+        self._calendar = context.calendar
         self.spellings = Spellings(lambda: context.feature_level)
         self._copies: Copies[StudentWindow] = Copies(StudentWindow.copy, encode_window)
         self._loading: StudentWindow | None = None
@@ -227,6 +231,7 @@ class Timelines:
             bound_ms, timeline_id = self._due[0]
             timeline = self._timelines[timeline_id]
             due_ms = timeline.touched_ms + TIMELINE_IDLE_MS
+            due_ms += self._calendar.spared_ms(timeline.touched_ms, lasting=True)
             if due_ms > bound_ms:
                 heapq.heapreplace(self._due, (due_ms, timeline_id))
                 continue

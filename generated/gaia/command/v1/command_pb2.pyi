@@ -614,7 +614,7 @@ class CatchUp(_message.Message):
     to_ms: _builtins.int
     """A time that a majority of the clocks has reached, in milliseconds since 1970."""
     clocks: _builtins.int
-    """How many clocks that is."""
+    """How many clocks that is; 1 if they may all be those of one machine."""
     agreed: _builtins.bool
     """Whether a majority shows about this time, and not a much later one."""
     def __init__(

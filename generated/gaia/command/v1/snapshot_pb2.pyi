@@ -436,22 +436,26 @@ class GapRecord(_message.Message):
     AT_MS_FIELD_NUMBER: _builtins.int
     LENGTH_MS_FIELD_NUMBER: _builtins.int
     LASTING_FIELD_NUMBER: _builtins.int
+    WORK_MS_FIELD_NUMBER: _builtins.int
     at_ms: _builtins.int
     """Log time before it."""
     length_ms: _builtins.int
     """Its length."""
     lasting: _builtins.bool
-    """If false, it counts once clock.erase_after has passed."""
+    """If false, it counts once clock.erase_after has passed, in work time."""
+    work_ms: _builtins.int
+    """Work time at which it happened."""
     def __init__(
         self,
         *,
         at_ms: _builtins.int = ...,
         length_ms: _builtins.int = ...,
         lasting: _builtins.bool = ...,
+        work_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["at_ms", b"at_ms", "lasting", b"lasting", "length_ms", b"length_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at_ms", b"at_ms", "lasting", b"lasting", "length_ms", b"length_ms", "work_ms", b"work_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1119,6 +1119,7 @@ class ReplicaAnnouncement(_message.Message):
     LEAVING_FIELD_NUMBER: _builtins.int
     DAMAGE_FIELD_NUMBER: _builtins.int
     SNAPSHOT_INDEX_FIELD_NUMBER: _builtins.int
+    WALL_MS_FIELD_NUMBER: _builtins.int
     cluster_id: _builtins.str
     """Id of the cluster."""
     node_id: _builtins.str
@@ -1137,6 +1138,8 @@ class ReplicaAnnouncement(_message.Message):
     """Why it accepts no writes until an operator has looked; empty if nothing is wrong."""
     snapshot_index: _builtins.int
     """Index of the newest snapshot that it knows; 0 if there is none."""
+    wall_ms: _builtins.int
+    """Its wall clock in milliseconds since 1970; 0 from older versions."""
     @_builtins.property
     def applied(self) -> Global___StateChecksum:
         """Last entry that it applied, with the hash of its state at that index."""
@@ -1154,10 +1157,11 @@ class ReplicaAnnouncement(_message.Message):
         leaving: _builtins.bool = ...,
         damage: _builtins.str = ...,
         snapshot_index: _builtins.int = ...,
+        wall_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["applied", b"applied"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied", b"applied", "client_address", b"client_address", "cluster_id", b"cluster_id", "damage", b"damage", "feature_level", b"feature_level", "leaving", b"leaving", "node_id", b"node_id", "peer_uuid", b"peer_uuid", "snapshot_index", b"snapshot_index", "software_version", b"software_version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied", b"applied", "client_address", b"client_address", "cluster_id", b"cluster_id", "damage", b"damage", "feature_level", b"feature_level", "leaving", b"leaving", "node_id", b"node_id", "peer_uuid", b"peer_uuid", "snapshot_index", b"snapshot_index", "software_version", b"software_version", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
