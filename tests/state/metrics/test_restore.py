@@ -15,7 +15,7 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia_grpc.errors import StorageDamagedError
 from gaia_grpc.state.base.snapshot_codec import varint
 from gaia_grpc.state.metrics import sources
-from gaia_grpc.state.restore import _varint
+from gaia_grpc.state.restore import read_varint
 from gaia_grpc.state.windows import timelines
 from gaia_grpc.state.windows.codec import add_piece, decode_window, encode_window
 from gaia_grpc.state.windows.student_window import StudentWindow
@@ -161,7 +161,7 @@ class Damage:
         self.frames = []
         place = 0
         while place < len(snapshot):
-            found = _varint(snapshot, place)
+            found = read_varint(snapshot, place)
             assert found is not None
             start, size = found
             place = start + size
