@@ -212,12 +212,12 @@ def sizes(encoded: bytes) -> None:
     """Prints the bytes of each section."""
     from gaia.command.v1 import snapshot_pb2
 
-    from gaia_grpc.state.restore import _varint
+    from gaia_grpc.state.restore import read_varint
 
     totals: dict[str, list[int]] = {}
     place = 0
     while place < len(encoded):
-        found = _varint(encoded, place)
+        found = read_varint(encoded, place)
         assert found is not None
         start, size = found
         place = start + size
