@@ -138,9 +138,8 @@ class Inbound:
     def on_leader_gone(self, peer: NodeId, term: Term) -> None:
         """Replaces a killed leader at once.
 
-        The followers take turns by rank: rank r starts an election at steps r, r + n, r + 2n.
-        Suppose each repeated a refused pre-vote at the very next step. Rank 0 (refused because rank
-        1 had not noticed yet) and rank 1 would then start at the same moment and split the votes.
+        Each follower is free to vote from now on. They take turns by rank: rank r starts an
+        election at steps r, r + n, r + 2n, since a peer that has not noticed yet refuses it.
         """
         if self.peer is None or self.peer.engine.stopped:
             return
@@ -151,6 +150,7 @@ class Inbound:
         step_s = self._config.consensus.peer_lost_rank_delay_ms / 1000
         rank = candidates.index(engine.core.node_id)
         log.info("leader_gone", leader=peer, term=term)
+        engine.peer_lost(peer, term, campaign=False)
         loop, now_s = asyncio.get_running_loop(), asyncio.get_running_loop().time()
         for attempt in range(_LOST_ATTEMPTS):
             loop.call_at(

@@ -79,7 +79,30 @@ def on_pre_vote_request(
         and not has_lease(core)
         and core.log.is_up_to_date(request.last_index, request.last_term)
     )
+    role = core.role
+    if granted and isinstance(role, PreCandidate):
+        # If two pre-candidates granted each other, both would vote for themselves. With one peer
+        # of three down, nobody would win before the next timeout. So one of them gives way.
+        granted = not _goes_first(core, role, from_node, asked_term, request)
+        if granted:
+            core.become_follower(core.term, NO_NODE, role.lost_leader_id)
     core.send(from_node, PreVoteResponse(granted), asked_term if granted else core.term)
+
+
+def _goes_first(
+    core: Core, role: PreCandidate, rival: NodeId, asked_term: Term, request: PreVoteRequest
+) -> bool:
+    """Whether the own pre-vote has crossed an equal one, and wins the tie by the lower id.
+
+    An answer that has not come within a heartbeat is no longer waited for: it may never come.
+    """
+    own = (core.term + 1, core.log.last_term, core.log.last_index)
+    return (
+        own == (asked_term, request.last_term, request.last_index)
+        and core.node_id < rival
+        and rival not in role.votes
+        and core.election_elapsed_ticks < core.config.heartbeat_ticks
+    )
 
 
 def on_pre_vote_response(
@@ -143,8 +166,8 @@ def on_timeout_now(core: Core, from_node: NodeId, message: TimeoutNow) -> None:
         start_election(core, leadership_transfer=True)
 
 
-def on_peer_lost(core: Core, peer: NodeId, term: Term) -> None:
-    """Starts an election without waiting, if the lost process of `peer` led this term.
+def on_peer_lost(core: Core, peer: NodeId, term: Term, *, campaign: bool) -> None:
+    """Ends the lease if the lost process of `peer` led this term; may start an election at once.
 
     May be called again for the same leader: others may have refused the pre-vote because they had
     not noticed the loss yet. The call does nothing if a leader was heard since.
@@ -153,8 +176,8 @@ def on_peer_lost(core: Core, peer: NodeId, term: Term) -> None:
         return
     if isinstance(core.role, Follower) and core.role.leader_id == peer:
         core.become_follower(core.term, NO_NODE, lost_leader_id=peer)
-        start_pre_vote(core)
-    elif isinstance(core.role, Follower | PreCandidate) and core.role.lost_leader_id == peer:
+    role = core.role
+    if campaign and isinstance(role, Follower | PreCandidate) and role.lost_leader_id == peer:
         start_pre_vote(core)
 
 

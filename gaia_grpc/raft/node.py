@@ -128,9 +128,12 @@ class RaftNode:
         else:
             election.on_durable(core)
 
-    def peer_lost(self, peer: NodeId, term: Term) -> None:
-        """Notes that the process of `peer`, seen as leader of `term`, is gone."""
-        election.on_peer_lost(self._core, peer, term)
+    def peer_lost(self, peer: NodeId, term: Term, campaign: bool = True) -> None:
+        """Notes that the process of `peer`, seen as leader of `term`, is gone.
+
+        Without `campaign` this peer only becomes free to vote for another.
+        """
+        election.on_peer_lost(self._core, peer, term, campaign=campaign)
 
     def campaign(self) -> None:
         """Starts an election now if no leader is known: a new cluster waits for no timeout."""

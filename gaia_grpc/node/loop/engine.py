@@ -212,9 +212,9 @@ class Engine(Turns):
         """Notes that the append stream to `peer` broke."""
         self._tell_core(self.core.report_unreachable, peer)
 
-    def peer_lost(self, peer: NodeId, term: Term) -> None:
+    def peer_lost(self, peer: NodeId, term: Term, *, campaign: bool = True) -> None:
         """Notes that the process of `peer`, which led `term`, is gone."""
-        self._tell_core(self.core.peer_lost, peer, term)
+        self._tell_core(self.core.peer_lost, peer, term, campaign)
 
     def compact(self, meta: SnapshotMeta, keep_entries: int) -> EntryId:
         """Removes log entries that the durable snapshot `meta` covers; returns the new base."""
