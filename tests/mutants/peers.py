@@ -62,10 +62,10 @@ MUTANTS = (
     ),
     Mutant(
         "B17",
-        "a change of leader gives every lease a minute more",
-        LEADER_TIME,
-        "        self.clock.start(applier.machine.elapsed_ms)",
-        "        self.clock.start(applier.machine.elapsed_ms - 60_000)",
+        "a new leader's time starts up to a minute behind the log",
+        CLOCK,
+        "        self._base_ns = elapsed_ms * 1_000_000",
+        "        self._base_ns = max(elapsed_ms - 60_000, 0) * 1_000_000",
         (LEASES + "test_b17_three_changes_of_leader_inside_one_lease",),
     ),
     Mutant(
