@@ -37,6 +37,8 @@ REPORT_PAUSE_S = 1.0
 RELEASE_PAUSE_S = 1.0
 CLEAN_UP_S = 5.0
 """Time for an `async` handler that ran too long to clean up, while it still has its claim."""
+GUARDS_AFTER_S = 0.005
+"""A handler that ends sooner needs no renewal and no watch, which would cost more than it does."""
 ABANDON_AFTER_S = 2.0
 """Time for a handler to notice that its claim has ended. After that it loses its slot."""
 
@@ -214,13 +216,17 @@ class Attempt:
     async def _supervise(self, work: asyncio.Future[Any], handler: TaskHandler) -> None:
         """Keeps the claim until the handler or the claim ends; fails a run that takes too long."""
         ends = {work, self.claim.ended}
+        timeout_s = handler.timeout_s
+        unguarded_s = GUARDS_AFTER_S if timeout_s is None else min(GUARDS_AFTER_S, timeout_s)
+        if await any_ends(ends, unguarded_s):
+            return
         guards = [
             asyncio.create_task(self.claim.keep()),
             asyncio.create_task(self.claim.watch()),
             asyncio.create_task(self.claim.expect_deadline()),
         ]
         try:
-            if not await any_ends(ends, handler.timeout_s):
+            if not await any_ends(ends, None if timeout_s is None else timeout_s - unguarded_s):
                 self._overrun = TimeoutError(f"the handler ran longer than {handler.timeout_s:g} s")
                 if handler.is_async:
                     work.cancel()
@@ -325,8 +331,8 @@ class Attempt:
     async def _report(self, call: Call, counter: str) -> None:
         """Repeats the call until it has a definite answer, so that an outage loses no outcome.
 
-        The claim token makes repeats safe. The log's clock pauses while there is no leader, so the
-        claim does not expire during the outage.
+        The claim token makes repeats safe. The cluster lengthens a claim by the time without a
+        leader, so it does not expire during the outage.
 
         Raises:
             DomainError: the cluster rejected the report itself, such as a result that is too large.

@@ -171,8 +171,8 @@ class HeldClaim:
     async def expect_deadline(self) -> None:
         """Ends the claim when the cluster has failed the task at its deadline.
 
-        The log's clock decides. It pauses while there is no leader, so the task may still be
-        completed after the deadline has passed here.
+        The cluster decides. It lengthens a deadline by the time without a leader, so the task may
+        still be completed after the deadline has passed here.
         """
         while (left_s := self.seconds_left) is not None and not self.lost.is_set():
             await asyncio.sleep(max(left_s, DEADLINE_PAUSE_S))

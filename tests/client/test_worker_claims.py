@@ -43,6 +43,27 @@ def changed(state: task_pb2.TaskState.ValueType, token: int) -> task_pb2.WatchTa
     return task_pb2.WatchTasksResponse(task=task)
 
 
+async def test_only_a_handler_that_runs_for_a_while_gets_guards(
+    peers: Peers, connect: Connect, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    guarded = []
+
+    async def keep(claim):
+        guarded.append(claim.task.task_id)
+        slow_is_guarded.set()
+
+    async def grade(task):
+        if task.task_id == "slow":
+            await slow_is_guarded.wait()
+
+    slow_is_guarded = asyncio.Event()
+    monkeypatch.setattr(held_claim.HeldClaim, "keep", keep)
+    queue = Queue(peers[0], "quick", "slow")
+    async with Worker(await connect(peers[0]), name="w", handler=grade):
+        await queue.until(lambda: len(queue.lines("completed")) == 2)
+    assert guarded == ["slow"]
+
+
 async def test_complaint_1_a_job_longer_than_its_claim_is_renewed_from_a_thread_too(
     peers: Peers, connect: Connect
 ) -> None:
