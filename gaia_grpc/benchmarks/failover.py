@@ -25,7 +25,7 @@ async def kill(bed: Bed) -> list[Figure]:
             signal.SIGKILL,
             bed.cluster.aio.restart,
             guide=1_000.0,
-            first=150.0,
+            first=100.0,
         )
     ]
 
