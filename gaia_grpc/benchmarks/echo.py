@@ -51,6 +51,7 @@ async def echo_server() -> AsyncIterator[str]:
         "gaia_grpc.benchmarks.echo",
         stdin=asyncio.subprocess.PIPE,
         stdout=asyncio.subprocess.PIPE,
+        start_new_session=True,  # like the peers; see `run_server`
     )
     try:
         if process.stdout is None:

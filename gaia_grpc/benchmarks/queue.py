@@ -9,6 +9,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.benchmarks.bed import Bed
 from gaia_grpc.benchmarks.figures import Figure, repeat_until
 from gaia_grpc.benchmarks.load import Calls, repeat
+from gaia_grpc.errors import InvariantError
 
 PAYLOAD = b"x" * 100
 BATCH = 500
@@ -56,8 +57,9 @@ async def run_cycle(bed: Bed, session_id: str, task_type: str) -> None:
     """Enqueues, claims and completes a task, a call each."""
     await bed.client.tasks.enqueue(task_type, PAYLOAD)
     claimed = await bed.client.tasks.claim(session_id, task_types=[task_type])
-    for task in claimed.tasks:
-        await bed.client.tasks.complete(task, b"done")
+    if not claimed.tasks:  # each caller has added one, so an empty claim must not count as a cycle
+        raise InvariantError(f"a claim got none of the pending tasks of type {task_type}")
+    await bed.client.tasks.complete(claimed.tasks[0], b"done")
 
 
 async def single(bed: Bed) -> list[Figure]:

@@ -19,6 +19,7 @@ from gaia_grpc.benchmarks import (
     cells,
     coordination,
     depth,
+    devices,
     failover,
     ingest,
     mixed,
@@ -49,6 +50,7 @@ CASES: Mapping[str, Case] = {
     "in-flight": queue.in_flight,
     "batched": queue.batched,
     "workers": workers.workers,
+    "worker": workers.real_worker,
     "locks": workers.locks,
     "metrics": stream.publish,
     "shapes": ingest.shapes,
@@ -73,6 +75,7 @@ FRESH_CASES: Mapping[str, Case] = {
     "million": depth.million,
     "keys": windows.keys,
     "school": windows.school,
+    "devices": devices.devices,
     "load": scenarios.load,
     "cells": cells.cells,
     "monitoring": monitoring.monitoring,
@@ -81,7 +84,7 @@ FRESH_CASES: Mapping[str, Case] = {
 """Cases that get a new cluster each, because they stop peers or fill them with data."""
 ECHO = "echo"
 OTHERS = "peers"
-ONLY_WHEN_NAMED = ("million", "load", "cells", "monitoring", "steady", OTHERS)
+ONLY_WHEN_NAMED = ("million", "devices", "load", "cells", "monitoring", "steady", OTHERS)
 """Cases that take minutes and run only if `--only` names them."""
 PROFILE = "profile"
 

@@ -7,7 +7,8 @@ import time
 from dataclasses import dataclass, field
 
 from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure, quantile
+from gaia_grpc.benchmarks.figures import Figure, quantile, repeat_until
+from gaia_grpc.client import Job, Worker
 
 PAYLOAD = b"x" * 100
 COUNTS = (1, 10, 100)
@@ -15,6 +16,8 @@ AHEAD = 4
 """Pending tasks for each worker."""
 WAIT_S = 1.0
 SECONDS = 4.0
+BACKLOG = 4_000
+SLOTS = 64
 
 
 @dataclass(slots=True)
@@ -110,6 +113,49 @@ async def _work(bed: Bed, run: _Run, session_id: str, task_type: str) -> None:
             run.claims.append(now_s - begin_s)
             await bed.client.tasks.complete(task, b"done")
             run.cycles.append(time.perf_counter() - begin_s)
+
+
+async def real_worker(bed: Bed) -> list[Figure]:
+    """Measures the SDK's `Worker`, with its session and heartbeats, on a full queue."""
+    task_type = bed.name("backlog")
+    count = bed.scaled(BACKLOG)
+    for first in range(0, count, 500):
+        await bed.client.tasks.enqueue_batch([task_type] * min(500, count - first))
+    worker = Worker(bed.client, name=bed.name("worker"), concurrency=SLOTS)
+    took_s = 0.0
+
+    @worker.task(task_type)
+    async def answer(job: Job) -> bytes:
+        return b"done"
+
+    async def work() -> int:
+        nonlocal took_s
+        begin_s = time.perf_counter()
+        async with worker:
+            for _ in repeat_until(begin_s + 60):
+                if worker.counters.completed == count:
+                    break
+                await asyncio.sleep(0.005)
+            took_s = time.perf_counter() - begin_s
+        return worker.counters.completed
+
+    cost = await bed.cost(work)
+    return [
+        Figure(
+            "tasks a second through a `Worker`",
+            worker.counters.completed / took_s,
+            "/s",
+            f"3 peers, fsync; {SLOTS} slots, a handler that returns at once, tasks added before",
+            guide=1_000.0,
+            higher_is_better=True,
+            samples=worker.counters.completed,
+            operations=cost.operations,
+            peer_cpu_us=cost.peer_cpu_us,
+            client_cpu_us=cost.client_cpu_us,
+            log_bytes=cost.log_bytes,
+            peak_peer_mb=cost.peak_peer_mb,
+        )
+    ]
 
 
 async def locks(bed: Bed) -> list[Figure]:

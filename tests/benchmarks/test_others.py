@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import io
+import os
 import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -57,6 +58,7 @@ async def test_systems_run_in_turn_and_a_missing_one_is_named(
     assert set(ratios) == {
         f"{measure}: {GAIA}, compared with {ETCD}" for measure in (IDLE_WRITE, WRITES)
     }
+    assert all(figure.client_cpu_us > 0 for figure in figures if figure.unit != "times")
     rate = {figure.name: figure.value for figure in figures}
     assert ratios[f"{WRITES}: {GAIA}, compared with {ETCD}"].value == pytest.approx(
         rate[f"{WRITES}: {GAIA}"] / rate[f"{WRITES}: {ETCD}"]
@@ -124,6 +126,12 @@ async def test_a_server_that_ends_at_once_says_why(tmp_path: Path) -> None:
     with pytest.raises(MissingError, match="no room"):
         async with run_server(command, 1, tmp_path / "log"):
             pytest.fail("it never listens")
+
+
+async def test_a_server_gets_a_share_of_the_cores_like_a_peer(tmp_path):
+    command = [sys.executable, "-c", "import time; time.sleep(60)"]
+    async with run_server(command, 0, tmp_path / "log") as pid:
+        assert os.getsid(pid) == pid
 
 
 def test_a_key_and_its_value_are_encoded_as_fields_one_and_two() -> None:

@@ -118,7 +118,7 @@ def test_every_case_runs(
         assert main(["bench", "--quick", "--out", str(tmp_path)]) == 0
     report = json.loads((tmp_path / "bench.json").read_text())
     names = [figure["name"] for figure in report["figures"]]
-    assert len(names) == len(set(names)) == 62
+    assert len(names) == len(set(names)) == 63
     # A few clock ticks may be too little to measure.
     zero = [figure["name"] for figure in report["figures"] if not figure["value"] > 0]
     assert [name for name in zero if not re.search("memory|CPU", name)] == []
@@ -136,3 +136,12 @@ def test_every_case_runs(
 
 def test_a_measurement_that_starts_too_late_has_one_sample():
     assert len(list(repeat_until(0.0))) == 1
+
+
+@pytest.mark.benchmark
+def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_path):
+    only = ["--only", "worker", "--only", "devices"]
+    assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 0
+    figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
+    # 80 tasks; then 6 and 20 devices with two batches each, in two figures
+    assert [figure["samples"] for figure in figures] == [80, 12, 12, 40, 40]

@@ -1,4 +1,4 @@
-"""Starts each system in turn, three times over, and compares the medians.
+"""Starts each system in turn, five times over, and compares the medians.
 
 Systems that run at the same time would take each other's cores, and one round could fall into a
 slow minute of the machine.
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import statistics
 import tempfile
+import time
 from collections.abc import Callable, Mapping
 from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass, field
@@ -24,9 +25,9 @@ from gaia_grpc.benchmarks.others.system import Call, System
 
 Start = Callable[[Path], AbstractAsyncContextManager[System]]
 
-ROUNDS = 3
+ROUNDS = 5
 IN_FLIGHT = 64
-SECONDS = 3.0
+SECONDS = 2.0
 
 GAIA = "GAIA"
 STUBS = "GAIA with single calls"
@@ -68,10 +69,10 @@ class Ratio:
 
 
 RATIOS = (
-    Ratio(IDLE_WRITE, GAIA, ETCD, 1.8),
-    Ratio(WRITES, GAIA, ETCD, 1.2),
+    Ratio(IDLE_WRITE, GAIA, ETCD, 2.3),
+    Ratio(WRITES, GAIA, ETCD, 1.3),
     Ratio(WRITES, STUBS, ECHO, 0.5),
-    Ratio(CYCLES, GAIA, JETSTREAM, 1.0),
+    Ratio(CYCLES, GAIA, JETSTREAM, 0.8),
     Ratio(CYCLES, GAIA, CELERY, 1.0),
 )
 
@@ -82,6 +83,7 @@ class Samples:
 
     values: list[float] = field(default_factory=list)
     cpu_us: list[float] = field(default_factory=list)
+    client_cpu_us: list[float] = field(default_factory=list)
     calls: int = 0
 
 
@@ -113,10 +115,13 @@ async def _measure(measured: Measured, name: str, system: System, seconds: float
     async def measure(measure: str, call: Call, in_flight: int) -> None:
         samples = measured.setdefault((measure, name), Samples())
         before_s = sum(map(cpu_seconds, system.pids))
+        client_s = time.process_time()
         calls = await repeat(call, seconds, in_flight)
+        client_s = time.process_time() - client_s
         used_s = sum(map(cpu_seconds, system.pids)) - before_s
         samples.values.append(calls.milliseconds(50) if measure == IDLE_WRITE else calls.rate)
         samples.cpu_us.append(used_s / len(calls.durations) * 1e6)
+        samples.client_cpu_us.append(client_s / len(calls.durations) * 1e6)
         samples.calls += len(calls.durations)
 
     await repeat(system.write, seconds / 4, IN_FLIGHT)  # the first calls are slower
@@ -136,8 +141,9 @@ def _describe(measured: Measured) -> list[Figure]:
             HOW.get(name, ""),
             higher_is_better=measure != IDLE_WRITE,
             samples=samples.calls,
-            operations=samples.calls if any(samples.cpu_us) else 0,
-            peer_cpu_us=statistics.median(samples.cpu_us),
+            operations=samples.calls,
+            peer_cpu_us=statistics.median(samples.cpu_us) or None,
+            client_cpu_us=statistics.median(samples.client_cpu_us),
         )
         for (measure, name), samples in sorted(measured.items())
     ]

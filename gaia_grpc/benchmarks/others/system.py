@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from gaia_grpc.benchmarks.others.install import MissingError
+from gaia_grpc.testing.guard import GUARD
 
 START_TIMEOUT_S = 30.0
 STOP_TIMEOUT_S = 10.0
@@ -37,7 +38,8 @@ async def run_server(
 ) -> AsyncIterator[int]:
     """Runs a program until the block ends; yields its process id once it listens on `port`.
 
-    Port 0 waits for nothing.
+    Port 0 waits for nothing. The program gets a process session of its own, as GAIA's peers do:
+    Linux shares the cores by sessions, so a server in the client's session would be at a loss.
     """
     with log.open("wb") as output:
         process = await asyncio.create_subprocess_exec(
@@ -46,7 +48,9 @@ async def run_server(
             stderr=output,
             stdin=asyncio.subprocess.DEVNULL,
             env=environment,
+            start_new_session=True,
         )
+    GUARD.watch(process.pid)
     try:
         until_s = time.monotonic() + START_TIMEOUT_S
         while port and not _listens(port):
@@ -63,6 +67,7 @@ async def run_server(
         except TimeoutError:
             process.kill()
             await process.wait()
+        GUARD.forget(process.pid)
 
 
 def _last_lines(log: Path) -> str:
