@@ -6,11 +6,12 @@ bed.py              a new cluster with a client; CPU, log bytes and memory for e
 figures.py          `Figure`, a measured value with its targets; CPU and memory of processes
 
 queue.py            tasks: enqueue, claim and complete, one by one and in batches
-workers.py          many workers on one queue; locks
+workers.py          many workers on one queue; the SDK's `Worker`; locks
 depth.py            a queue of 100,000 or 1,000,000 pending tasks
 coordination.py     registering a session; applying an entry on every peer
 stream.py           metrics in large calls, aggregates, and a teacher's live view
 ingest.py           metrics in small calls, in streams and through the SDK
+devices.py          metrics from devices with a connection each
 windows.py          metrics of up to 100,000 students; memory of a full school
 alerts.py           alerts: delay, deliveries, slow subscribers, detection
 mixed.py            tasks, metrics and alerts at the same time

@@ -116,10 +116,10 @@ def test_the_blocking_client_takes_the_file_too(tmp_path: Path, authority: Autho
     [
         ('{"addresses"', "holds no JSON"),
         ("[]", "is not a credentials file"),
-        ('{"ca": ""}', "addresses is no list"),
-        ('{"addresses": ["nowhere"]}', "addresses is no list"),
-        ('{"addresses": 3}', "addresses is no list"),
-        ('{"addresses": ["a:1"], "ca": "ca.pem"}', "ca is no certificate"),
+        ('{"ca": ""}', "addresses is not a list"),
+        ('{"addresses": ["nowhere"]}', "addresses is not a list"),
+        ('{"addresses": 3}', "addresses is not a list"),
+        ('{"addresses": ["a:1"], "ca": "ca.pem"}', "ca is not a certificate"),
         ('{"addresses": ["a:1"], "token": "a\\nb"}', "token is not plain text"),
     ],
 )

@@ -178,7 +178,7 @@ async def test_removed_peer_that_does_not_know_it_is_refused_by_the_leader(tmp_p
             await driver._transport.forward(NodeId(leader), call, 1.0)
         refusal = cluster.drivers[leader].inbound.accepts(driver.inbound.hello(NodeId(leader)))
         assert refusal is not None
-        assert "no member" in refusal
+        assert "not a member" in refusal
         # Only a leader can tell a removed peer from one that it has not heard of yet.
         assert cluster.drivers[other].inbound.accepts(driver.inbound.hello(NodeId(other))) is None
         # The same peer with the same data, if it returns.
