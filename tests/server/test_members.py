@@ -19,7 +19,8 @@ from gaia_grpc.errors import StartupError, UnavailableError
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.transport.api import ForwardedCall
 from tests.server.test_process import process, serve_arguments
-from tests.server.test_server import Running, free_port, make_configs, running
+from tests.server.test_server import Running, make_configs, running
+from tests.support.ports import free_port
 from tests.support.served_peer import TIMEOUT_S, eventually
 
 SMALL = StorageConfig(snapshot_every_entries=30, snapshot_keep_entries=5)

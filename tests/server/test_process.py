@@ -14,16 +14,10 @@ from pathlib import Path
 import pytest
 
 from tests.support.patience import PATIENCE_S
+from tests.support.ports import free_port
 
 DEBUG = ("PYTHONASYNCIODEBUG", "PYTHONDEVMODE")
 """With these, asyncio reports slow steps on stderr, which would disturb the tests."""
-
-
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port: int = probe.getsockname()[1]
-        return port
 
 
 def serve_arguments(root: Path, client_port: int, *more: str) -> list[str]:

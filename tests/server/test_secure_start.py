@@ -15,7 +15,8 @@ from gaia_grpc.config import PeerConfig, load_peer_config
 from gaia_grpc.config.saved import save_options
 from gaia_grpc.errors import ConfigError, StartupError
 from gaia_grpc.server.peer_server import PeerServer
-from tests.server.test_server import free_port, make_configs, refused, running
+from tests.server.test_server import make_configs, refused, running
+from tests.support.ports import free_port
 
 
 def load(environ: dict[str, str] | None = None, **flags: object) -> PeerConfig:

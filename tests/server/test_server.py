@@ -38,19 +38,13 @@ from gaia_grpc.node.driver import NodeDriver
 from gaia_grpc.server import process
 from gaia_grpc.server.peer_server import PeerServer
 from gaia_grpc.services.port import binding, exposure
+from tests.support.ports import free_port
 from tests.support.served_peer import TIMEOUT_S, eventually, failure_of
 
 CONSENSUS = ConsensusConfig(
     heartbeat_interval_ms=40, election_timeout_min_ms=1_000, election_timeout_max_ms=2_000
 )
 LIMITS = LimitsConfig(drain_timeout_ms=1_000)
-
-
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port: int = probe.getsockname()[1]
-        return port
 
 
 def make_configs(root: Path, count: int = 1) -> list[PeerConfig]:
