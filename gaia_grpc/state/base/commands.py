@@ -16,7 +16,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvalidArgumentError
 
 FIRST_LEVEL = 1
-FEATURE_LEVEL = 14
+FEATURE_LEVEL = 16
 """The highest level that this version understands. What each one brings:
 
     2  locks
@@ -34,6 +34,8 @@ FEATURE_LEVEL = 14
    13  schools that live in one cell of many (schools/)
    14  log time that catches up with real time, new numbers after a restore, whole imports of
        rosters and deleted classrooms, rights that follow the classroom of each record
+   15  calls of one moment in one command, outcomes that end when their client has them
+   16  apps for all classrooms, the role of doors, batches of metrics that are named by an event
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -75,6 +77,11 @@ RECORD_RIGHTS_LEVEL: Final = 14
 """A teacher's writes and their answers are judged by the classroom of each record."""
 ROSTERS_LEVEL: Final = 14
 """Classrooms can be deleted, and many change in one command."""
+MERGING_LEVEL: Final = 15
+"""Calls are merged, and clients confirm their outcomes."""
+
+DOORS_LEVEL: Final = 16
+"""Apps may serve all classrooms, doors are a role, and batches may have an `event_id`."""
 
 # A command gets the next level when it is first implemented. Below that level, apply must answer as
 # older versions did: UNIMPLEMENTED if the contract had the command at level 1 already.
