@@ -37,7 +37,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 # gRPC's C core prints a line for each broken connection. Tests break many on purpose.
 export GRPC_VERBOSITY ?= NONE
 
-.PHONY: help setup proto proto-check proto-image reference demo up test check format suite gates \
+.PHONY: help setup js-tools proto proto-check proto-image reference demo up test check format suite gates \
         race coverage long bench sim chaos mutants fit evaluate evaluation-tools report screenshots \
         clean
 
@@ -55,6 +55,10 @@ setup: ## install `gaia` and all tools into .venv, or into the active environmen
 	  rm -f "$(VENV)"/.gaia-setup-*; touch "$(STAMP)"; }
 	@# Without byte code on disk, each peer would compile all its code at every start.
 	@$(PY) -m compileall -q -j 0 gaia_grpc generated tests
+
+# Without Node.js the JavaScript is not checked, and tests that need it are skipped. Not so in CI.
+js-tools: ## install the tools for js/ and the clients that tests use, from npm
+	@js/install-tools.sh || { [ $$? -eq 3 ] && [ -z "$${CI:-}" ]; }
 
 # --- contracts -------------------------------------------------------------------------------------
 
@@ -88,7 +92,7 @@ test: ## run all checks and tests, as CI does (`pytest` runs the quick tests)
 	@$(MAKE) gates
 	@tail -n 1 $(CACHE)/pytest.log
 
-check: setup ## check format, types, imports between folders, protos, and the reference
+check: setup js-tools ## check format, types, imports between folders, protos, and the reference
 	$(PY) -m ruff format --check .
 	$(PY) -m ruff check .
 	$(PY) -m mypy
@@ -104,7 +108,7 @@ format: setup ## format code and protos
 	$(PY) -m ruff check --fix-only .
 	$(RUN) buf format -w
 
-suite: setup # only the tests, with branch coverage
+suite: setup js-tools # only the tests, with branch coverage
 	@mkdir -p $(CACHE) .cache/coverage && rm -f .cache/coverage/*
 	@set -o pipefail; $(PY) -m coverage run $(ALL_TESTS) $(ARGS) | tee $(CACHE)/pytest.log
 

@@ -1,0 +1,47 @@
+"""The npm packages of js/package.json, which `make js-tools` installs."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from tests.support.pages import ROOT
+from tests.support.patience import PATIENCE_S
+
+MODULES = ROOT / "js" / "node_modules"
+OWN_NODE = ROOT / ".cache" / "node" / "bin"
+"""Where `make js-tools` puts Node.js on a machine that has none."""
+
+
+def node_modules() -> Path:
+    """Returns the folder of the packages; skips the test if they are not installed."""
+    if not any(MODULES.glob(".installed-*")) or not shutil.which("node", path=search_path()):
+        pytest.skip("needs Node.js and the packages of js/package.json: run `make js-tools`")
+    return MODULES
+
+
+def search_path() -> str:
+    return os.pathsep.join([str(MODULES / ".bin"), os.environ.get("PATH", ""), str(OWN_NODE)])
+
+
+def run_tool(*command: str | Path, cwd: Path) -> str:
+    """Runs a program that needs Node.js or the packages, and returns what it printed.
+
+    The packages' programs are on its PATH, and esbuild finds the packages from any folder.
+    """
+    environment = os.environ | {"PATH": search_path(), "NODE_PATH": str(node_modules())}
+    done = subprocess.run(
+        command,
+        cwd=cwd,
+        env=environment,
+        capture_output=True,
+        text=True,
+        timeout=4 * PATIENCE_S,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
