@@ -23,6 +23,7 @@ from gaia_grpc.services.port.validation import (
     Rules,
     SchoolId,
     SchoolIds,
+    Unless,
     WhenSet,
     describe,
 )
@@ -173,6 +174,8 @@ def _limits(message: Any, rules: Rules, prefix: str = "") -> Iterator[tuple[str,
                 text += f", each with another `{unique}`." if unique else "."
             case WhenSet():
                 text = f"If set: {describe(rule.rule)}"
+            case Unless():
+                text = f"{describe(rule.rule)} Required without `{rule.other}`, and unset with it."
             case SchoolId():
                 required, text = rule.required, "A roster id."
             case SchoolIds():

@@ -190,7 +190,10 @@ class SchoolConnection(Connection):
 
     async def _publish(self, call: _Call) -> metrics_pb2.PublishMetricsResponse:
         """Delivers each batch to one cell: a move may fall between two batches of a call."""
-        keys = [(each.source_id, each.source_epoch, each.sequence) for each in call.request.batches]
+        keys = [
+            (each.source_id or (each.student_id, each.event_id), each.source_epoch, each.sequence)
+            for each in call.request.batches
+        ]
         results: dict[int, metrics_pb2.BatchResult] = {}
         answer = metrics_pb2.PublishMetricsResponse()
         while left := [place for place in range(len(keys)) if place not in results]:

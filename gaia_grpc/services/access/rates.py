@@ -109,7 +109,7 @@ class SourceRates:
         most_metrics = await self._settings.number("access.source_metrics")
         sources = set()
         for batch in batches:
-            source = (caller.principal_id, batch.source_id)
+            source = (caller.principal_id, sender_of(batch))
             sources.add(source)
             cost.amounts[self._batches, source, most_batches] += 1
             cost.amounts[self._metrics, source, most_metrics] += len(batch.metrics)
@@ -118,6 +118,11 @@ class SourceRates:
         if new and (most_batches or most_metrics):
             cost.amounts[self._new_sources, caller.principal_id, most_calls] = new
         return cost
+
+
+def sender_of(batch: metrics_pb2.MetricBatch) -> str:
+    """Returns whose limits a batch counts against: its source's, or for an event its student's."""
+    return batch.source_id or f"student {batch.student_id}"
 
 
 def limited(message: str, wait_s: float) -> OverloadedError:

@@ -20,6 +20,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
 from gaia_grpc.services.access.caller import Origin, origin
+from gaia_grpc.services.access.rates import sender_of
 from gaia_grpc.services.ingress import Ingress, Outcome, propose
 from gaia_grpc.services.metrics.gate import Hold, MetricGate
 from gaia_grpc.services.port.error_table import fail_future
@@ -186,7 +187,7 @@ class Publisher:
         """
         deadline_s = time.monotonic() + timeout_s
         metrics = sum([len(batch.metrics) for batch in request.batches])
-        hold = self.gate.admit(request.batches[0].source_id, metrics, request.ByteSize())
+        hold = self.gate.admit(sender_of(request.batches[0]), metrics, request.ByteSize())
         return await self.submit(request.batches, hold, deadline_s).wait()
 
     def submit(
@@ -353,7 +354,9 @@ class Publisher:
         valid = packed.sent - len(rejected)
         stored = result.accepted_count + result.late_count
         # Also right for a duplicate whose first attempt was sampled and this one not.
-        result.sampled_count = max(valid - stored, 0)
+        # The duplicate of an event may have had other content.
+        if not (result.event_id and result.status == metrics_pb2.BATCH_STATUS_DUPLICATE):
+            result.sampled_count = max(valid - stored, 0)
         self.gate.rate.acknowledged(valid)
         if result.status == metrics_pb2.BATCH_STATUS_DUPLICATE:
             stats.duplicate += valid

@@ -7,7 +7,8 @@ from collections.abc import Callable, Mapping, Sequence
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
-from gaia_grpc.services.ingress import WRONG_CELL
+from gaia_grpc.services.ingress import WRONG_CELL, Ingress
+from gaia_grpc.state.base.commands import DOORS_LEVEL
 
 FULL_RETRY_MS = 1_000
 """Retry time of a batch for which the state has no room."""
@@ -23,6 +24,16 @@ _REFUSED: Mapping[str, Callable[..., errors.GaiaError]] = {
     ),
     **dict.fromkeys(("NOT_YOURS", "NOT_YOUR_CLASS"), errors.PermissionDeniedError),
 }
+
+
+def check_events(ingress: Ingress, batches: Sequence[metrics_pb2.MetricBatch]) -> None:
+    """Refuses batches with an `event_id` while some peer would take them all for one batch."""
+    if any(batch.event_id for batch in batches) and not ingress.has_level(DOORS_LEVEL):
+        raise errors.FailedPreconditionError(
+            "the cluster takes no batch with an event_id until every peer is upgraded",
+            reason="FEATURE_LEVEL",
+            metadata={"required_feature_level": str(DOORS_LEVEL)},
+        )
 
 
 def call_refusal(results: Sequence[metrics_pb2.BatchResult]) -> errors.GaiaError | None:
@@ -41,6 +52,8 @@ def batch_refusal(result: metrics_pb2.BatchResult) -> errors.GaiaError | None:
         return None
     refused = _REFUSED.get(result.reason, errors.FailedPreconditionError)
     metadata = {"source_id": result.source_id, "sequence": str(result.sequence)}
+    if result.event_id:
+        metadata = {"event_id": result.event_id}
     if result.cause:
         metadata["cause"] = result.cause
     error = refused(result.message, reason=result.reason, metadata=metadata)
@@ -57,6 +70,7 @@ def invalid_result(
         source_id=batch.source_id,
         source_epoch=batch.source_epoch,
         sequence=batch.sequence,
+        event_id=batch.event_id,
         status=metrics_pb2.BATCH_STATUS_REFUSED,
         reason=error.instance_reason,
         message=error.message,

@@ -9,10 +9,10 @@ from collections.abc import AsyncIterator
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.errors import InvalidArgumentError
-from gaia_grpc.services.access.rates import SourceRates
+from gaia_grpc.services.access.rates import SourceRates, sender_of
 from gaia_grpc.services.ingress import Ingress
 from gaia_grpc.services.metrics.publishing import Publisher, Submission
-from gaia_grpc.services.metrics.refused_batches import invalid_result
+from gaia_grpc.services.metrics.refused_batches import check_events, invalid_result
 from gaia_grpc.services.metrics.time_slices import TimeSlices
 from gaia_grpc.services.port.deadlines import Context, log_timeout_s
 
@@ -74,11 +74,12 @@ class MetricStream:
             self._ingress.check(request)
         except InvalidArgumentError as error:
             return invalid_result(batch, error)
+        check_events(self._ingress, (batch,))
         cost = await self._rates.cost_of((batch,))
         while wait_s := cost.take():  # noqa: ASYNC110  # time is known
             await asyncio.sleep(wait_s)
         publisher = self._publisher
-        hold = await publisher.gate.wait(batch.source_id, len(batch.metrics), request.ByteSize())
+        hold = await publisher.gate.wait(sender_of(batch), len(batch.metrics), request.ByteSize())
         timeout_s = log_timeout_s(self._context, self._ingress.consensus)
         return publisher.submit((batch,), hold, time.monotonic() + timeout_s)
 

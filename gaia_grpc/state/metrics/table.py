@@ -21,15 +21,21 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base import topics
-from gaia_grpc.state.base.commands import HISTORY_LEVEL, OMISSIONS_LEVEL, RECORD_RIGHTS_LEVEL
+from gaia_grpc.state.base.commands import (
+    DOORS_LEVEL,
+    HISTORY_LEVEL,
+    OMISSIONS_LEVEL,
+    RECORD_RIGHTS_LEVEL,
+)
 from gaia_grpc.state.base.context import CommandHandler, Context, Judge, QueryHandler
 from gaia_grpc.state.base.refusal import Refused
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.detector.features import WINDOW_MS as DETECTOR_WINDOW_MS
 from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.history.store import TimelineHistory
+from gaia_grpc.state.metrics.events import Events, event_key
 from gaia_grpc.state.metrics.queries import WindowQueries
-from gaia_grpc.state.metrics.sources import Admission, Sources
+from gaia_grpc.state.metrics.sources import Admission, Sources, Verdict
 from gaia_grpc.state.schools.table import SchoolTable
 from gaia_grpc.state.windows.omissions import Mark, decode_marks
 from gaia_grpc.state.windows.packing import MAX_TIME_MS, decode_column
@@ -74,11 +80,13 @@ class MetricsTable:
         self._alerts = alerts
         self._history = history
         self.sources = Sources()
+        self.events = Events()
         self._read_settings()
         self.commands: Mapping[str, CommandHandler] = {"publish_metrics": self.publish}
         self.queries: Mapping[str, QueryHandler] = WindowQueries(context, timelines).handlers
         self.parts: Sequence[Part] = (
             self.sources.section(),
+            self.events.section(),
             *timelines.sections(self._read_settings),
         )
 
@@ -102,16 +110,20 @@ class MetricsTable:
         answer = command_pb2.PublishResult()
         self._history.begin_command()
         judge = self._context.judge if self._context.secure else None
+        knows_events = self._context.feature_level >= DOORS_LEVEL
         for batch in body.batches:
+            if not knows_events:
+                batch.ClearField("event_id")  # as older versions, which do not know the field
             denied = None if judge is None else _judged(judge, batch)
             answer.results.append(denied or self._publish_batch(batch))
         self.evict_idle()
         return command_pb2.CommandResult(publish=answer)
 
     def evict_idle(self) -> None:
-        """Drops some of the sources, windows and timelines that have had no batch for long."""
+        """Drops some old events, and sources, windows and timelines without a batch for long."""
         now_ms = self._context.now_ms
         self.sources.evict_idle(self._context.work_ms)
+        self.events.evict_old(self._context.work_ms)
         self._timelines.evict_idle_windows(now_ms, self._history.pack_all)
         for timeline in self._timelines.evict_idle_timelines(now_ms):
             self._alerts.end_timeline(timeline)
@@ -121,9 +133,8 @@ class MetricsTable:
         result = _result_of(batch)
         if not 0 <= batch.sent_at_ms <= MAX_TIME_MS:
             return _refuse(result, "INVALID_ARGUMENT", "sent_at_ms is no time")
-        verdict = self.sources.admit(
-            batch.source_id, batch.source_epoch, batch.sequence, batch.content_digest
-        )
+        event = event_key(self._context.owner, batch) if batch.event_id else None
+        verdict = self._admit(batch, event)
         if verdict.admission in _REASONS:
             return _refuse(result, *_REASONS[verdict.admission])
         live = not batch.timeline_id
@@ -162,6 +173,29 @@ class MetricsTable:
             result.accepted_count = accepted
             result.late_count = late
             result.expired_count = expired
+        self._remember(batch, event, result)
+        return result
+
+    def _admit(self, batch: command_pb2.PackedBatch, event: bytes | None) -> Verdict:
+        if event is not None:
+            return self.events.admit(event)
+        return self.sources.admit(
+            batch.source_id, batch.source_epoch, batch.sequence, batch.content_digest
+        )
+
+    def _remember(
+        self, batch: command_pb2.PackedBatch, event: bytes | None, result: metrics_pb2.BatchResult
+    ) -> None:
+        """Keeps an applied batch, so that a repeat gets its counts."""
+        if event is not None:
+            self.events.record(
+                event,
+                batch.student_id,
+                accepted_count=result.accepted_count,
+                late_count=result.late_count,
+                now_ms=self._context.work_ms,
+            )
+            return
         self.sources.record(
             batch.source_id,
             batch.source_epoch,
@@ -173,7 +207,6 @@ class MetricsTable:
             kept=self._kept_sequences,
             owner=self._context.owner,
         )
-        return result
 
     def _has_room_for_types(self, timeline_id: str, key: Key, types: set[str]) -> bool:
         """Whether the window would hold no more types than one answer can bring."""
@@ -313,10 +346,11 @@ class MetricsTable:
         return sent_at_ms
 
     def forget_student(self, student_id: str) -> int:
-        """Removes a student's windows on every timeline; returns how many.
+        """Removes a student's events, and its windows on every timeline; returns how many windows.
 
         The sources still remember its batches, so none of them is counted again.
         """
+        self.events.forget_student(student_id)
         forgotten = self._timelines.forget_student(student_id)
         self._touch_classrooms(forgotten)
         return len(forgotten)
@@ -334,7 +368,10 @@ class MetricsTable:
 
 def _result_of(batch: command_pb2.PackedBatch) -> metrics_pb2.BatchResult:
     return metrics_pb2.BatchResult(
-        source_id=batch.source_id, source_epoch=batch.source_epoch, sequence=batch.sequence
+        source_id=batch.source_id,
+        source_epoch=batch.source_epoch,
+        sequence=batch.sequence,
+        event_id=batch.event_id,
     )
 
 

@@ -78,6 +78,7 @@ def pack_batch(
         source_id=batch.source_id,
         source_epoch=batch.source_epoch,
         sequence=batch.sequence,
+        event_id=batch.event_id,
         content_digest=_digest(content_digest(batch, types, times, values), omissions),
         sent_at_ms=sent_at_ms,
         timeline_id=batch.timeline_id,

@@ -32,7 +32,8 @@ def sample(
     for metric_type in SAMPLED_TYPES:
         offsets_ms, values_micro = columns.get(metric_type) or ([], [])
         # Another place in each batch, so that short batches lose their share and no more.
-        identity = f"{batch.source_id}\n{batch.source_epoch}\n{batch.sequence}\n{metric_type}"
+        name = batch.source_id or batch.event_id
+        identity = f"{name}\n{batch.source_epoch}\n{batch.sequence}\n{metric_type}"
         first = zlib.crc32(identity.encode()) % one_in
         gone = [offset_ms for at, offset_ms in enumerate(offsets_ms) if at % one_in != first]
         if gone:

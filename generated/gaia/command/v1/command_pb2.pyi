@@ -1274,6 +1274,7 @@ class PackedBatch(_message.Message):
     OMISSIONS_FIELD_NUMBER: _builtins.int
     CREDENTIAL_FIELD_NUMBER: _builtins.int
     SCHOOL_ID_FIELD_NUMBER: _builtins.int
+    EVENT_ID_FIELD_NUMBER: _builtins.int
     source_id: _builtins.str
     """The sender."""
     source_epoch: _builtins.int
@@ -1298,6 +1299,8 @@ class PackedBatch(_message.Message):
     """Number of the sender's credential; 0 in an open cluster."""
     school_id: _builtins.str
     """School that the call named; may be empty."""
+    event_id: _builtins.str
+    """Identifies the batch instead of source, epoch and sequence; from feature level 16 on."""
     @_builtins.property
     def columns(self) -> _containers.RepeatedCompositeFieldContainer[Global___MetricColumn]:
         """Valid metrics by type, sorted by type."""
@@ -1322,10 +1325,11 @@ class PackedBatch(_message.Message):
         omissions: _abc.Iterable[Global___PackedOmission] | None = ...,
         credential: _builtins.int = ...,
         school_id: _builtins.str = ...,
+        event_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "columns", b"columns", "content_digest", b"content_digest", "credential", b"credential", "omissions", b"omissions", "school_id", b"school_id", "sent_at_ms", b"sent_at_ms", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "columns", b"columns", "content_digest", b"content_digest", "credential", b"credential", "event_id", b"event_id", "omissions", b"omissions", "school_id", b"school_id", "sent_at_ms", b"sent_at_ms", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -98,6 +98,32 @@ class EpochRecord(_message.Message):
 Global___EpochRecord: _TypeAlias = EpochRecord  # noqa: Y015
 
 @_typing.final
+class EventsRecord(_message.Message):
+    """EventsRecord holds remembered batches with an event_id, in the order of their arrival."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    BEGUN_MS_FIELD_NUMBER: _builtins.int
+    ENTRIES_FIELD_NUMBER: _builtins.int
+    begun_ms: _builtins.int
+    """Work time at which the first of them arrived."""
+    entries: _builtins.bytes
+    """24 bytes an event: 12 of its hash, 2 counts of 2 bytes, and 8 of the student's hash."""
+    def __init__(
+        self,
+        *,
+        begun_ms: _builtins.int = ...,
+        entries: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["begun_ms", b"begun_ms", "entries", b"entries"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___EventsRecord: _TypeAlias = EventsRecord  # noqa: Y015
+
+@_typing.final
 class TimelineRecord(_message.Message):
     """TimelineRecord is the clock of the live metrics or of a replay."""
 

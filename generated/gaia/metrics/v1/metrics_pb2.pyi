@@ -112,8 +112,8 @@ Global___Metric: _TypeAlias = Metric  # noqa: Y015
 @_typing.final
 class MetricBatch(_message.Message):
     """MetricBatch holds metrics of one student in one app. It is identified by (source_id,
-    source_epoch, sequence) and counts once, however often it is sent. ClassroomService says which
-    characters the ids of classrooms, students and apps may have.
+    source_epoch, sequence), or else by event_id, and counts once, however often it is sent.
+    ClassroomService says which characters the ids of classrooms, students and apps may have.
     """
 
     DESCRIPTOR: _descriptor.Descriptor
@@ -128,6 +128,7 @@ class MetricBatch(_message.Message):
     APP_NAME_FIELD_NUMBER: _builtins.int
     METRICS_FIELD_NUMBER: _builtins.int
     OMISSIONS_FIELD_NUMBER: _builtins.int
+    EVENT_ID_FIELD_NUMBER: _builtins.int
     source_id: _builtins.str
     """The sender, unique and stable for one installation of an app."""
     source_epoch: _builtins.int
@@ -151,6 +152,13 @@ class MetricBatch(_message.Message):
     """The student; required."""
     app_name: _builtins.str
     """The app; required."""
+    event_id: _builtins.str
+    """Identifies the batch instead of source_id, source_epoch and sequence, which must then be unset.
+    It is for senders that forward events of others, such as xAPI statements. A batch with the same
+    principal, timeline, student, app and event_id is a duplicate, whatever its content. The cluster
+    remembers an event for an hour, and at most 1,000,000 events: then it forgets the oldest.
+    FAILED_PRECONDITION with the reason FEATURE_LEVEL in a cluster below feature level 16.
+    """
     @_builtins.property
     def metrics(self) -> _containers.RepeatedCompositeFieldContainer[Global___Metric]:
         """The measurements, at most 10,000; at least 1 if there are no omissions."""
@@ -175,10 +183,11 @@ class MetricBatch(_message.Message):
         app_name: _builtins.str = ...,
         metrics: _abc.Iterable[Global___Metric] | None = ...,
         omissions: _abc.Iterable[Global___Omission] | None = ...,
+        event_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "metrics", b"metrics", "omissions", b"omissions", "sent_at_ms", b"sent_at_ms", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "event_id", b"event_id", "metrics", b"metrics", "omissions", b"omissions", "sent_at_ms", b"sent_at_ms", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -296,6 +305,7 @@ class BatchResult(_message.Message):
     SAMPLED_COUNT_FIELD_NUMBER: _builtins.int
     EXPIRED_COUNT_FIELD_NUMBER: _builtins.int
     CAUSE_FIELD_NUMBER: _builtins.int
+    EVENT_ID_FIELD_NUMBER: _builtins.int
     source_id: _builtins.str
     """Source of the batch."""
     source_epoch: _builtins.int
@@ -329,6 +339,8 @@ class BatchResult(_message.Message):
     sender's principal lacks, so that no change of a roster helps. Otherwise empty. A call that
     fails for its only batch has it in the metadata `cause`.
     """
+    event_id: _builtins.str
+    """The batch's event_id, if it has one."""
     @_builtins.property
     def rejected(self) -> _containers.RepeatedCompositeFieldContainer[Global___RejectedMetric]:
         """Metrics that were not stored."""
@@ -349,10 +361,11 @@ class BatchResult(_message.Message):
         sampled_count: _builtins.int = ...,
         expired_count: _builtins.int = ...,
         cause: _builtins.str = ...,
+        event_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_count", b"accepted_count", "cause", b"cause", "expired_count", b"expired_count", "late_count", b"late_count", "message", b"message", "reason", b"reason", "rejected", b"rejected", "sampled_count", b"sampled_count", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "status", b"status", "time_shift_ms", b"time_shift_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_count", b"accepted_count", "cause", b"cause", "event_id", b"event_id", "expired_count", b"expired_count", "late_count", b"late_count", "message", b"message", "reason", b"reason", "rejected", b"rejected", "sampled_count", b"sampled_count", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "status", b"status", "time_shift_ms", b"time_shift_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

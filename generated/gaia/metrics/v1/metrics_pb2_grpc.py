@@ -30,7 +30,8 @@ class MetricsServiceStub(object):
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
     RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence.
+    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
+    or the same event_id.
     """
 
     def __init__(self, channel):
@@ -81,7 +82,8 @@ class MetricsServiceServicer(object):
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
     RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence.
+    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
+    or the same event_id.
     """
 
     def PublishMetrics(self, request, context):
@@ -194,7 +196,8 @@ class MetricsService(object):
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
     RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence.
+    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
+    or the same event_id.
     """
 
     @staticmethod

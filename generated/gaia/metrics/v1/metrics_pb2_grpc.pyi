@@ -31,7 +31,8 @@ class MetricsServiceStub:
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
     RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence.
+    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
+    or the same event_id.
     """
 
     @_typing.overload
@@ -73,7 +74,8 @@ class MetricsServiceAsyncStub(MetricsServiceStub):
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
     RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence.
+    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
+    or the same event_id.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -111,7 +113,8 @@ class MetricsServiceServicer:
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
     RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence.
+    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
+    or the same event_id.
     """
 
     def PublishMetrics(
