@@ -31,13 +31,16 @@ MINUTES ?= 5
 # Tests often wait for timers, so three processes keep two cores busy.
 WORKERS ?= 3
 PARALLEL = $(if $(filter-out 1,$(WORKERS)),-n $(WORKERS) --dist loadfile --no-loadscope-reorder,-n 0)
+# Runs a script of js/package.json. `js-tools` may have put Node.js into .cache/node.
+NPM_RUN = PATH="$$PATH:$(CURDIR)/.cache/node/bin" npm --prefix js run --silent
+NO_JS_TOOLS = [ ! -d js/node_modules ]
 ALL_TESTS = -m pytest --all $(PARALLEL)
 
 export PIP_DISABLE_PIP_VERSION_CHECK := 1
 # gRPC's C core prints a line for each broken connection. Tests break many on purpose.
 export GRPC_VERBOSITY ?= NONE
 
-.PHONY: help setup js-tools proto proto-check proto-image reference demo up test check format suite gates \
+.PHONY: help setup js-tools js proto proto-check proto-image reference demo up test check format suite gates \
         race coverage long bench sim chaos mutants fit evaluate evaluation-tools report screenshots \
         clean
 
@@ -75,6 +78,9 @@ proto-image: setup ## for a release: save the protos that later changes must be 
 reference: setup ## write docs/reference/ and the help of `gaia call` from protos and code
 	@$(PY) -m tests.reference
 
+js: js-tools ## build the JavaScript SDK that `gaia web` serves from js/src/
+	@$(NPM_RUN) build
+
 # --- use -------------------------------------------------------------------------------------------
 
 demo: setup ## see it work: a simulated class on three real peers (ARGS=...)
@@ -92,7 +98,7 @@ test: ## run all checks and tests, as CI does (`pytest` runs the quick tests)
 	@$(MAKE) gates
 	@tail -n 1 $(CACHE)/pytest.log
 
-check: setup js-tools ## check format, types, imports between folders, protos, and the reference
+check: setup js-tools ## check format, types, imports between folders, protos, the reference, and js/
 	$(PY) -m ruff format --check .
 	$(PY) -m ruff check .
 	$(PY) -m mypy
@@ -102,11 +108,13 @@ check: setup js-tools ## check format, types, imports between folders, protos, a
 	$(RUN) buf breaking --against $(BREAKING_IMAGE)
 	@$(MAKE) proto-check
 	$(PY) -m tests.reference --check
+	$(NO_JS_TOOLS) || $(NPM_RUN) check
 
-format: setup ## format code and protos
+format: setup js-tools ## format code and protos
 	$(PY) -m ruff format .
 	$(PY) -m ruff check --fix-only .
 	$(RUN) buf format -w
+	$(NO_JS_TOOLS) || $(NPM_RUN) format
 
 suite: setup js-tools # only the tests, with branch coverage
 	@mkdir -p $(CACHE) .cache/coverage && rm -f .cache/coverage/*
@@ -166,5 +174,5 @@ report: setup ## check all targets, and write report/report.html (ONLY=alerts)
 
 clean: ## delete all files that these commands made, except .venv and the data of clusters
 	rm -rf .cache .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache \
-	  .coverage* htmlcov build dist
+	  .coverage* htmlcov build dist js/dist js/node_modules js/*.tgz
 	find . -name __pycache__ -type d -not -path "./.venv/*" -prune -exec rm -rf {} +

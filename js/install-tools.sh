@@ -17,13 +17,13 @@ if ! has_node && command -v apt-get >/dev/null && [ "$(id -u)" -eq 0 ]; then
   { apt-get update -qq && apt-get install -y -qq --no-install-recommends nodejs npm; } >/dev/null || true
 fi
 if ! has_node; then
-  echo "Node.js is missing (Debian: apt install nodejs npm)" >&2
+  echo "Node.js is missing, which the checks of js/ and some tests need (Debian: apt install npm)" >&2
   exit 3
 fi
 
 stamp="node_modules/.installed-$(cksum <package-lock.json | tr -d ' ')"
 if [ ! -e "$stamp" ]; then
   echo "installing the JavaScript tools into js/node_modules (once) ..."
-  npm ci --loglevel=error
+  npm ci --ignore-scripts --loglevel=error
   touch "$stamp"
 fi

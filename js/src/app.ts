@@ -1,0 +1,214 @@
+// The public API: collects the metrics of one student into batches.
+
+import { type Metric, type Omission, randomSourceId } from "./batch.js";
+import { type H5PDispatcher, metricOf } from "./h5p.js";
+import { type Counters, MAX_PENDING, Outbox } from "./outbox.js";
+import type { PassSource } from "./pass.js";
+
+const METRIC_TYPE = /^[\w.:-]{1,128}$/;
+const MAX_VALUE = 9e9;
+const URGENT = ["error", "hesitation", "help"];
+const BATCH_SIZE = 100;
+const BATCH_AFTER_MS = 1_000;
+const MAX_OMISSIONS = 100;
+const FLUSH_TIMEOUT_MS = 10_000;
+
+export interface Options {
+  /** The address of `gaia web`, such as `https://gaia.school.example`. */
+  url: string;
+  /** The student's pass. A function is called at the start, and again when the pass has ended. */
+  pass: PassSource;
+}
+
+export interface CloseOptions {
+  /** Delete this student's unsent metrics from the device. */
+  forget?: boolean;
+  /** How long to try sending them first; 10 s by default. */
+  timeoutMs?: number;
+}
+
+/** One student in one app. No method throws. Those that record return whether the metric is kept. */
+export interface App {
+  /** The student gave an answer. Records `correct` or `error`. */
+  answer(correct: boolean): boolean;
+  /** An answer was right. */
+  correct(): boolean;
+  /** An answer was wrong. Sent at once. */
+  error(): boolean;
+  /** A hint was shown. */
+  hint(): boolean;
+  /** The student asked for help. Sent at once. */
+  help(): boolean;
+  /** Records any metric. A type has up to 128 of `A-Za-z0-9._:-`. The value is 1 by default. */
+  record(metricType: string, value?: number): boolean;
+  /** Records the answers of H5P activities. Pass `H5P.externalDispatcher`. */
+  h5p(dispatcher: H5PDispatcher): void;
+  /** Sends now. Resolves to false if some metrics still wait after the time, 10 s by default. */
+  flush(timeoutMs?: number): Promise<boolean>;
+  /** Flushes and ends. What is not sent stays on the device for the student's next visit. */
+  close(options?: CloseOptions): Promise<boolean>;
+  /** A copy of the counts. */
+  readonly counters: Counters;
+  /** Why nothing arrives, such as `NO_ANSWER` or `NOT_YOUR_CLASS`; empty if all is well. */
+  readonly problem: string;
+}
+
+/** Starts to send one student's metrics. Returns at once, also without a network. */
+export function connect({ url, pass }: Options): App {
+  if (typeof url !== "string") throw new TypeError("GAIA: `url` must be the address of gaia web");
+  const outbox = new Outbox(url.replace(/\/+$/, ""), pass);
+  const buffer = new Buffer(outbox);
+  const followed = new WeakSet<H5PDispatcher>();
+  const record = (metricType: string, value: unknown = 1) => buffer.record(metricType, value);
+  return {
+    answer: (correct) => buffer.answer(correct),
+    correct: () => record("correct"),
+    error: () => record("error"),
+    hint: () => record("hint"),
+    help: () => record("help"),
+    record,
+    h5p(dispatcher) {
+      if (typeof dispatcher?.on !== "function") {
+        return outbox.warn("NO_H5P", "h5p() needs H5P.externalDispatcher; has H5P loaded?");
+      }
+      if (followed.has(dispatcher)) return;
+      followed.add(dispatcher);
+      dispatcher.on("xAPI", (event) => {
+        const metric = metricOf(event?.data?.statement);
+        if (metric) record(...metric);
+      });
+    },
+    flush: (timeoutMs = FLUSH_TIMEOUT_MS) => buffer.flush(timeoutMs),
+    close: ({ forget = false, timeoutMs = FLUSH_TIMEOUT_MS } = {}) =>
+      buffer.close(forget, timeoutMs),
+    get counters() {
+      return { ...outbox.counters };
+    },
+    get problem() {
+      return outbox.problem;
+    },
+  };
+}
+
+/** Metrics that are in no batch yet. */
+class Buffer {
+  /** A source of its own, because the tabs of a browser can't agree on sequences. */
+  private readonly sourceId = randomSourceId();
+  private sequence = 0;
+  private metrics: Metric[] = [];
+  private readonly omissions = new Map<string, Omission>();
+  private timer: ReturnType<typeof setTimeout> | undefined;
+  private closed = false;
+  /** Whether the page is being left. No timer runs after that. */
+  private gone = false;
+
+  private readonly listeners = Object.entries({
+    online: () => this.outbox.wake(),
+    pagehide: () => {
+      this.gone = true;
+      this.leave();
+    },
+    pageshow: () => {
+      this.gone = false;
+    },
+    // Tablets end a hidden page without `pagehide`.
+    visibilitychange: () => (document.hidden ? this.leave() : this.outbox.wake()),
+  });
+
+  constructor(private readonly outbox: Outbox) {
+    for (const [name, listener] of this.listeners) globalThis.addEventListener?.(name, listener);
+  }
+
+  answer(correct: unknown): boolean {
+    if (correct === true || correct === 1) return this.record("correct", 1);
+    if (correct === false || correct === 0) return this.record("error", 1);
+    // "false" would be right, and undefined wrong.
+    return this.reject("answer() takes true or false");
+  }
+
+  record(metricType: unknown, given: unknown): boolean {
+    if (metricType === "correct" && given === false) return this.answer(false);
+    const value = typeof given === "boolean" ? Number(given) : given;
+    if (typeof metricType !== "string" || !METRIC_TYPE.test(metricType)) {
+      return this.reject("a metric's type has 1 to 128 characters of A-Za-z0-9._:-");
+    }
+    if (typeof value !== "number" || !(Math.abs(value) <= MAX_VALUE)) {
+      return this.reject("a metric's value is a number from -9e9 to 9e9");
+    }
+    const { counters, stopped } = this.outbox;
+    counters.recorded++;
+    if (this.closed || stopped) {
+      counters.dropped++;
+      return false;
+    }
+    const hasRoom = counters.pending < MAX_PENDING;
+    if (hasRoom) {
+      counters.pending++;
+      this.metrics.push({ metricType, value, eventTimeMs: Date.now() });
+    } else {
+      counters.dropped++;
+      this.omit(metricType);
+    }
+    if (hasRoom && (URGENT.includes(metricType) || this.metrics.length >= BATCH_SIZE)) this.send();
+    else this.timer ??= setTimeout(() => this.send(), BATCH_AFTER_MS);
+    // The page's own listeners for `pagehide` may run after ours.
+    if (this.gone) queueMicrotask(() => this.leave());
+    return hasRoom;
+  }
+
+  flush(timeoutMs: number): Promise<boolean> {
+    this.send();
+    return this.outbox.drain(timeoutMs);
+  }
+
+  async close(forget: boolean, timeoutMs: number): Promise<boolean> {
+    this.closed = true;
+    const sent = await this.flush(timeoutMs);
+    for (const [name, listener] of this.listeners) globalThis.removeEventListener?.(name, listener);
+    await this.outbox.close(forget);
+    return sent;
+  }
+
+  private reject(message: string): false {
+    this.outbox.counters.recorded++;
+    this.outbox.counters.rejected++;
+    this.outbox.warn("INVALID_METRIC", message);
+    return false;
+  }
+
+  private omit(given: string): void {
+    const fits = this.omissions.has(given) || this.omissions.size < MAX_OMISSIONS - 1;
+    const metricType = fits ? given : "";
+    this.omissions.set(metricType, {
+      metricType,
+      count: (this.omissions.get(metricType)?.count ?? 0) + 1,
+      eventTimeMs: Date.now(),
+      reason: "OMISSION_REASON_BUFFER_FULL",
+    });
+  }
+
+  private seal(): void {
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    if (this.metrics.length === 0 && this.omissions.size === 0) return;
+    this.outbox.add({
+      sourceId: this.sourceId,
+      sequence: ++this.sequence,
+      madeAtMs: Date.now(),
+      metrics: this.metrics,
+      omissions: [...this.omissions.values()],
+    });
+    this.metrics = [];
+    this.omissions.clear();
+  }
+
+  private send(): void {
+    this.seal();
+    void this.outbox.send();
+  }
+
+  private leave(): void {
+    this.seal();
+    this.outbox.leave();
+  }
+}

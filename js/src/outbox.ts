@@ -1,0 +1,256 @@
+// Batches without an outcome: stores them, and sends them until the cluster has answered.
+
+import { type Batch, isExpired, keyOf } from "./batch.js";
+import { askForPass, type Pass, type PassSource, parsePass } from "./pass.js";
+import { Problem } from "./problem.js";
+import { type BatchResult, fitting, isFinal, publish } from "./publish.js";
+import { Store } from "./store.js";
+import { within } from "./wait.js";
+
+export const MAX_PENDING = 10_000;
+const FIRST_PAUSE_MS = 500;
+const MAX_PAUSE_MS = 10_000;
+const MAX_RETRY_AFTER_MS = 60_000;
+const CLEAR_TIMEOUT_MS = 5_000;
+
+/**
+ * What became of the metrics. At any moment:
+ * recorded + recovered = pending + acknowledged + late + rejected + sampled + dropped
+ */
+export interface Counters {
+  /** Recorded by this page. */
+  recorded: number;
+  /** Found in storage, from an earlier page or another tab. */
+  recovered: number;
+  /** Without an outcome yet. */
+  pending: number;
+  /** Counted in the student's window. */
+  acknowledged: number;
+  /** Counted in the history only, because their window had moved on. */
+  late: number;
+  /** Refused, for example because of an invalid type. */
+  rejected: number;
+  /** Left out by an overloaded peer. */
+  sampled: number;
+  /** Given up: the buffer was full or closed, or they waited for 55 minutes. */
+  dropped: number;
+}
+
+export class Outbox {
+  readonly counters: Counters = {
+    recorded: 0,
+    recovered: 0,
+    pending: 0,
+    acknowledged: 0,
+    late: 0,
+    rejected: 0,
+    sampled: 0,
+    dropped: 0,
+  };
+  problem = "";
+  stopped = false;
+
+  private queue = new Map<string, Batch>();
+  /** Batches in a keepalive request. */
+  private readonly leaving = new Set<Batch>();
+  private readonly waiters = new Set<() => void>();
+  private readonly warned = new Set<string>();
+  private pass: Pass | undefined;
+  /** Missing until the first pass says whose metrics these are. */
+  private store: Store | undefined;
+  private sending = false;
+  private pauseMs = 0;
+  private retry: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(
+    private readonly url: string,
+    private readonly passSource: PassSource,
+  ) {
+    const pass = parsePass(passSource);
+    if (pass) this.use(pass);
+    else void this.send();
+  }
+
+  /** Takes a batch whose metrics are counted as pending. */
+  add(batch: Batch): void {
+    this.queue.set(keyOf(batch), batch);
+    this.store?.put(batch);
+  }
+
+  /** Sends all batches, unless a call is under way or a retry is planned. */
+  async send(): Promise<void> {
+    if (this.sending || this.retry !== undefined || this.stopped) return;
+    this.sending = true;
+    try {
+      const pass = this.pass ?? this.use(await askForPass(this.passSource));
+      for (let batches = this.next(false); batches.length > 0; batches = this.next(false)) {
+        await this.call(pass, batches, false);
+      }
+      this.problem = this.stopped ? this.problem : "";
+      this.pauseMs = 0;
+    } catch (error) {
+      this.fail(error instanceof Problem ? error : new Problem("NO_ANSWER", String(error)));
+    } finally {
+      this.sending = false;
+    }
+  }
+
+  /** Tries again at once, also with what closed tabs have left. */
+  wake(): void {
+    clearTimeout(this.retry);
+    this.retry = undefined;
+    this.recover();
+    void this.send();
+  }
+
+  /** Saves and sends what it can before the page is closed or frozen. */
+  leave(): void {
+    this.store?.stash();
+    const batches = this.next(true);
+    if (!this.pass || batches.length === 0) return;
+    for (const batch of batches) this.leaving.add(batch);
+    // If the page lives on, `send` repeats what has failed and reports the problem.
+    void this.call(this.pass, batches, true)
+      .catch(() => {})
+      .then(() => {
+        for (const batch of batches) this.leaving.delete(batch);
+        return this.send();
+      });
+  }
+
+  /** Returns whether all batches that wait now get their outcome in time. */
+  async drain(timeoutMs: number): Promise<boolean> {
+    const keys = [...this.queue.keys()];
+    const isDone = () => !keys.some((key) => this.queue.has(key));
+    let check = () => {};
+    const ended = new Promise<void>((resolve) => {
+      check = () => (this.stopped || isDone()) && resolve();
+    });
+    this.waiters.add(check);
+    check();
+    await within(timeoutMs, ended);
+    this.waiters.delete(check);
+    return isDone();
+  }
+
+  /** Ends for good. What waits stays in storage, unless `forget` is set. */
+  async close(forget: boolean): Promise<void> {
+    this.stop();
+    if (forget) {
+      for (const batch of this.queue.values()) this.settle(batch);
+      if (this.store) await within(CLEAR_TIMEOUT_MS, this.store.clear());
+    }
+    this.store?.close();
+  }
+
+  /** Writes to the console, once for each reason. */
+  warn(reason: string, message: string): void {
+    if (!this.warned.has(reason)) console.warn(`GAIA: ${reason}: ${message}`);
+    this.warned.add(reason);
+  }
+
+  private stop(): void {
+    this.stopped = true;
+    clearTimeout(this.retry);
+    this.store?.stash();
+    this.notify();
+  }
+
+  private use(pass: Pass): Pass {
+    if (!this.store) {
+      this.store = new Store(pass.holder);
+      if (this.stopped) return pass;
+      for (const batch of this.queue.values()) this.store.put(batch);
+      this.recover();
+    } else if (pass.holder !== this.store.holder) {
+      this.stop();
+      throw new Problem("OTHER_STUDENT", "the new pass is for somebody else: connect again");
+    }
+    this.pass = pass;
+    return pass;
+  }
+
+  private recover(): void {
+    if (this.stopped) return;
+    void this.store?.read((found) => {
+      const batches = [...this.queue.values()];
+      for (const batch of found.sort(byAge)) {
+        if (this.stopped || this.counters.pending >= MAX_PENDING) break;
+        if (this.queue.has(keyOf(batch))) continue;
+        batches.push(batch);
+        this.counters.recovered += batch.metrics.length;
+        this.counters.pending += batch.metrics.length;
+      }
+      if (batches.length === this.queue.size) return;
+      this.queue = new Map(batches.sort(byAge).map((batch) => [keyOf(batch), batch]));
+      // Not at once: `use` may be about to set the pass.
+      queueMicrotask(() => this.send());
+    });
+  }
+
+  /** Returns the batches of the next call. */
+  private next(keepalive: boolean): Batch[] {
+    if (this.stopped) return [];
+    this.dropExpired();
+    const waiting = [...this.queue.values()];
+    return fitting(keepalive ? waiting.filter((b) => !this.leaving.has(b)) : waiting, keepalive);
+  }
+
+  private dropExpired(): void {
+    for (const batch of this.queue.values()) if (isExpired(batch)) this.settle(batch);
+    this.notify();
+  }
+
+  private async call(pass: Pass, batches: Batch[], keepalive: boolean): Promise<void> {
+    const results = await publish(this.url, pass.text, batches, keepalive);
+    for (const [place, batch] of batches.entries()) {
+      const result = results[place];
+      if (result && isFinal(result)) this.settle(batch, result);
+    }
+    const kept = results.find((result) => !isFinal(result));
+    if (!kept && !this.stopped) this.problem = "";
+    this.notify();
+    if (kept?.reason) throw new Problem(kept.reason, kept.message ?? "");
+  }
+
+  /** Counts the outcome of a batch, and forgets it. Without a result it is dropped. */
+  private settle(batch: Batch, result?: BatchResult): void {
+    // Two calls may have carried it.
+    if (!this.queue.delete(keyOf(batch))) return;
+    this.store?.remove(batch);
+    const { counters } = this;
+    const { acceptedCount = 0, lateCount = 0, sampledCount = 0 } = result ?? {};
+    const size = batch.metrics.length;
+    counters.pending -= size;
+    counters.acknowledged += acceptedCount;
+    counters.late += lateCount;
+    counters.sampled += sampledCount;
+    counters[result ? "rejected" : "dropped"] += size - acceptedCount - lateCount - sampledCount;
+    if (result?.reason) this.warn(result.reason, result.message ?? "");
+  }
+
+  private fail(problem: Problem): void {
+    this.problem = problem.reason;
+    this.warn(problem.reason, problem.message);
+    if (problem.needsPass) this.pass = undefined;
+    if (this.stopped) return;
+    this.dropExpired();
+    this.pauseMs = Math.min(this.pauseMs * 2 || FIRST_PAUSE_MS, MAX_PAUSE_MS);
+    // At random, so that a whole school does not come back in the same moment.
+    const waitMs = (this.pauseMs * (1 + Math.random())) / 2;
+    const retry = () => {
+      this.retry = undefined;
+      void this.send();
+    };
+    const askedMs = Math.min(problem.retryAfterMs, MAX_RETRY_AFTER_MS);
+    this.retry = setTimeout(retry, Math.max(waitMs, askedMs));
+  }
+
+  private notify(): void {
+    for (const check of this.waiters) check();
+  }
+}
+
+function byAge(one: Batch, other: Batch): number {
+  return one.madeAtMs - other.madeAtMs || one.sequence - other.sequence;
+}
