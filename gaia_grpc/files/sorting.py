@@ -40,7 +40,8 @@ class Sorted(Collection[Item], Generic[Item]):
 
     def __iter__(self) -> Iterator[Item]:
         self._newest.sort(key=self._key)
-        return heapq.merge(*map(_read, self._parts), self._newest, key=self._key)
+        # As a generator it keeps this object, and with it the files, until the loop ends.
+        yield from heapq.merge(*map(_read, self._parts), self._newest, key=self._key)
 
     def _write(self) -> IO[bytes]:
         self._newest.sort(key=self._key)

@@ -1,23 +1,38 @@
-"""Answers and hints in xAPI statements, as learning record stores export them (`xapi`)."""
+"""Answers and hints in xAPI statements, as learning record stores export them (`xapi`).
+
+xapi.py judges each statement alone. This file adds what only the whole export tells: which
+statements are repeated, voided or totals, and which accounts of several systems have one name.
+"""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator, Mapping
+import zlib
+from collections.abc import Iterator
 from itertools import islice
-from typing import Any
+from operator import attrgetter
+from typing import Any, NamedTuple
 
-from gaia_grpc.classroom.recordings.metric import RecordedMetric, checked_id, response_time
+from gaia_grpc.classroom.recordings import xapi
+from gaia_grpc.classroom.recordings.metric import RecordedMetric, checked_id
 from gaia_grpc.files.objects import read_objects
 from gaia_grpc.files.rows import CellError, RowCounts
+from gaia_grpc.files.sorting import Sorted
 from gaia_grpc.files.sources import Source
-from gaia_grpc.files.times import iso_to_ms
 
-_DURATION = re.compile(
-    r"P(?:(?P<days>\d+)D)?"
-    r"T(?:(?P<hours>[\d.]+)H)?(?:(?P<minutes>[\d.]+)M)?(?:(?P<seconds>[\d.]+)S)?"
-)
-_UNITS_S = {"days": 86_400, "hours": 3_600, "minutes": 60, "seconds": 1}
+VOIDED = "it is voided"
+IN_MEMORY = 50_000
+
+
+class _Read(NamedTuple):
+    """A statement that is an answer or a hint, if judged alone."""
+
+    number: int
+    statement_id: str
+    at_ms: int
+    actor: xapi.Actor
+    app_name: str
+    answer: xapi.Answer
+    repeated: bool = False
 
 
 class Statements:
@@ -27,73 +42,88 @@ class Statements:
         self._source = source
         self.counts = RowCounts(place="statement")
         self.notes: list[str] = []
+        self._voided: set[str] = set()
+        self._parents: set[str] = set()
+        self._home_pages: dict[str, set[str]] = {}
+        """By the name of an account."""
 
     def read(self, limit: int | None) -> Iterator[list[RecordedMetric]]:
+        untimed = 0
+        for read in _mark_repeats(self._read_all(limit)):
+            try:
+                self._check(read)
+            except CellError as error:
+                self.counts.skip(read.number, error.reason, error.text)
+                continue
+            untimed += read.answer.bad_duration
+            student_id = self._student_of(read.actor)
+            yield [
+                RecordedMetric(read.at_ms, student_id, read.app_name, *metric)
+                for metric in read.answer.metrics
+            ]
+        if untimed:
+            self.notes.append(f"durations that are not ISO 8601 give no response time: {untimed:,}")
+        if shared := sum(len(pages) > 1 for pages in self._home_pages.values()):
+            self.notes.append(
+                f"account names that several systems use get their home page in front: {shared:,}"
+            )
+
+    def _read_all(self, limit: int | None) -> Iterator[_Read]:
         for found in islice(read_objects(self._source, "statements"), limit):
             self.counts.read += 1
+            # Learning Locker puts each statement into an object of its own, and marks it there.
+            statement = found.get("statement", found)
+            if xapi.verb_of(statement) == "voided":
+                self._voided.add(xapi.text_at(statement, "object", "id").casefold())
             try:
-                # Learning Locker puts each statement into an object of its own.
-                yield list(_metrics(found.get("statement", found)))
+                if found.get("voided") is True:
+                    raise CellError(VOIDED)
+                read = _read(self.counts.read, statement)
             except CellError as error:
                 self.counts.skip(self.counts.read, error.reason, error.text)
+                continue
+            self._parents.update(read.answer.parents)
+            if read.actor.home_page:
+                self._home_pages.setdefault(read.actor.student_id, set()).add(read.actor.home_page)
+            yield read
+
+    def _check(self, read: _Read) -> None:
+        if read.repeated:
+            raise CellError("a statement before it has the same id")
+        if read.statement_id and read.statement_id in self._voided:
+            raise CellError(VOIDED)
+        read.answer.check_no_total(self._parents)
+
+    def _student_of(self, actor: xapi.Actor) -> str:
+        student_id, home_page = actor
+        if not home_page or len(self._home_pages[student_id]) == 1:
+            return student_id
+        try:
+            return checked_id(f"{home_page}:{student_id}", "the actor's id")
+        except CellError:  # too long, or with characters that no id has
+            return f"account-{zlib.crc32(ascii(actor).encode()):08x}"
 
 
-def _metrics(statement: Any) -> Iterator[RecordedMetric]:
-    verb = _text(statement, "verb", "id").rstrip("/").rpartition("/")[2].casefold()
-    if "hint" in verb:
-        metric_type = "hint"
-    elif verb == "answered":
-        metric_type = "correct" if _is_correct(statement) else "error"
-    else:
-        raise CellError("its verb is neither `answered` nor a hint", verb)
-    time = _text(statement, "timestamp") or _text(statement, "stored")
+def _read(number: int, statement: Any) -> _Read:
+    answer = xapi.read_answer(statement)
+    at_ms = xapi.read_time_ms(statement)
+    actor = xapi.read_actor(statement)
     try:
-        at_ms = iso_to_ms(time)
-    except ValueError:
-        raise CellError("timestamp is no time", time) from None
-    student_id = _student(statement)
-    try:
-        app_name = checked_id(_text(statement, "context", "platform"), "platform")
+        app_name = checked_id(xapi.text_at(statement, "context", "platform"), "platform")
     except CellError:
         app_name = "xapi"
-    yield RecordedMetric(at_ms, student_id, app_name, metric_type, 1.0)
-    if duration := _DURATION.fullmatch(_text(statement, "result", "duration")):
-        seconds = sum(float(duration[name] or 0) * unit for name, unit in _UNITS_S.items())
-        if seconds:
-            yield from response_time(at_ms, student_id, app_name, round(seconds * 1_000))
+    return _Read(number, xapi.text_at(statement, "id").casefold(), at_ms, actor, app_name, answer)
 
 
-def _is_correct(statement: Any) -> bool:
-    success = _part(statement, "result", "success")
-    if isinstance(success, bool):
-        return success
-    score = _part(statement, "result", "score", "scaled")
-    if isinstance(score, int | float):
-        return score >= 1
-    raise CellError("the answer has neither `success` nor a scaled score")
-
-
-def _student(statement: Any) -> str:
-    """Returns the identifier of the actor. Names are not unique."""
-    actor = _part(statement, "actor")
-    if _text(actor, "objectType") == "Group":
-        raise CellError("its actor is a group")
-    found = (
-        _text(actor, "mbox").removeprefix("mailto:")
-        or _text(actor, "account", "name")
-        or _text(actor, "mbox_sha1sum")
-        or _text(actor, "openid")
-    )
-    return checked_id(found, "the actor's id")
-
-
-def _part(value: Any, *names: str) -> Any:
-    """Returns a nested value, or None if there is none."""
-    for name in names:
-        value = value.get(name) if isinstance(value, Mapping) else None
-    return value
-
-
-def _text(value: Any, *names: str) -> str:
-    found = _part(value, *names)
-    return found.strip() if isinstance(found, str) else ""
+def _mark_repeats(reads: Iterator[_Read]) -> Sorted[_Read]:
+    """Returns all statements in their order. It sorts, since a set of ids would fill the memory."""
+    by_id: Sorted[_Read] = Sorted(attrgetter("statement_id"), IN_MEMORY)
+    for read in reads:
+        by_id.add(read)
+    marked: Sorted[_Read] = Sorted(attrgetter("number"), IN_MEMORY)
+    last_id = ""
+    for read in by_id:
+        repeated = last_id and read.statement_id == last_id
+        marked.add(read._replace(repeated=True) if repeated else read)
+        last_id = read.statement_id
+    return marked

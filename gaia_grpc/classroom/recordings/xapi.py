@@ -1,0 +1,230 @@
+"""What one xAPI statement means: its metrics, its student and its time.
+
+`gaia replay` and the door `/xapi/` both use this. A statement may be any JSON value; whatever is
+missing or has the wrong type counts as not given. docs/xapi.md has the rules as a table.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Container, Iterator, Mapping
+from decimal import Decimal
+from typing import Any, Final, NamedTuple
+
+from gaia_grpc.classroom.recordings.metric import MAX_RESPONSE_MS, checked_id
+from gaia_grpc.files.rows import CellError
+from gaia_grpc.files.times import iso_to_ms
+
+EVALUATED: Final = "https://w3id.org/xapi/acrossx/verbs/evaluated"
+"""Open edX's verb for a graded answer. Its `attempted` tells of the same answer."""
+H5P_SETS: Final = frozenset(
+    {
+        "BranchingScenario", "Column", "CoursePresentation", "GameMap", "InteractiveBook",
+        "InteractiveVideo", "QuestionSet", "SingleChoiceSet", "Summary",
+    }
+)  # fmt: skip
+"""Content types whose questions have statements of their own. Others, such as Arithmetic Quiz,
+report only their total, so it counts."""
+
+_H5P_LIBRARY = re.compile(r"h5p\.org/libraries/(?:H5P\.)?(\w*)")
+_H5P_CONTENT = "http://h5p.org/x-api/h5p-local-content-id"
+_AMOUNT = r"(\d{1,12}(?:[.,]\d{1,30})?)"
+_DURATION = re.compile(
+    "P(?=.)(?:{0}Y)?(?:{0}M)?(?:{0}W)?(?:{0}D)?(?:T(?:{0}H)?(?:{0}M)?(?:{0}S)?)?".format(_AMOUNT)  # noqa: UP032
+)
+_UNITS_S = (31_536_000, 2_592_000, 604_800, 86_400, 3_600, 60, 1)
+
+
+class Skipped(CellError):  # noqa: N818  # most statements are skipped, and rightly so
+    """A statement gives no metric. `outcome` is the word for that in `Gaia-Outcome`."""
+
+    def __init__(self, outcome: str, reason: str, text: str = "") -> None:
+        super().__init__(reason, text)
+        self.outcome = outcome
+
+
+class Answer(NamedTuple):
+    """An answer or a hint."""
+
+    metrics: tuple[tuple[str, float], ...]
+    """Types and values."""
+    parents: tuple[str, ...]
+    """The activities that its question is a part of."""
+    whole: str
+    """Its activity, if that is not said to be a question: it may be the parent of others."""
+    bad_duration: bool
+
+    def check_no_total(self, parents: Container[str]) -> None:
+        """Raises `Skipped` if it sums up other answers, which name it as one of their `parents`."""
+        if self.whole and self.whole in parents:
+            raise _total()
+
+
+class Actor(NamedTuple):
+    """A student. Names are not unique, so the id is the actor's identifier."""
+
+    student_id: str
+    home_page: str
+    """The system that an account belongs to; empty for identifiers that are unique everywhere."""
+
+
+def read_answer(statement: Any) -> Answer:
+    """Returns the metrics of a statement, or raises `Skipped`."""
+    verb = verb_of(statement)
+    evaluated = text_at(statement, "verb", "id") == EVALUATED
+    if "hint" in verb or (verb == "asked" and _is_hint(part_at(statement, "object"))):
+        return _answer(statement, ("hint", 1.0), (), "")
+    if verb != "answered" and not evaluated:
+        raise Skipped("no_answer", "its verb is neither `answered` nor a hint", verb)
+    kind = text_at(statement, "object", "definition", "interactionType")
+    if (
+        kind == "compound"
+        or (not kind and _h5p_library(statement) in H5P_SETS)
+        # Open edX's problem with several questions.
+        or (evaluated and kind == "other" and part_at(statement, "result", "response") is None)
+    ):
+        raise _total()
+    activity = text_at(statement, "object", "id")
+    parents = (text_at(parent, "id") for parent in _activities(statement, "parent"))
+    others = tuple(parent for parent in parents if parent != activity)
+    return _answer(
+        statement, _grade(part_at(statement, "result")), others, "" if kind else activity
+    )
+
+
+def read_actor(statement: Any) -> Actor:
+    """Returns the student of a statement, or raises `Skipped`."""
+    actor = part_at(statement, "actor")
+    if text_at(actor, "objectType") == "Group":
+        raise Skipped("no_student", "its actor is a group")
+    mailbox = text_at(actor, "mbox").removeprefix("mailto:")
+    account = "" if mailbox else _account_name(part_at(actor, "account", "name"))
+    found = mailbox or account or text_at(actor, "mbox_sha1sum") or text_at(actor, "openid")
+    try:
+        student_id = checked_id(found, "the actor's id")
+    except CellError as error:
+        raise Skipped("no_student", error.reason, error.text) from None
+    home_page = text_at(actor, "account", "homePage") if account else ""
+    return Actor(student_id, home_page.rpartition("://")[2].rstrip("/").casefold())
+
+
+def read_time_ms(statement: Any, *, default_ms: int | None = None) -> int:
+    """Returns the time of a statement, or the default if it has none. Else raises `Skipped`."""
+    time = text_at(statement, "timestamp") or text_at(statement, "stored")
+    if not time and default_ms is not None:
+        return default_ms
+    try:
+        return iso_to_ms(time)
+    except (ValueError, OverflowError):
+        raise Skipped("invalid", "timestamp is no time", time) from None
+
+
+def course_of(statement: Any) -> str:
+    """Returns the id that the statement's course has in its LMS; empty if it names none."""
+    for activity in (*_activities(statement, "parent"), *_activities(statement, "grouping")):
+        if text_at(activity, "definition", "type").endswith("/course"):
+            # Moodle has `course/view.php?id=2`, and Open edX `course/course-v1:Oak+Math+2026`.
+            address = text_at(activity, "id")
+            found = re.search(r"[?&]id=([^&#]+)", address)
+            return found[1] if found else address.rstrip("/").rpartition("/")[2]
+    return ""
+
+
+def verb_of(statement: Any) -> str:
+    """Returns the last word of the verb's id, in lower case."""
+    return text_at(statement, "verb", "id").rstrip("/").rpartition("/")[2].casefold()
+
+
+def part_at(value: Any, *names: str) -> Any:
+    """Returns a nested value, or None if there is none."""
+    for name in names:
+        value = value.get(name) if isinstance(value, Mapping) else None
+    return value
+
+
+def text_at(value: Any, *names: str) -> str:
+    """Returns a nested text without spaces around it; empty if there is none."""
+    found = part_at(value, *names)
+    return found.strip() if isinstance(found, str) else ""
+
+
+def _answer(
+    statement: Any, metric: tuple[str, float], parents: tuple[str, ...], whole: str
+) -> Answer:
+    """Adds the response time. H5P's duration is none: it runs on over all tries."""
+    duration = text_at(statement, "result", "duration")
+    if not duration or _is_from_h5p(statement):
+        return Answer((metric,), parents, whole, bad_duration=False)
+    found = _DURATION.fullmatch(duration)
+    amounts = found.groups("0") if found else ()
+    seconds = sum(
+        float(amount.replace(",", ".")) * unit
+        for amount, unit in zip(amounts, _UNITS_S, strict=False)
+    )
+    response_ms = round(seconds * 1_000)
+    timed = (("response_time", float(response_ms)),) if 0 < response_ms <= MAX_RESPONSE_MS else ()
+    return Answer((metric, *timed), parents, whole, bad_duration=found is None)
+
+
+def _grade(result: Any) -> tuple[str, float]:
+    least, most, raw, scaled = (
+        _number(part_at(result, "score", name)) for name in ("min", "max", "raw", "scaled")
+    )
+    least = least or 0.0
+    if most == 0 and least == 0:
+        raise Skipped("not_graded", "the answer is worth no points")
+    success = part_at(result, "success")
+    if isinstance(success, bool):
+        return ("correct" if success else "error", 1.0)
+    # Points come first: Moodle scales from -1 to 1, and most others from 0 to 1.
+    if raw is not None and most is not None and most > least:
+        scaled = _number((raw - least) / (most - least))
+    if scaled is None:
+        raise Skipped("not_graded", "the answer has neither `success` nor a scaled score")
+    if 0 < scaled < 1:
+        return ("accuracy", scaled)
+    return ("correct" if scaled >= 1 else "error", 1.0)
+
+
+def _number(value: Any) -> float | None:
+    if isinstance(value, bool) or not isinstance(value, int | float | Decimal):
+        return None
+    try:
+        return float(value) if math.isfinite(value) else None
+    except OverflowError:
+        return None
+
+
+def _account_name(value: Any) -> str:
+    """Returns the name of an account. Some senders write a user's number as a number."""
+    return str(value) if type(value) is int else text_at(value)
+
+
+def _is_hint(thing: Any) -> bool:
+    """Whether the object of `asked` is a hint. Open edX also says `asked` for the solution."""
+    kind = text_at(thing, "definition", "type")
+    return kind.endswith(("/supplemental-info", "/hint"))
+
+
+def _is_from_h5p(statement: Any) -> bool:
+    extensions = part_at(statement, "object", "definition", "extensions")
+    return part_at(extensions, _H5P_CONTENT) is not None or _h5p_library(statement) is not None
+
+
+def _h5p_library(statement: Any) -> str | None:
+    for category in _activities(statement, "category"):
+        if found := _H5P_LIBRARY.search(text_at(category, "id")):
+            return found[1]
+    return None
+
+
+def _activities(statement: Any, relation: str) -> Iterator[Any]:
+    """Yields the related activities. xAPI allows one instead of a list."""
+    found = part_at(statement, "context", "contextActivities", relation)
+    if found is not None:
+        yield from found if isinstance(found, list) else (found,)
+
+
+def _total() -> Skipped:
+    return Skipped("no_answer", "it is the total of other answers")
