@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 from typing import Annotated
 
@@ -44,7 +45,8 @@ def web(
         typer.Option(
             "--secret-file",
             metavar="FILE",
-            help="Link tokens; all web processes need the same. Made if it is missing.",
+            help="Link tokens and the key of passes, the same for all web processes. Made if "
+            "it is missing.",
         ),
     ] = Path(".gaia/web-tokens.json"),
     also: Also = "",
@@ -82,7 +84,8 @@ def web(
     from gaia_grpc.web.server import serve
 
     # With a credentials file the cluster is secure, and knows the token of each visitor itself.
-    tokens = None if find_credentials(None) else load_tokens(secret_file)
+    own = find_credentials(None)
+    tokens = None if own else load_tokens(secret_file)
 
     def announce(address: str) -> None:
         scheme = "https" if config.certificate else "http"
@@ -94,11 +97,32 @@ def web(
     if mismatch := run_async(tls_mismatch(dict.fromkeys(config.cluster))):
         raise StartupError(mismatch)
     configure_logs("warning", "text")
-    run_async(serve(config, tokens, announce))
+    pass_key = tokens.pass_key if tokens else _pass_key(secret_file, own.token if own else "")
+    run_async(serve(replace(config, pass_key=pass_key), tokens, announce))
+
+
+def _pass_key(secret_file: Path, own_token: str) -> str:
+    """Returns the key of the passes of a secure cluster, whose pages need no secret file."""
+    import secrets
+
+    import structlog
+
+    from gaia_grpc.web.access import PASS_KEY, derive, load_tokens
+
+    try:
+        return load_tokens(secret_file).pass_key
+    except (ConfigError, OSError) as error:
+        structlog.get_logger("gaia.web").warning(
+            "no_secret_file",
+            error=str(error),
+            meaning="passes work only at web processes with this token, and end when it changes",
+        )
+        return derive(own_token or secrets.token_urlsafe(), PASS_KEY)
 
 
 def has_extra() -> bool:
     """Returns whether the packages of the extra `web` are installed. Does not load them."""
     from importlib.util import find_spec
 
-    return all(find_spec(name) for name in ("starlette", "uvicorn", "websockets"))
+    names = ("connectrpc", "httptools", "starlette", "uvicorn", "websockets")
+    return all(find_spec(name) for name in names)

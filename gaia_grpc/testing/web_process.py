@@ -40,7 +40,7 @@ class PageTokens(NamedTuple):
 
 
 class WebProcess:
-    """The web pages of an open cluster, which need the extra `web`.
+    """The web pages and doors of a cluster, which need the extra `web`.
 
     with WebProcess(cluster.addresses) as web:
         async with web.alerts(classroom_id="5b") as alerts:
@@ -53,6 +53,7 @@ class WebProcess:
         secret_file: Path | None = None,
         port: int | None = None,
         also: Iterable[int] = (),
+        credentials: Path | None = None,
     ) -> None:
         """Starts the process and waits until it serves.
 
@@ -61,6 +62,7 @@ class WebProcess:
             secret_file: the file with the tokens, which several processes may share.
             port: by default a free one.
             also: ports of other web processes, where open pages go on if this one ends.
+            credentials: the process's own credentials file, for a secure cluster.
         """
         self._folder = tempfile.TemporaryDirectory(prefix="gaia-test-web-")
         self.address = f"127.0.0.1:{port or free_ports(1)[0]}"
@@ -69,6 +71,8 @@ class WebProcess:
         arguments = ["--cluster", ",".join(cluster), "--listen", self.address]
         arguments += ["--secret-file", str(self.secret_file)]
         arguments += ["--also", ",".join(f"http://127.0.0.1:{each}" for each in also)]
+        if credentials is not None:
+            arguments += ["--credentials", str(credentials)]
         self._log = Path(self._folder.name, "log")
         with self._log.open("wb") as log:
             self.process = subprocess.Popen(
@@ -96,6 +100,15 @@ class WebProcess:
         """The tokens that its visitors need."""
         found = json.loads(self.secret_file.read_text(encoding="utf-8"))
         return PageTokens(found["teacher"], found["operator"])
+
+    @property
+    def app_token(self) -> str:
+        """The token with which apps of an open cluster send metrics and get passes."""
+        return str(json.loads(self.secret_file.read_text(encoding="utf-8"))["app"])
+
+    def log(self) -> str:
+        """Returns all that it has printed so far."""
+        return self._read_log() if self._log.exists() else self.output
 
     def alerts(self, **subject: str) -> SocketAlerts:
         """Returns a subscription to alerts, like that of an open page.

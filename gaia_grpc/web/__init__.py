@@ -15,6 +15,8 @@
     feeds.py         subscriptions that sockets share
     topics/          one file for each topic
 
+    doors/           /api/, /passes, /xapi/ and /sdk/: how apps without gRPC get in
+
     static/          the pages. index.html is the same for all of them and holds no data
         main.js      chooses the page by the address
         socket.js    the socket's client: reconnects, goes on at its cursor, keeps actions

@@ -1,11 +1,13 @@
 """Turns a token into role, teacher and credential.
 
-A secure cluster knows each token itself. An open one knows no people, so there are two tokens, one
-for teachers and one for operators, in a file that all web processes share.
+A secure cluster knows each token itself. An open one knows no people, so there are three tokens,
+for teachers, operators and apps, in a file that all web processes share. It also has the key of the
+passes.
 """
 
 from __future__ import annotations
 
+import base64
 import hmac
 import json
 import os
@@ -23,6 +25,8 @@ from gaia_grpc.errors import ConfigError, UnauthenticatedError
 
 TEACHER = "teacher"
 OPERATOR = "operator"
+APP = "app"
+PASS_KEY = "pass_key"
 ROLES = (TEACHER, OPERATOR)
 MIN_TOKEN_LENGTH = 16
 TOKEN = re.compile(r"[\w-]{16,128}", re.ASCII)
@@ -77,20 +81,25 @@ def client_of(client: Client, token: str) -> Client:
 
 @dataclass(frozen=True, slots=True)
 class Tokens:
-    """The two tokens of an open cluster."""
+    """The content of a secret file: the tokens of an open cluster, and the key of the passes."""
 
     teacher: str
     operator: str
+    app: str = ""
+    pass_key: str = ""
+
+    def role_of(self, token: str) -> str:
+        """Returns whose token it is; empty if it is nobody's."""
+        given = token.encode()
+        known = {OPERATOR: self.operator, TEACHER: self.teacher, APP: self.app}
+        # Compares all, in a time that tells nothing about them.
+        fitting = [role for role, own in known.items() if hmac.compare_digest(given, own.encode())]
+        return fitting[0] if fitting and token else ""
 
     def identify(self, token: str) -> Visitor | None:
-        """Returns whose token it is; None if it is nobody's."""
-        given = token.encode()
-        # Compares both, in a time that tells nothing about them.
-        teacher = hmac.compare_digest(given, self.teacher.encode())
-        operator = hmac.compare_digest(given, self.operator.encode())
-        if operator:
-            return Visitor(OPERATOR)
-        return Visitor(TEACHER) if teacher else None
+        """Returns whose token it is; None if its owner has no page."""
+        role = self.role_of(token)
+        return Visitor(role) if role in ROLES else None
 
 
 def load_tokens(path: Path) -> Tokens:
@@ -107,16 +116,25 @@ def load_tokens(path: Path) -> Tokens:
     try:
         found = json.loads(path.read_text(encoding="utf-8"))
         tokens = [found[role] for role in ROLES]
+        # Older files have only these two. What follows from them is the same on every machine,
+        # and needs no write.
+        tokens += [found.get(name) or derive(":".join(tokens), name) for name in (APP, PASS_KEY)]
     except (ValueError, KeyError, TypeError):
         tokens = []
     if not all(isinstance(each, str) and len(each) >= MIN_TOKEN_LENGTH for each in tokens):
         tokens = []
-    if len(set(tokens)) != len(ROLES):
+    if not tokens or len(set(tokens)) != len(tokens):
         raise ConfigError(
             f"{path} holds no tokens for web pages: choose another --secret-file, "
             "or delete this one to get new tokens"
         )
     return Tokens(*tokens)
+
+
+def derive(secret: str, purpose: str) -> str:
+    """Returns another secret, which tells nothing about the first."""
+    digest = hmac.digest(secret.encode(), purpose.encode(), "sha256")
+    return base64.urlsafe_b64encode(digest[:24]).decode()
 
 
 def _create(path: Path) -> None:
@@ -129,7 +147,8 @@ def _create(path: Path) -> None:
     descriptor = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     try:
         with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-            json.dump({role: secrets.token_urlsafe(24) for role in ROLES}, file, indent=2)
+            names = (*ROLES, APP, PASS_KEY)
+            json.dump({name: secrets.token_urlsafe(24) for name in names}, file, indent=2)
         os.link(draft, path)
     finally:
         draft.unlink()

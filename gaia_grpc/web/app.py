@@ -17,8 +17,10 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
 from starlette.routing import Mount, Route, WebSocketRoute
 from starlette.staticfiles import StaticFiles
+from starlette.types import ASGIApp
 from starlette.websockets import WebSocket
 
+from gaia_grpc.web.doors.routes import Routes
 from gaia_grpc.web.site import Site
 from gaia_grpc.web.socket import serve_socket
 
@@ -36,8 +38,8 @@ mimetypes.add_type("text/javascript", ".js")
 mimetypes.add_type("text/javascript", ".mjs")
 
 
-def create_app(site: Site) -> Starlette:
-    """Returns the app. It sends no security headers: see `security_headers`."""
+def create_app(site: Site) -> ASGIApp:
+    """Returns the app: the pages with their security headers, and the doors with theirs."""
     page = (STATIC / "index.html").read_text(encoding="utf-8")
 
     async def show_page(request: Request) -> Response:
@@ -46,17 +48,18 @@ def create_app(site: Site) -> Starlette:
     async def open_socket(websocket: WebSocket) -> None:
         await serve_socket(site, websocket)
 
-    return Starlette(
+    pages = Starlette(
         routes=[
             *(Route(path, show_page) for path in PAGES),
             WebSocketRoute("/ws", open_socket),
             Mount("/static", StaticFiles(directory=STATIC)),
         ]
     )
+    return Routes(site.entrance, pages, security_headers(site.also))
 
 
 def security_headers(also: Sequence[str]) -> list[tuple[str, str]]:
-    """Returns the headers of all responses, errors included.
+    """Returns the headers of all responses of the pages, errors included.
 
     Args:
         also: origins of other web processes, which the page may connect to.

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
+import secrets
 import socket
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -38,6 +39,8 @@ class WebConfig:
     """Whether a proxy in front of the pages adds TLS."""
     cells: Sequence[str] = ()
     """Names of other cells that the pages show too."""
+    pass_key: str = field(default_factory=secrets.token_urlsafe, repr=False)
+    """Seals the passes."""
 
 
 def check_listen(text: str) -> str:

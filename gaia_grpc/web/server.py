@@ -13,7 +13,7 @@ import uvicorn
 from gaia_grpc.common.addresses import split_address
 from gaia_grpc.errors import StartupError
 from gaia_grpc.web.access import Tokens
-from gaia_grpc.web.app import create_app, security_headers
+from gaia_grpc.web.app import create_app
 from gaia_grpc.web.certificate import renewed_context
 from gaia_grpc.web.config import WebConfig, check_exposure
 from gaia_grpc.web.site import open_site
@@ -51,7 +51,6 @@ async def serve(config: WebConfig, tokens: Tokens | None, announce: Callable[[st
                     create_app(site),
                     ws="websockets-sansio",
                     ws_max_size=MAX_MESSAGE_BYTES,
-                    headers=security_headers(config.also),
                     server_header=False,
                     log_config=None,
                     access_log=False,

@@ -1,4 +1,4 @@
-"""What all sockets of one web process share: the cells and the tokens."""
+"""What all sockets of one web process share: the cells, the tokens and the entrance."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from gaia_grpc.web.access import Tokens, Visitor, ask_who
 from gaia_grpc.web.cells import Cells, open_cell
 from gaia_grpc.web.config import WebConfig, netloc
+from gaia_grpc.web.doors.entrance import Entrance
 from gaia_grpc.web.topics.cluster import ClusterFeed
 
 LEAVE_TIMEOUT_S = 2.0
@@ -19,13 +20,14 @@ CLUSTER_FEED = ("", "cluster")
 class Site:
     """One web process, while it runs."""
 
-    def __init__(self, cells: Cells, tokens: Tokens | None, also: Sequence[str]) -> None:
+    def __init__(self, cells: Cells, tokens: Tokens | None, config: WebConfig) -> None:
         """Without `tokens` the cluster is secure and says whose token it is."""
         self.cells = cells
         self._tokens = tokens
-        self.also = also
+        self.entrance = Entrance(cells.own.client.connection, tokens, config.pass_key)
+        self.also = config.also
         """Origins of other web processes, where a page can go on."""
-        self.closing = asyncio.Event()
+        self.closing = self.entrance.closing
         """Set when all sockets must end."""
         self.sockets = 0
         self._empty = asyncio.Event()
@@ -79,4 +81,4 @@ async def open_site(config: WebConfig, tokens: Tokens | None) -> AsyncIterator[S
         own.feeds.read(CLUSTER_FEED, lambda: ClusterFeed(own.client)),
         AsyncExitStack() as others,
     ):
-        yield Site(Cells(own, config.cells, others), tokens, config.also)
+        yield Site(Cells(own, config.cells, others), tokens, config)

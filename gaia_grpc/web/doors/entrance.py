@@ -1,0 +1,265 @@
+"""What all doors share: who calls, and publishing that caller's metrics.
+
+In a secure cluster each call has the caller's own token, so the cluster decides and audits. What is
+remembered here about a token only keeps strangers from having their bodies read. An open cluster
+knows no callers, so there the tokens of the secret file decide.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+import time
+from collections import OrderedDict
+from dataclasses import dataclass
+from typing import Any, Final
+
+from gaia.access.v1 import access_pb2
+from gaia.common.v1 import common_pb2
+from gaia.metrics.v1 import metrics_pb2
+
+from gaia_grpc.client.connection import CLIENT_KEY, SCHOOL_KEY, Connection
+from gaia_grpc.client.peer import Peer
+from gaia_grpc.common.credentials import HEADER
+from gaia_grpc.common.ids import check_plain_ids, check_school_id, is_plain_id
+from gaia_grpc.errors import (
+    GaiaError,
+    InvalidArgumentError,
+    PermissionDeniedError,
+    UnauthenticatedError,
+    UnavailableError,
+)
+from gaia_grpc.web.access import APP, OPERATOR, Tokens
+from gaia_grpc.web.doors import passes
+from gaia_grpc.web.doors.arrivals import COUNTED, DUPLICATE, UNKNOWN_APP, Arrivals
+from gaia_grpc.web.doors.exchange import Exchange
+from gaia_grpc.web.doors.holders import Holders
+from gaia_grpc.web.doors.passes import Pass, Seal
+
+CALL_TIMEOUT_S: Final = 10.0
+KEPT_CALLERS: Final = 20_000
+MAX_CREDENTIAL_CHARACTERS: Final = 4_096
+MAX_SOURCE_CHARACTERS: Final = 100
+"""Of a `source_id` under a pass; the holder takes the rest of the cluster's 128."""
+_OPEN_ROLES: Final = {OPERATOR: access_pb2.ROLE_OPERATOR, APP: access_pb2.ROLE_APP}
+_OUTCOMES: Final = {
+    metrics_pb2.BATCH_STATUS_ACCEPTED: COUNTED,
+    metrics_pb2.BATCH_STATUS_DUPLICATE: DUPLICATE,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Caller:
+    """Whoever sent a request."""
+
+    connection: Connection
+    """Calls with the caller's rights."""
+    token: str
+    only_metrics: bool = False
+    """Whether the door must refuse all other calls, since the cluster would not."""
+    user: str = ""
+    """The user name of Basic authentication."""
+    pass_: Pass | None = None
+
+    def __repr__(self) -> str:
+        return "Caller()"
+
+
+class Entrance:
+    """See the module."""
+
+    def __init__(self, connection: Connection, tokens: Tokens | None, pass_key: str) -> None:
+        """Without `tokens` the cluster is secure."""
+        self._connection = connection
+        self._tokens = tokens
+        self._callers: OrderedDict[tuple[str, str, str], Caller] = OrderedDict()
+        self._holders = Holders()
+        self.seal = Seal(pass_key)
+        self.arrivals = Arrivals()
+        self.closing = asyncio.Event()
+        """Set when the process stops, and all streams must end."""
+
+    # --- who calls
+
+    async def admit(self, exchange: Exchange, *, metrics: bool = False) -> Caller:
+        """Returns who sends a request, by a token or pass as Bearer or as password of Basic.
+
+        With `metrics` the request brings some, so its refusal is counted in `arrivals`.
+
+        Raises:
+            UnauthenticatedError: the credential is missing, unknown, changed or ended.
+            ResourceExhaustedError: the holder of the pass calls too often.
+        """
+        key = exchange.header(HEADER), exchange.header(SCHOOL_KEY), exchange.header(CLIENT_KEY)
+        caller = self._callers.get(key)
+        try:
+            if caller is None:
+                caller = self._callers[key] = await self._identify(*key)
+                if len(self._callers) > KEPT_CALLERS:
+                    self._callers.popitem(last=False)
+            if caller.pass_ is not None:
+                if time.time() >= caller.pass_.end_s:
+                    raise UnauthenticatedError("the pass has ended", reason="PASS_EXPIRED")
+                self._holders.count_call(caller.pass_.holder)
+        except GaiaError as error:
+            if metrics:
+                self.note_refusal(caller, error)
+            raise
+        return caller
+
+    async def read(self, exchange: Exchange, caller: Caller) -> bytes:
+        """Returns the body, which counts against the limit of a pass. See `Exchange.body`."""
+        body = await exchange.body()
+        if caller.pass_ is not None:
+            self._holders.count_body(caller.pass_.holder, len(body))
+        return body
+
+    async def _identify(self, authorization: str, school_id: str, client_id: str) -> Caller:
+        user, token = _credential(authorization)
+        found = self.seal.open(token) if token.startswith(passes.PREFIX) else None
+        if found is not None:
+            # A page chooses no header, so all passes of an app share one way to the peers.
+            token, school_id, client_id = found.token, found.school_id, ""
+        check_plain_ids(**{SCHOOL_KEY: school_id, CLIENT_KEY: client_id})
+        named = ((SCHOOL_KEY, school_id), (CLIENT_KEY, client_id))
+        connection = self._connection.with_metadata(tuple(each for each in named if each[1]))
+        if self._tokens is not None:
+            is_app = _open_principal(self._tokens, token).role == access_pb2.ROLE_APP
+            return Caller(connection, token, is_app or found is not None, user, found)
+        caller = Caller(connection.with_token(token), token, found is not None, user, found)
+        if found is None:
+            await self.principal(caller, common_pb2.CONSISTENCY_LOCAL)
+        return caller
+
+    async def principal(
+        self, caller: Caller, consistency: common_pb2.Consistency.ValueType
+    ) -> access_pb2.Principal:
+        """Returns whose token the caller has. Raises `UnauthenticatedError`, `UnavailableError`."""
+        if self._tokens is not None:
+            return _open_principal(self._tokens, caller.token)
+        request = access_pb2.GetPrincipalRequest(consistency=consistency)
+        try:
+            answer = await caller.connection.call(
+                lambda peer: peer.access.GetPrincipal, request, timeout=CALL_TIMEOUT_S
+            )
+        except UnavailableError as error:
+            # Its text has the peers' addresses, and the caller may be a stranger.
+            text = "no peer says whose token it is"
+            raise UnavailableError(text, reason=error.instance_reason) from None
+        return answer.principal
+
+    # --- metrics
+
+    async def publish(
+        self,
+        caller: Caller,
+        request: metrics_pb2.PublishMetricsRequest,
+        timeout_s: float = CALL_TIMEOUT_S,
+    ) -> metrics_pb2.PublishMetricsResponse:
+        """Publishes batches as the caller, and counts their outcomes in `arrivals`.
+
+        It changes the request: a pass fills in the ids, and each live `sent_at_ms` moves on by the
+        time that the batch waits here. Raises what `PublishMetrics` does, and `NOT_YOUR_PASS`.
+        """
+        batches = request.batches
+        try:
+            if caller.pass_ is not None:
+                self._bind(caller.pass_, batches)
+            answer: metrics_pb2.PublishMetricsResponse = await caller.connection.call(
+                _publish_metrics, request, timeout=timeout_s, before_attempt=_Waiting().add
+            )
+        except GaiaError as error:
+            if caller.pass_ is not None:
+                self.note_refusal(caller, error, len(batches))
+            else:
+                for batch in batches:
+                    self.arrivals.note(batch.app_name, error.instance_reason.lower())
+            raise
+        for batch, result in zip(batches, answer.results, strict=False):
+            outcome = _OUTCOMES.get(result.status) or result.reason.lower()
+            self.arrivals.note(batch.app_name, outcome)
+            if result.rejected and outcome == COUNTED:
+                self.arrivals.note(batch.app_name, result.rejected[0].reason.lower())
+            if caller.pass_ is not None:
+                result.source_id = result.source_id.partition(":")[2]
+        return answer
+
+    def note_refusal(self, caller: Caller | None, error: GaiaError, count: int = 1) -> None:
+        """Counts a refused request under the app of its pass, or its user name."""
+        app_name = UNKNOWN_APP
+        if caller is not None:
+            app_name = caller.user if caller.pass_ is None else caller.pass_.app_name
+        self.arrivals.note(app_name, error.instance_reason.lower(), max(count, 1))
+
+    def _bind(self, found: Pass, batches: Any) -> None:
+        """Makes the batches the holder's own. Else one child could spoil another's sequence."""
+        sources = []
+        for batch in batches:
+            for name in ("student_id", "classroom_id", "app_name"):
+                given, allowed = getattr(batch, name), getattr(found, name)
+                if given and given != allowed and check_school_id(name, given) != allowed:
+                    raise _not_yours(f"{name} is not that of the pass; leave it empty")
+                setattr(batch, name, allowed)
+            if batch.timeline_id:
+                raise _not_yours("a pass sends live metrics only, without a timeline")
+            if source_id := batch.source_id:
+                if len(source_id) > MAX_SOURCE_CHARACTERS or not is_plain_id(source_id):
+                    rule = f"[A-Za-z0-9._:-]{{1,{MAX_SOURCE_CHARACTERS}}}"
+                    raise InvalidArgumentError(f"with a pass, source_id must match {rule}")
+                sources.append(source_id)
+                batch.source_id = f"{found.holder}:{source_id}"
+        self._holders.count_sources(found.holder, sources)
+
+
+class _Waiting:
+    """Keeps the age of metrics right while their call waits for a peer."""
+
+    __slots__ = ("_since_s",)
+
+    def __init__(self) -> None:
+        self._since_s = time.monotonic()
+
+    def add(self, request: metrics_pb2.PublishMetricsRequest) -> None:
+        waited_ms = int((time.monotonic() - self._since_s) * 1000)
+        if waited_ms:
+            self._since_s += waited_ms / 1000
+            for batch in request.batches:
+                # A timeline's clock is its own, and the peer refuses what no clock shows.
+                if 0 < batch.sent_at_ms < 1 << 62 and not batch.timeline_id:
+                    batch.sent_at_ms += waited_ms
+
+
+def _publish_metrics(peer: Peer) -> Any:
+    return peer.metrics.PublishMetrics
+
+
+def _credential(authorization: str) -> tuple[str, str]:
+    """Returns the user name and the token or pass, which is never empty."""
+    scheme, _, token = authorization.partition(" ")
+    user, token = "", token.strip()
+    if scheme.lower() == "basic":
+        try:
+            user, _, token = base64.b64decode(token).decode().rpartition(":")
+        except ValueError:
+            token = ""
+    elif scheme.lower() != "bearer":
+        token = ""
+    plain = token.isascii() and token.isprintable()
+    if not token or not plain or len(authorization) > MAX_CREDENTIAL_CHARACTERS:
+        raise UnauthenticatedError(
+            "send a token or a pass: as 'Authorization: Bearer TOKEN', or as password of Basic"
+        )
+    return user, token
+
+
+def _open_principal(tokens: Tokens, token: str) -> access_pb2.Principal:
+    role = tokens.role_of(token)
+    if not role:
+        raise UnauthenticatedError("the token is not in the --secret-file of this web process")
+    if role not in _OPEN_ROLES:
+        raise PermissionDeniedError("the teachers' token opens only the pages", reason="ROLE")
+    return access_pb2.Principal(principal_id=role, role=_OPEN_ROLES[role])
+
+
+def _not_yours(message: str) -> PermissionDeniedError:
+    return PermissionDeniedError(message, reason="NOT_YOUR_PASS")

@@ -1,0 +1,187 @@
+"""One request at a door and its answer: the limits of a body, and errors as JSON."""
+
+from __future__ import annotations
+
+import asyncio
+import zlib
+from collections.abc import Iterable, Sequence
+from typing import Final
+from urllib.parse import quote
+
+from connectrpc.code import Code
+from starlette.types import Message, Receive, Scope, Send
+
+from gaia_grpc.errors import GaiaError, OverloadedError
+from gaia_grpc.web.doors.refusals import (
+    HttpError,
+    code_and_status,
+    error_headers,
+    error_json,
+    error_text,
+    too_large,
+)
+
+MAX_BODY_BYTES: Final = 4 << 20
+SMALL_BODY_BYTES: Final = 32 << 10
+"""A body up to this size always finds room, so that large ones can't shut out a class."""
+ROOM_BYTES: Final = 32 << 20
+"""For all larger bodies that are being read or answered."""
+BODY_TIMEOUT_S = 10.0
+SLOWEST_BYTES_PER_S: Final = 32 << 10
+"""Each byte that arrives lengthens the time for a body at this rate."""
+JSON: Final = "application/json"
+
+RawHeaders = Sequence[tuple[bytes, bytes]]
+
+
+def raw_headers(headers: Iterable[tuple[str, str]]) -> list[tuple[bytes, bytes]]:
+    """Returns headers in the form of ASGI."""
+    return [(name.lower().encode(), value.encode()) for name, value in headers]
+
+
+class Room:
+    """The memory that the large bodies of one process may still take."""
+
+    def __init__(self) -> None:
+        self.free_bytes = ROOM_BYTES
+
+
+class Exchange:
+    """One request. A door reads it and answers, or raises a `GaiaError`."""
+
+    __slots__ = (
+        "_headers", "_held_bytes", "_room", "_route_headers", "_send", "answered", "receive",
+        "scope",
+    )  # fmt: skip
+
+    def __init__(
+        self, scope: Scope, receive: Receive, send: Send, headers: RawHeaders, room: Room
+    ) -> None:
+        """`headers` go on every answer."""
+        self.scope = scope
+        self.receive = receive
+        self._send = send
+        self._route_headers = headers
+        self._room = room
+        self._held_bytes = 0
+        self._headers: dict[bytes, bytes] = dict(scope["headers"])
+        self.answered = False
+        """Whether the answer has begun."""
+
+    @property
+    def method(self) -> str:
+        return str(self.scope["method"])
+
+    @property
+    def path(self) -> str:
+        return str(self.scope["path"])
+
+    def header(self, name: str) -> str:
+        """Returns the header with this name in lower case; empty if there is none."""
+        return self._headers.get(name.encode(), b"").decode("latin-1")
+
+    def require_method(self, *methods: str) -> None:
+        """Raises `HttpError` if the request has another method."""
+        if self.scope["method"] not in methods:
+            allow = (b"allow", ", ".join(methods).encode())
+            self._route_headers = [*self._route_headers, allow]
+            raise HttpError(405, "METHOD", f"this address takes only {' and '.join(methods)}")
+
+    async def body(self, most_bytes: int = MAX_BODY_BYTES) -> bytes:
+        """Reads the whole body, and unpacks it if its Content-Encoding is gzip.
+
+        Raises:
+            HttpError: it is too large, too slow, or badly packed.
+            OverloadedError: too many large bodies are here already.
+        """
+        encoding = self._headers.get(b"content-encoding", b"identity").lower()
+        if encoding not in (b"identity", b"gzip", b""):
+            raise HttpError(415, "ENCODING", "Content-Encoding must be gzip or identity")
+        length = self._headers.get(b"content-length", b"")
+        if length.isdigit() and int(length) > most_bytes:
+            raise too_large(most_bytes)
+        data = await self._read(most_bytes)
+        return self.unpack(data, most_bytes) if encoding == b"gzip" and data else data
+
+    async def _read(self, most_bytes: int) -> bytes:
+        data = bytearray()
+        try:
+            async with asyncio.timeout(BODY_TIMEOUT_S) as limit:
+                while True:
+                    message = await self.receive()
+                    if message["type"] != "http.request":
+                        raise HttpError(400, "INCOMPLETE", "the body ends early", Code.CANCELED)
+                    data += message["body"]
+                    if len(data) > most_bytes:
+                        raise too_large(most_bytes)
+                    self._hold(len(data))
+                    if not message.get("more_body"):
+                        return bytes(data)
+                    earned_s = len(message["body"]) / SLOWEST_BYTES_PER_S
+                    limit.reschedule((limit.when() or 0) + earned_s)
+        except TimeoutError:
+            self._route_headers = [*self._route_headers, (b"connection", b"close")]
+            text = "the body arrives too slowly"
+            raise HttpError(408, "TOO_SLOW", text, Code.DEADLINE_EXCEEDED) from None
+
+    def unpack(self, data: bytes, most_bytes: int = MAX_BODY_BYTES) -> bytes:
+        """Returns the content of gzip data of this request; raises like `body`."""
+        reader = zlib.decompressobj(wbits=31)
+        try:
+            content = reader.decompress(data, most_bytes + 1)
+        except zlib.error as error:
+            raise HttpError(400, "BAD_GZIP", f"the body is no gzip: {error}") from None
+        if len(content) > most_bytes:
+            raise too_large(most_bytes)
+        if not reader.eof or reader.unused_data:
+            raise HttpError(400, "BAD_GZIP", "the body is not one whole gzip stream")
+        self._hold(len(content))
+        return content
+
+    def _hold(self, size_bytes: int) -> None:
+        """Takes room for a body of this size, until `release`."""
+        more = size_bytes - self._held_bytes
+        if size_bytes <= SMALL_BODY_BYTES or more <= 0:
+            return
+        if more > self._room.free_bytes:
+            raise OverloadedError("too many large requests at once", retry_after_ms=1_000)
+        self._room.free_bytes -= more
+        self._held_bytes = size_bytes
+
+    def release(self) -> None:
+        """Gives back the room of the body."""
+        self._room.free_bytes += self._held_bytes
+        self._held_bytes = 0
+
+    async def send(self, message: Message) -> None:
+        """Sends a message of ASGI, with the headers of the route."""
+        if message["type"] == "http.response.start":
+            self.answered = True
+            message["headers"] = [*message["headers"], *self._route_headers]
+        await self._send(message)
+
+    async def answer(
+        self,
+        status: int,
+        body: bytes = b"",
+        content_type: str = JSON,
+        headers: Iterable[tuple[str, str]] = (),
+    ) -> None:
+        """Sends the whole answer."""
+        own = raw_headers(headers)
+        if status not in (204, 304):
+            own.append((b"content-length", b"%d" % len(body)))
+        if body:
+            own.append((b"content-type", content_type.encode()))
+        await self.send({"type": "http.response.start", "status": status, "headers": own})
+        await self._send({"type": "http.response.body", "body": body})
+
+    async def refuse(self, error: GaiaError) -> None:
+        """Answers with an error."""
+        code, status = code_and_status(error)
+        headers = error_headers(error)
+        if self.header("content-type").startswith("application/grpc"):
+            # Clients of gRPC-Web read no body of JSON.
+            headers.append(("grpc-status", str(list(Code).index(code) + 1)))
+            headers.append(("grpc-message", quote(error_text(error))))
+        await self.answer(status, error_json(error), headers=headers)

@@ -1,0 +1,261 @@
+"""/api/: every public RPC, by Connect and gRPC-Web.
+
+The endpoints come from the descriptors, and `connectrpc` speaks the protocols. Before it sees a
+request, the caller is known and the body is read. A refusal up to then has an HTTP status in every
+protocol; a later one has the form of its protocol.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import importlib
+from collections.abc import AsyncIterator, Iterator
+from contextvars import ContextVar
+from functools import partial
+from typing import Any, Final
+
+import grpc
+from connectrpc.code import Code
+from connectrpc.compression.gzip import GzipCompression
+from connectrpc.errors import ConnectError
+from connectrpc.method import IdempotencyLevel, MethodInfo, StreamType
+from connectrpc.request import RequestContext
+from connectrpc.server import ConnectASGIApplication, Endpoint
+from google.protobuf.descriptor import MethodDescriptor
+from google.protobuf.message_factory import GetMessageClass
+from starlette.types import Message
+
+from gaia_grpc.client.connection import REQUEST_ID, Connection
+from gaia_grpc.client.peer import Peer
+from gaia_grpc.client.rpc_errors import to_gaia_error
+from gaia_grpc.errors import (
+    DrainingError,
+    GaiaError,
+    OutcomeUnknownError,
+    PermissionDeniedError,
+    UnavailableError,
+)
+from gaia_grpc.web.doors.codecs import BinaryCodec, JsonCodec
+from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, Caller, Entrance
+from gaia_grpc.web.doors.exchange import MAX_BODY_BYTES, Exchange
+from gaia_grpc.web.doors.refusals import CallError, HttpError, UnrepeatableError
+
+PREFIX: Final = "/api"
+PACKAGES: Final = (
+    "access", "alert", "batch", "classroom", "cluster", "lock", "metrics", "school", "session",
+    "task",
+)  # fmt: skip
+LEFT_OUT: Final = {
+    "/gaia.access.v1.AccessService/JoinPeer": "it is for machines that join, over gRPC",
+    "/gaia.metrics.v1.MetricsService/StreamMetrics": "use PublishMetrics",
+}
+PUBLISH: Final = "/gaia.metrics.v1.MetricsService/PublishMetrics"
+ANSWER_S: Final = 0.05
+"""Kept back from the caller's time, so that it learns why a call failed."""
+_GRPC_WEB: Final = tuple(f"application/grpc-web{end}" for end in ("", "+proto", "+json"))
+UNARY_TYPES: Final = ("application/json", "application/proto", *_GRPC_WEB)
+STREAM_TYPES: Final = ("application/connect+json", "application/connect+proto", *_GRPC_WEB)
+
+_CALL: Final[ContextVar[tuple[Caller, Exchange]]] = ContextVar("call")
+"""Takes the caller through the library to the endpoint."""
+
+
+def public_methods() -> Iterator[tuple[str, MethodDescriptor]]:
+    """Yields the path and the descriptor of each RPC that the gateway serves."""
+    for package in PACKAGES:
+        contract = importlib.import_module(f"gaia.{package}.v1.{package}_pb2").DESCRIPTOR
+        for service in contract.services_by_name.values():
+            for method in service.methods:
+                if (path := f"/{service.full_name}/{method.name}") not in LEFT_OUT:
+                    yield path, method
+
+
+class _Library(ConnectASGIApplication[None]):
+    @property
+    def path(self) -> str:
+        return PREFIX
+
+
+class _Gzip(GzipCompression):
+    """Unpacks the message in an envelope within the limits of its request."""
+
+    def decompress(
+        self, data: bytes | bytearray | memoryview, read_max_bytes: int | None = None
+    ) -> bytes:
+        try:
+            return _CALL.get()[1].unpack(bytes(data))
+        except GaiaError as error:
+            raise CallError(error) from None
+
+
+class _Reasons:
+    """An interceptor that puts the reason of each error into the headers."""
+
+    async def on_start(self, context: RequestContext[Any, Any]) -> None:
+        return
+
+    async def on_end(
+        self, token: None, context: RequestContext[Any, Any], error: Exception | None
+    ) -> None:
+        if not isinstance(error, ConnectError):
+            return
+        own = error.headers if isinstance(error, CallError) else [("gaia-reason", error.code.name)]
+        began = _CALL.get()[1].answered
+        (context.response_trailers if began else context.response_headers).update(own)
+
+
+class _Rpc:
+    """One RPC, as the gateway calls it at the peers."""
+
+    def __init__(self, entrance: Entrance, path: str, method: MethodDescriptor) -> None:
+        self._entrance = entrance
+        self._path = path
+        self._streams: bool = method.server_streaming
+        self.content_types = STREAM_TYPES if self._streams else UNARY_TYPES
+        self._info: MethodInfo[Any, Any] = MethodInfo(
+            name=method.name,
+            service_name=method.containing_service.full_name,
+            input=GetMessageClass(method.input_type),
+            output=GetMessageClass(method.output_type),
+            idempotency_level=IdempotencyLevel.UNKNOWN,
+            stream_type=StreamType.SERVER_STREAM if self._streams else StreamType.UNARY,
+        )
+
+    def endpoint(self) -> Any:
+        if self._streams:
+            return Endpoint.server_stream(self._info, self._stream)
+        return Endpoint.unary(self._info, self._unary)
+
+    def _stub(self, peer: Peer) -> Any:
+        """Returns the method on the bare channel, which never adds the token of this process."""
+        make = peer.channel.unary_stream if self._streams else peer.channel.unary_unary
+        return make(self._path, self._info.input.SerializeToString, self._info.output.FromString)
+
+    async def _unary(self, request: Any, context: RequestContext[Any, Any]) -> Any:
+        caller = _CALL.get()[0]
+        # A claim or a lock may wait on purpose.
+        wait_s = max(request.wait.ToNanoseconds() / 1e9, 0) if hasattr(request, "wait") else 0
+        timeout_s = CALL_TIMEOUT_S + wait_s
+        if (left_ms := context.timeout_ms) is not None:
+            timeout_s = round(max(left_ms / 1000 - ANSWER_S, left_ms / 2000, 0.001), 3)
+        named = getattr(request, REQUEST_ID, True) or getattr(request, "idempotency_key", "")
+        try:
+            if self._path == PUBLISH:
+                return await self._entrance.publish(caller, request, timeout_s)
+            each_s = caller.connection.attempt_timeout + wait_s
+            return await caller.connection.call(
+                self._stub, request, timeout=timeout_s, attempt_timeout=each_s
+            )
+        except GaiaError as error:
+            if isinstance(error, OutcomeUnknownError) and not named:
+                raise CallError(UnrepeatableError(error.message, metadata=error.metadata)) from None
+            raise CallError(error) from None
+
+    async def _stream(self, request: Any, context: RequestContext[Any, Any]) -> AsyncIterator[Any]:
+        try:
+            call, message = await self._open(_CALL.get()[0].connection, request)
+        except GaiaError as error:
+            raise CallError(error) from None
+        closing = asyncio.ensure_future(self._entrance.closing.wait())
+        closing.add_done_callback(lambda _: call.cancel())
+        try:
+            while message is not grpc.aio.EOF:
+                yield message
+                message = await call.read()
+        except grpc.aio.AioRpcError as error:
+            raise CallError(to_gaia_error(error)) from None
+        except asyncio.CancelledError:
+            # gRPC raises it for a cancelled call, too.
+            if not closing.done():
+                raise
+            raise CallError(DrainingError("the web server stops: call again")) from None
+        finally:
+            closing.cancel()
+
+    async def _open(self, connection: Connection, request: Any) -> tuple[Any, Any]:
+        """Returns a stream at the first peer that serves it, and its first message."""
+        peers = connection.peers
+        failure: GaiaError = UnavailableError("no peer answers")
+        for peer in (peers.preferred, *peers.after(peers.preferred.address)):
+            try:
+                await peers.require(peer)
+                # A read that is cancelled cancels its call.
+                call = self._stub(peer)(request, metadata=connection.metadata)
+                return call, await call.read()
+            except grpc.aio.AioRpcError as error:
+                failure = to_gaia_error(error)
+            except UnavailableError as error:
+                failure = error
+            if not isinstance(failure, UnavailableError | OutcomeUnknownError):
+                break
+        raise failure
+
+
+class Gateway:
+    """The door /api/."""
+
+    def __init__(self, entrance: Entrance) -> None:
+        self._entrance = entrance
+        self._rpcs = {
+            PREFIX + path: _Rpc(entrance, path, method) for path, method in public_methods()
+        }
+        self._library = _Library(
+            service=None,
+            endpoints=lambda _: {path: rpc.endpoint() for path, rpc in self._rpcs.items()},
+            interceptors=[_Reasons()],
+            read_max_bytes=MAX_BODY_BYTES,
+            compressions=[_Gzip(level=1)],
+            codecs=[BinaryCodec(), JsonCodec()],
+        )
+
+    async def __call__(self, exchange: Exchange) -> None:
+        path = exchange.path
+        rpc = self._rpcs.get(path)
+        if rpc is None:
+            why = LEFT_OUT.get(path.removeprefix(PREFIX), "the form is /api/PACKAGE.Service/Method")
+            raise HttpError(404, "NO_METHOD", f"no such RPC here: {why}", Code.UNIMPLEMENTED)
+        exchange.require_method("POST")
+        metrics = path == PREFIX + PUBLISH
+        caller = await self._entrance.admit(exchange, metrics=metrics)
+        if caller.only_metrics and not metrics:
+            who = "the apps' token" if caller.pass_ is None else "a pass"
+            raise PermissionDeniedError(f"{who} may only call PublishMetrics", reason="ROLE")
+        content_type = exchange.header("content-type").partition(";")[0].strip().lower()
+        if content_type not in rpc.content_types:
+            text = f"Content-Type must be one of {', '.join(rpc.content_types)}"
+            raise HttpError(415, "CONTENT_TYPE", text)
+        body = await self._entrance.read(exchange, caller)
+        await self._hand_over(exchange, caller, content_type, body)
+
+    async def _hand_over(
+        self, exchange: Exchange, caller: Caller, content_type: str, body: bytes
+    ) -> None:
+        """Lets the library answer. It gets the body unpacked, and only the headers for it."""
+        headers = [(b"content-type", content_type.encode())]
+        headers += [
+            (name, value)
+            for name, value in exchange.scope["headers"]
+            if name.startswith((b"connect-", b"grpc-", b"accept-encoding")) and value.isascii()
+        ]
+        unread: list[Message] = [{"type": "http.request", "body": body}]
+        _CALL.set((caller, exchange))
+        library: Any = self._library
+        await library(
+            {**exchange.scope, "headers": headers},
+            partial(_receive, unread, exchange),
+            partial(_send, exchange),
+        )
+
+
+async def _receive(unread: list[Message], exchange: Exchange) -> Message:
+    return unread.pop() if unread else await exchange.receive()
+
+
+async def _send(exchange: Exchange, message: Message) -> None:
+    if message["type"] == "http.response.start":
+        headers = message["headers"]
+        if message["status"] != 200 and all(name != b"gaia-reason" for name, _ in headers):
+            headers.append((b"gaia-reason", b"BAD_HEADER"))  # refused before any interceptor
+        # A stream must not keep the room of its request.
+        exchange.release()
+    await exchange.send(message)

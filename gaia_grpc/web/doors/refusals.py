@@ -1,0 +1,129 @@
+"""Code, HTTP status and `google.rpc` details of each error, as the peers give them over gRPC."""
+
+from __future__ import annotations
+
+import base64
+import json
+import math
+from collections.abc import Mapping
+from typing import Final
+
+from connectrpc.code import Code
+from connectrpc.errors import ConnectError
+from google.protobuf.json_format import MessageToDict
+from google.protobuf.message import Message
+from google.rpc import error_details_pb2
+from protobuf.wkt import Any
+
+from gaia_grpc import errors
+from gaia_grpc.errors import DOMAIN, GaiaError
+
+MAX_MESSAGE_CHARACTERS: Final = 1_000
+"""A parser's message may quote the request."""
+
+
+class HttpError(errors.InvalidArgumentError):
+    """The request is wrong as HTTP, and has a status of its own."""
+
+    def __init__(
+        self, status: int, reason: str, message: str, code: Code = Code.INVALID_ARGUMENT
+    ) -> None:
+        super().__init__(message, reason=reason)
+        self.status = status
+        self.code = code
+
+
+class UnrepeatableError(errors.OutcomeUnknownError):
+    """A change without a request_id may have been applied, so no client may repeat it blindly."""
+
+
+_ROWS: Final[Mapping[type, tuple[Code, int]]] = {
+    errors.InvalidArgumentError: (Code.INVALID_ARGUMENT, 400),
+    errors.FailedPreconditionError: (Code.FAILED_PRECONDITION, 400),
+    errors.OutOfRangeError: (Code.OUT_OF_RANGE, 400),
+    errors.UnauthenticatedError: (Code.UNAUTHENTICATED, 401),
+    errors.PermissionDeniedError: (Code.PERMISSION_DENIED, 403),
+    errors.NotFoundError: (Code.NOT_FOUND, 404),
+    errors.AlreadyExistsError: (Code.ALREADY_EXISTS, 409),
+    errors.ResourceExhaustedError: (Code.RESOURCE_EXHAUSTED, 429),
+    errors.OverloadedError: (Code.RESOURCE_EXHAUSTED, 429),
+    UnrepeatableError: (Code.UNKNOWN, 500),
+    errors.UnimplementedError: (Code.UNIMPLEMENTED, 501),
+    errors.NotLeaderError: (Code.UNAVAILABLE, 503),
+    errors.UnavailableError: (Code.UNAVAILABLE, 503),
+    errors.OutcomeUnknownError: (Code.UNAVAILABLE, 503),
+    GaiaError: (Code.INTERNAL, 500),
+}
+
+
+def too_large(most_bytes: int) -> HttpError:
+    """Returns the error for a long body. It is no 429, which clients would repeat for ever."""
+    text = f"the body may have at most {most_bytes:,} bytes, also when it is unpacked"
+    return HttpError(413, "TOO_LARGE", text, Code.RESOURCE_EXHAUSTED)
+
+
+def code_and_status(error: GaiaError) -> tuple[Code, int]:
+    """Returns the error's code in Connect, and its HTTP status."""
+    if isinstance(error, HttpError):
+        return error.code, error.status
+    return next(_ROWS[kind] for kind in type(error).__mro__ if kind in _ROWS)
+
+
+def error_headers(error: GaiaError) -> list[tuple[str, str]]:
+    """Returns the reason and the time to wait as headers, for clients that read no details."""
+    headers = [("gaia-reason", error.instance_reason)]
+    if error.retry_after_ms:
+        headers.append(("retry-after", str(math.ceil(error.retry_after_ms / 1000))))
+    return headers
+
+
+def error_text(error: GaiaError) -> str:
+    """Returns the message, short and without the lone surrogates that JSON lets in."""
+    return error.message[:MAX_MESSAGE_CHARACTERS].encode(errors="replace").decode()
+
+
+def error_json(error: GaiaError) -> bytes:
+    """Returns the body of an error in Connect's form, which all doors use."""
+    details = [
+        {
+            "type": detail.DESCRIPTOR.full_name,
+            "value": base64.b64encode(detail.SerializeToString()).decode().rstrip("="),
+            "debug": MessageToDict(detail),
+        }
+        for detail in _details(error)
+    ]
+    code = code_and_status(error)[0].value
+    return json.dumps({"code": code, "message": error_text(error), "details": details}).encode()
+
+
+class CallError(ConnectError):
+    """An error in the form that `connectrpc` sends."""
+
+    def __init__(self, error: GaiaError) -> None:
+        # The library has a protobuf runtime of its own, and takes details only in its `Any`.
+        details = [
+            Any(
+                type_url=f"type.googleapis.com/{detail.DESCRIPTOR.full_name}",
+                value=detail.SerializeToString(),
+            )
+            for detail in _details(error)
+        ]
+        super().__init__(code_and_status(error)[0], error_text(error), details)
+        self.headers = error_headers(error)
+
+
+def _details(error: GaiaError) -> list[Message]:
+    info = error_details_pb2.ErrorInfo(
+        reason=error.instance_reason, domain=DOMAIN, metadata=error.metadata
+    )
+    details: list[Message] = [info]
+    if isinstance(error, errors.InvalidArgumentError) and error.violations:
+        bad = error_details_pb2.BadRequest()
+        for each in error.violations:
+            bad.field_violations.add(field=each.field, description=each.description)
+        details.append(bad)
+    if error.retry_after_ms:
+        retry = error_details_pb2.RetryInfo()
+        retry.retry_delay.FromMilliseconds(error.retry_after_ms)
+        details.append(retry)
+    return details

@@ -1,0 +1,108 @@
+"""Which path leads to which door, and the headers that its answers have.
+
+Any site may call the doors with CORS: they take no cookie, so a page gets only what the credential
+that it sends itself allows. No door redirects, since a preflight may not.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Awaitable, Callable, Sequence
+from typing import Final
+
+import structlog
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
+
+from gaia_grpc.errors import GaiaError
+from gaia_grpc.web.doors.entrance import Entrance
+from gaia_grpc.web.doors.exchange import Exchange, Room, raw_headers
+from gaia_grpc.web.doors.gateway import Gateway
+from gaia_grpc.web.doors.issuing import PassDoor
+from gaia_grpc.web.doors.script import ScriptDoor
+
+PREFLIGHT_LIFETIME_S: Final = 7_200
+PRIVATE: Final = (("X-Content-Type-Options", "nosniff"),)
+SHARED: Final = (
+    *PRIVATE,
+    ("Access-Control-Allow-Origin", "*"),
+    # Without cookies `*` means all, Gaia-Reason and Retry-After among them.
+    ("Access-Control-Expose-Headers", "*"),
+)
+_HEADER_NAMES: Final = re.compile(r"[\w, -]*", re.ASCII)
+
+Door = Callable[[Exchange], Awaitable[None]]
+
+log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
+
+
+class Route:
+    """A door, which takes its path and all below it."""
+
+    def __init__(self, door: Door, headers: Sequence[tuple[str, str]]) -> None:
+        self.door = door
+        self.headers = raw_headers(headers)
+        self.shared = SHARED[-1] in headers
+
+
+class Routes:
+    """The ASGI app of a web process: the doors, and the pages for all other paths."""
+
+    def __init__(
+        self, entrance: Entrance, pages: ASGIApp, page_headers: Sequence[tuple[str, str]]
+    ) -> None:
+        self._pages = pages
+        self._page_headers = raw_headers(page_headers)
+        self._room = Room()
+        self._routes = {
+            "api": Route(Gateway(entrance), SHARED),
+            "passes": Route(PassDoor(entrance), (*PRIVATE, ("Cache-Control", "no-store"))),
+            "sdk": Route(ScriptDoor(), (*SHARED, ("Cross-Origin-Resource-Policy", "cross-origin"))),
+        }
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        route = self._routes.get(scope["path"][1:].partition("/")[0])
+        if route is None or scope["type"] != "http":
+            await self._show_page(scope, receive, send)
+            return
+        exchange = Exchange(scope, receive, send, route.headers, self._room)
+        try:
+            if route.shared and scope["method"] == "OPTIONS":
+                await _allow(exchange)
+            else:
+                await route.door(exchange)
+        except GaiaError as error:
+            await exchange.refuse(error)
+        except Exception as error:
+            _log_bug(error)
+            if not exchange.answered:
+                await exchange.refuse(GaiaError("the web server has a bug; its log says where"))
+        finally:
+            exchange.release()
+
+    async def _show_page(self, scope: Scope, receive: Receive, send: Send) -> None:
+        async def send_with_headers(message: Message) -> None:
+            if message["type"] == "http.response.start":
+                message["headers"] = [*message["headers"], *self._page_headers]
+            await send(message)
+
+        await self._pages(scope, receive, send_with_headers)
+
+
+async def _allow(exchange: Exchange) -> None:
+    """Answers a preflight. It repeats the headers asked for, since `*` leaves out Authorization."""
+    asked = exchange.header("access-control-request-headers")
+    headers = [
+        ("Access-Control-Allow-Methods", "GET, POST, PUT, DELETE"),
+        ("Access-Control-Allow-Headers", asked if _HEADER_NAMES.fullmatch(asked) else ""),
+        ("Access-Control-Max-Age", str(PREFLIGHT_LIFETIME_S)),
+        ("Vary", "Access-Control-Request-Headers"),
+    ]
+    await exchange.answer(204, headers=headers)
+
+
+def _log_bug(error: Exception) -> None:
+    """Logs the kind and place of an error. Its text may quote the request, so it stays out."""
+    from traceback import extract_tb
+
+    places = [f"{frame.filename}:{frame.lineno}" for frame in extract_tb(error.__traceback__)]
+    log.error("door_failed", error=type(error).__name__, places=places)
