@@ -91,6 +91,8 @@ class Queue:
     async def ClaimTasks(
         self, request: task_pb2.ClaimTasksRequest, context: Context
     ) -> task_pb2.ClaimTasksResponse:
+        if self.session_failed:
+            await refuse(context, grpc.StatusCode.FAILED_PRECONDITION, "SESSION_FAILED")
         while not self.waiting:
             await self.change.wait()
         response = task_pb2.ClaimTasksResponse()
