@@ -25,10 +25,12 @@ from gaia_grpc.errors import (
 )
 from gaia_grpc.web.access import OPERATOR, Visitor, client_of
 from gaia_grpc.web.actions import act
+from gaia_grpc.web.doors.arrivals import Arrivals
 from gaia_grpc.web.feeds import Feed
 from gaia_grpc.web.messages import Request, error_message, parse_request, to_text
 from gaia_grpc.web.site import Site
 from gaia_grpc.web.topics.alerts import AlertSubscription
+from gaia_grpc.web.topics.arrivals import ArrivalsFeed
 from gaia_grpc.web.topics.classroom import ClassroomFeed
 from gaia_grpc.web.topics.classrooms import ClassroomsFeed
 from gaia_grpc.web.topics.cluster import ClusterFeed
@@ -89,6 +91,7 @@ OPERATOR_FEEDS: Mapping[str, tuple[Sequence[str], FeedMaker]] = {
     ),
 }
 """Without data of students: the process reads them by itself, once for all operators."""
+TOPICS = ("alerts", *TEACHER_FEEDS, *OPERATOR_FEEDS, "arrivals")
 REQUIRED = ("classroom_id",)
 
 
@@ -290,13 +293,15 @@ class _Conversation:
         topic = request.text("topic", required=True)
         if topic == "alerts":
             return AlertSubscription(self._client, cell.pulse, request, send, HEARTBEAT_S).run
-        found = TEACHER_FEEDS.get(topic) or OPERATOR_FEEDS.get(topic)
-        if found is None:
-            known = ", ".join(["alerts", *TEACHER_FEEDS, *OPERATOR_FEEDS])
-            raise InvalidArgumentError(f"topic must be one of {known}")
-        if topic in OPERATOR_FEEDS and visitor.role != OPERATOR:
+        if topic not in TOPICS:
+            raise InvalidArgumentError(f"topic must be one of {', '.join(TOPICS)}")
+        if topic not in TEACHER_FEEDS and visitor.role != OPERATOR:
             raise PermissionDeniedError(f"only operators see {topic}; use the operators' link")
-        fields, make = found
+        if topic == "arrivals":
+            # The doors lead only to the process's own cell.
+            arrivals = self._site.entrance.arrivals if cell is self._site.cells.own else Arrivals()
+            return partial(self._follow, ("", topic), lambda: ArrivalsFeed(arrivals), send)
+        fields, make = TEACHER_FEEDS.get(topic) or OPERATOR_FEEDS[topic]
         subject = [request.text(field, required=field in REQUIRED) for field in fields]
         if topic in OPERATOR_FEEDS:
             client, credential = cell.client, ""

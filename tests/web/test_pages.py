@@ -112,8 +112,9 @@ async def test_a_wrong_message_is_answered_and_the_socket_stays(web: WebProcess)
 
 async def test_only_operators_see_and_change_the_cluster(web: WebProcess) -> None:
     async with open_socket(web) as socket:
-        await socket.send(type="subscribe", id="1", topic="cluster")
-        assert (await socket.receive("error"))["code"] == "PERMISSION_DENIED"
+        for topic in ("cluster", "arrivals"):
+            await socket.send(type="subscribe", id="1", topic=topic)
+            assert (await socket.receive("error"))["code"] == "PERMISSION_DENIED"
         await socket.send(type="act", id="2", do="transfer")
         assert (await socket.receive("error"))["code"] == "PERMISSION_DENIED"
     async with open_socket(web, web.tokens.operator) as socket:

@@ -13,4 +13,6 @@ gateway.py     /api/: every public RPC, by Connect and gRPC-Web
 codecs.py      its messages as JSON and binary
 issuing.py     /passes
 script.py      /sdk/v1/: the files of the JavaScript SDK
+xapi.py        /xapi/: the requests of xAPI
+statements.py  its statements as batches of metrics
 """

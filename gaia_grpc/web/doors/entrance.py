@@ -249,7 +249,8 @@ def _credential(authorization: str) -> tuple[str, str]:
         raise UnauthenticatedError(
             "send a token or a pass: as 'Authorization: Bearer TOKEN', or as password of Basic"
         )
-    return user, token
+    # A user name is shown as the name of an app, and some put the token into both fields.
+    return "" if user == token else user, token
 
 
 def _open_principal(tokens: Tokens, token: str) -> access_pb2.Principal:

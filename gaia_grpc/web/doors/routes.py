@@ -19,6 +19,7 @@ from gaia_grpc.web.doors.exchange import Exchange, Room, raw_headers
 from gaia_grpc.web.doors.gateway import Gateway
 from gaia_grpc.web.doors.issuing import PassDoor
 from gaia_grpc.web.doors.script import ScriptDoor
+from gaia_grpc.web.doors.xapi import XAPI_HEADERS, XapiDoor
 
 PREFLIGHT_LIFETIME_S: Final = 7_200
 PRIVATE: Final = (("X-Content-Type-Options", "nosniff"),)
@@ -57,6 +58,7 @@ class Routes:
             "api": Route(Gateway(entrance), SHARED),
             "passes": Route(PassDoor(entrance), (*PRIVATE, ("Cache-Control", "no-store"))),
             "sdk": Route(ScriptDoor(), (*SHARED, ("Cross-Origin-Resource-Policy", "cross-origin"))),
+            "xapi": Route(XapiDoor(entrance), (*SHARED, *XAPI_HEADERS)),
         }
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:

@@ -1,6 +1,7 @@
 """What a socket can subscribe to, a topic a file.
 
     alerts.py        events of alerts, each once and in order
+    arrivals.py      what apps sent to the doors of this process
     classroom.py     the students of one class
     classrooms.py    the classes, and whether they have a lesson now
     cluster.py       the peers, the queue, and hour.py: figures and events of the last hour

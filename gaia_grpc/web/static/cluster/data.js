@@ -6,9 +6,10 @@ const HOUR_MS = 3600000;
 
 export const cluster = signal(null); // { peers, queue, hour, events }; null until it is known
 export const sessions = signal(new Map()); // id -> session
+export const arrivals = signal({ apps: new Map(), sinceMs: 0 }); // name -> what the app sent to the doors
 export const now = signal(0); // the cluster's time in milliseconds, for ages
 
-// Follows peers, queue and sessions. Returns a function that ends it.
+// Follows peers, queue, sessions and apps. Returns a function that ends it.
 export function followCluster(socket) {
   const ends = [
     socket.subscribe({ topic: "cluster" }, (message) => {
@@ -25,6 +26,10 @@ export function followCluster(socket) {
     }),
     socket.subscribe({ topic: "sessions" }, (message) => {
       sessions.value = merge(sessions.value, message, message.sessions, (each) => each.sessionId);
+    }),
+    socket.subscribe({ topic: "arrivals" }, (message) => {
+      const { apps, sinceMs } = arrivals.value;
+      arrivals.value = { apps: merge(apps, message, message.apps, (each) => each.app_name), sinceMs: message.since_ms ?? sinceMs };
     }),
   ];
   const timer = setInterval(() => (now.value = socket.now()), 1000);

@@ -3,6 +3,7 @@ import { useEffect } from "preact/hooks";
 import { inCell } from "../cell.js";
 import { html } from "../html.js";
 import { cluster as words, common, exactTimeOf, timeOf } from "../words.js";
+import { Apps } from "./apps.js";
 import { cluster, followCluster, now, sessions } from "./data.js";
 import { LastHour } from "./hour.js";
 import { Peers } from "./peers.js";
@@ -43,6 +44,7 @@ function Overview({ socket, peers }) {
     <${Verdict} peers=${peers} failed=${Number(queue.failed ?? 0)} late=${needCare(sessions.value)} />
     <div>
       <${LastHour} hour=${hour} events=${events} hasLeader=${!peers.areReplicas} />
+      <${Apps} />
       <${Tasks} socket=${socket} types=${queue.types ?? []} />
     </div>
     <div>

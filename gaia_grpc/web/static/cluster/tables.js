@@ -1,8 +1,9 @@
-// The long tables: /cluster/tasks, /cluster/sessions and /cluster/settings.
+// The long tables: /cluster/apps, /cluster/tasks, /cluster/sessions and /cluster/settings.
 import { signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { html } from "../html.js";
 import { cluster as words } from "../words.js";
+import { AppTable } from "./apps.js";
 import { ageOf, cluster, followList, sessions } from "./data.js";
 import { Sessions } from "./sessions.js";
 
@@ -74,4 +75,4 @@ function SettingTable({ socket }) {
   </section>`;
 }
 
-export const TABLES = { tasks: TaskTable, sessions: SessionTable, settings: SettingTable };
+export const TABLES = { apps: AppTable, tasks: TaskTable, sessions: SessionTable, settings: SettingTable };

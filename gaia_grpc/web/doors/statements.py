@@ -1,0 +1,170 @@
+"""Turns the body of an xAPI request into batches of metrics, one for each answer or hint.
+
+Only ids, numbers and times leave this file. A statement that can't be used is counted by its
+outcome, and never fails the others: many senders give up a whole request after an error.
+"""
+
+from __future__ import annotations
+
+import json
+import uuid
+from collections import Counter
+from contextlib import suppress
+from dataclasses import dataclass, field
+from email.message import Message
+from hashlib import sha256
+from typing import Any, Final
+
+from gaia.metrics.v1 import metrics_pb2
+
+from gaia_grpc.classroom.recordings import xapi
+from gaia_grpc.common.ids import normalize_school_id
+from gaia_grpc.web.doors.refusals import HttpError
+
+MAX_STATEMENTS: Final = 1_000
+MAX_BRACKETS: Final = 200_000
+"""Bounds the memory: `{}` has 2 bytes in a body, and 64 when it is parsed."""
+MAX_AGE_MS: Final = 55 * 60_000
+"""The cluster remembers a statement for an hour. An older one might count twice."""
+MAX_AHEAD_MS: Final = 86_400_000
+"""A timestamp further ahead is no hint at the time of a device, if the request has others."""
+_DERIVED_IDS: Final = uuid.UUID("0f6b1d52-7c3e-4a89-b1f4-2e9d6a50c7b3")
+
+
+@dataclass(frozen=True, slots=True)
+class Sender:
+    """What the credential and the address say about all statements of a request."""
+
+    app_name: str
+    classroom_id: str = ""
+    lms: str = ""
+    """Stands before the ids of students and courses."""
+    student_id: str = ""
+    """The student of a pass. Then the sender is a device, whose clock may be wrong."""
+
+
+@dataclass(slots=True)
+class Converted:
+    """The statements of a request, without their texts."""
+
+    ids: list[str] = field(default_factory=list)
+    request: metrics_pb2.PublishMetricsRequest = field(
+        default_factory=metrics_pb2.PublishMetricsRequest
+    )
+    skipped: Counter[str] = field(default_factory=Counter)
+    """Statements without a batch, by their outcome."""
+
+
+def parse(body: bytes, content_type: str) -> list[Any]:
+    """Returns the statements of a body. Raises `HttpError` if it has none, or too many."""
+    if content_type.lower().startswith("multipart/"):
+        body = _first_part(body, content_type)
+    if body.count(b"{") + body.count(b"[") > MAX_BRACKETS:
+        raise HttpError(413, "TOO_LARGE", f"the body may have at most {MAX_BRACKETS:,} brackets")
+    try:
+        # A broken character or a huge number in one answer must not fail the others.
+        text = body.decode("utf-8-sig", "replace")
+        found = json.loads(text, strict=False, parse_int=_integer)
+    except json.JSONDecodeError as error:
+        raise _no_statements(f"the body is no JSON: {error}") from None
+    except RecursionError:
+        raise _no_statements("the body is nested too deeply") from None
+    statements = found if isinstance(found, list) else [found]
+    if len(statements) > MAX_STATEMENTS:
+        raise HttpError(413, "TOO_LARGE", f"send at most {MAX_STATEMENTS:,} statements at once")
+    if statements and not any(map(xapi.verb_of, statements)):
+        raise _no_statements("the body must be a statement or a list of them, with `verb.id`")
+    return statements
+
+
+def convert(statements: list[Any], sender: Sender, now_ms: int) -> Converted:
+    """Returns the id of each statement, and a batch or an outcome for it."""
+    converted = Converted([_id_of(statement) for statement in statements])
+    answers: list[tuple[str, Any, xapi.Answer]] = []
+    for statement_id, statement in zip(converted.ids, statements, strict=True):
+        try:
+            if not xapi.verb_of(statement):
+                raise xapi.Skipped("invalid", "it has no verb")
+            answers.append((statement_id, statement, xapi.read_answer(statement)))
+        except xapi.Skipped as skipped:
+            converted.skipped[skipped.outcome] += 1
+    parents = {parent for _, _, answer in answers for parent in answer.parents}
+    clock_ms = _device_time_ms(statements, now_ms) if sender.student_id else now_ms
+    for statement_id, statement, answer in answers:
+        try:
+            answer.check_no_total(parents)
+            age_ms = max(clock_ms - xapi.read_time_ms(statement, default_ms=clock_ms), 0)
+            if age_ms > MAX_AGE_MS:
+                raise xapi.Skipped("too_old", "it is too old")
+            student_id, classroom_id = _student_and_classroom(statement, sender)
+        except xapi.Skipped as skipped:
+            converted.skipped[skipped.outcome] += 1
+            continue
+        batch = converted.request.batches.add(
+            # Some senders' ids are no UUIDs, and may hold any text.
+            event_id=sha256(ascii(statement_id.casefold()).encode()).hexdigest()[:32],
+            sent_at_ms=now_ms,
+            classroom_id=classroom_id,
+            student_id=student_id,
+            app_name=sender.app_name,
+        )
+        for metric_type, value in answer.metrics:
+            batch.metrics.add(metric_type=metric_type, value=value, event_time_ms=now_ms - age_ms)
+    return converted
+
+
+def _id_of(statement: Any) -> str:
+    """Returns the statement's id, or one that is the same when it is sent again."""
+    if given := xapi.text_at(statement, "id"):
+        return given
+    if xapi.text_at(statement, "timestamp"):
+        facts = [statement.get(name) for name in ("actor", "verb", "object", "result", "timestamp")]
+        with suppress(RecursionError):
+            return str(uuid.uuid5(_DERIVED_IDS, json.dumps(facts, sort_keys=True)))
+    # Nothing tells a repetition from a second try with the same result.
+    return str(uuid.uuid4())
+
+
+def _device_time_ms(statements: list[Any], now_ms: int) -> int:
+    """Returns the present time by a device's clock: that of its newest statement."""
+    times_ms = []
+    for statement in statements:
+        with suppress(xapi.Skipped):
+            times_ms.append(xapi.read_time_ms(statement))
+    likely_ms = [time_ms for time_ms in times_ms if time_ms < now_ms + MAX_AHEAD_MS]
+    return max(likely_ms or times_ms, default=now_ms)
+
+
+def _student_and_classroom(statement: Any, sender: Sender) -> tuple[str, str]:
+    if sender.student_id:
+        return sender.student_id, sender.classroom_id
+    student_id = xapi.read_actor(statement).student_id
+    if not sender.lms:
+        return student_id, sender.classroom_id
+    course = xapi.course_of(statement)
+    try:
+        return (
+            normalize_school_id(f"{sender.lms}:{student_id}"),
+            course and normalize_school_id(f"{sender.lms}:{course}"),
+        )
+    except ValueError:
+        raise xapi.Skipped("no_student", "the student or the course has no valid id") from None
+
+
+def _first_part(body: bytes, content_type: str) -> bytes:
+    """Returns the statements of a multipart body. The other parts are attachments."""
+    header = Message()
+    header["content-type"] = content_type
+    boundary = (header.get_boundary() or "").encode("latin-1", "replace")
+    parts = (b"\n" + body).split(b"\n--" + boundary, 2) if boundary else []
+    if len(parts) < 3:
+        raise _no_statements("the multipart body has no part between two boundaries")
+    return parts[1].replace(b"\r\n", b"\n").partition(b"\n\n")[2]
+
+
+def _integer(digits: str) -> int | float:
+    return int(digits) if len(digits) <= 100 else float(digits)
+
+
+def _no_statements(message: str) -> HttpError:
+    return HttpError(400, "NO_STATEMENTS", message)

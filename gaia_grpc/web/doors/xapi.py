@@ -1,0 +1,149 @@
+"""/xapi/: takes xAPI 1.0.3 statements, and publishes the answers among them as metrics.
+
+GAIA listens and is no LRS: it keeps no statement and no document. docs/xapi.md has the requests.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import time
+from collections import Counter
+from typing import Final
+from urllib.parse import parse_qsl
+
+from gaia.metrics.v1 import metrics_pb2
+
+from gaia_grpc import errors
+from gaia_grpc.common.ids import check_school_id
+from gaia_grpc.web.doors import statements
+from gaia_grpc.web.doors.arrivals import COUNTED, DUPLICATE
+from gaia_grpc.web.doors.entrance import Caller, Entrance
+from gaia_grpc.web.doors.exchange import Exchange
+from gaia_grpc.web.doors.refusals import HttpError
+
+VERSION: Final = "1.0.3"
+XAPI_HEADERS: Final = (("X-Experience-API-Version", VERSION), ("Cache-Control", "no-store"))
+DEFAULT_APP: Final = "xapi"
+NOT_YOUR_CLASS: Final = "NOT_YOUR_CLASS"
+
+_PATH: Final = re.compile(
+    r"/xapi(?:/class/(?P<classroom>.+?)|/lms/(?P<lms>[^/]+))?//?"
+    r"(?P<resource>about|statements|activities/state|(?:activities|agents)(?:/profile)?)/?"
+)
+_READS: Final = ("GET", "HEAD")
+
+
+class XapiDoor:
+    """See the module."""
+
+    def __init__(self, entrance: Entrance) -> None:
+        self._entrance = entrance
+
+    async def __call__(self, exchange: Exchange) -> None:
+        path = _PATH.fullmatch(exchange.path)
+        if path is None:
+            text = "the endpoint is /xapi/, /xapi/class/ID/ or /xapi/lms/NAME/; add `statements`"
+            raise errors.NotFoundError(text)
+        resource = path["resource"]
+        if resource == "about":
+            exchange.require_method(*_READS)
+            await exchange.answer(200, json.dumps({"version": [VERSION]}).encode())
+            return
+        sends = resource == "statements" and exchange.method not in _READS
+        caller = await self._entrance.admit(exchange, metrics=sends)
+        if sends:
+            await self._take_statements(exchange, caller, path)
+        elif "/" in resource:
+            await self._forget_document(exchange, caller)
+        else:
+            text = "GAIA takes statements and keeps none, so nothing can be read here; ask your LRS"
+            raise errors.PermissionDeniedError(text, reason="NO_LRS")
+
+    async def _forget_document(self, exchange: Exchange, caller: Caller) -> None:
+        """Answers as a store without documents. Most content then starts from its beginning."""
+        exchange.require_method(*_READS, "PUT", "POST", "DELETE")
+        if exchange.method not in _READS:
+            await self._entrance.read(exchange, caller)
+            await exchange.answer(204)
+        elif _query(exchange).keys() & {"stateId", "profileId"}:
+            raise errors.NotFoundError("GAIA keeps no documents")
+        else:
+            await exchange.answer(200, b"[]")
+
+    async def _take_statements(
+        self, exchange: Exchange, caller: Caller, path: re.Match[str]
+    ) -> None:
+        try:
+            exchange.require_method("POST", "PUT")
+            sender = _sender(caller, path)
+            converted = _convert(exchange, await self._entrance.read(exchange, caller), sender)
+        except errors.GaiaError as error:
+            self._entrance.note_refusal(caller, error)
+            raise
+        outcomes = await self._publish(caller, converted.request)
+        for outcome, count in converted.skipped.items():
+            self._entrance.arrivals.note(sender.app_name, outcome, count)
+        told = sorted((outcomes + converted.skipped).items())
+        headers = [("gaia-outcome", ", ".join(f"{name}={count}" for name, count in told))]
+        if exchange.method == "PUT":
+            await exchange.answer(204, headers=headers)
+        else:
+            await exchange.answer(200, json.dumps(converted.ids).encode(), headers=headers)
+
+    async def _publish(
+        self, caller: Caller, request: metrics_pb2.PublishMetricsRequest
+    ) -> Counter[str]:
+        """Returns the outcomes of the batches; raises if the sender should send them again."""
+        if not request.batches:
+            return Counter()
+        try:
+            answer = await self._entrance.publish(caller, request)
+        except errors.GaiaError as error:
+            # The refusal of a call's only batch is the call's error.
+            if error.instance_reason == NOT_YOUR_CLASS:
+                return Counter({NOT_YOUR_CLASS.lower(): len(request.batches)})
+            if error.instance_reason == "FEATURE_LEVEL":
+                raise errors.UnavailableError(error.message, reason="FEATURE_LEVEL") from None
+            raise
+        return Counter(map(_outcome, answer.results))
+
+
+def _sender(caller: Caller, path: re.Match[str]) -> statements.Sender:
+    if (found := caller.pass_) is not None:
+        return statements.Sender(found.app_name, found.classroom_id, student_id=found.student_id)
+    return statements.Sender(
+        check_school_id("the user name, which names the app,", caller.user or DEFAULT_APP),
+        check_school_id("the classroom in the address", path["classroom"] or "", required=False),
+        check_school_id("the LMS in the address", path["lms"] or "", required=False),
+    )
+
+
+def _convert(exchange: Exchange, body: bytes, sender: statements.Sender) -> statements.Converted:
+    """Returns what is left of a body. It does not wait, so only one body is parsed at a time."""
+    query = _query(exchange)
+    if "method" in query:
+        raise HttpError(400, "NO_STATEMENTS", "the form-encoded syntax is not supported; send JSON")
+    found = statements.parse(body, exchange.header("content-type"))
+    if exchange.method == "PUT":
+        if len(found) != 1 or not query.get("statementId"):
+            raise HttpError(400, "NO_STATEMENTS", "PUT needs a statementId and one statement")
+        found[0]["id"] = query["statementId"]
+    return statements.convert(found, sender, time.time_ns() // 1_000_000)
+
+
+def _query(exchange: Exchange) -> dict[str, str]:
+    return dict(parse_qsl(exchange.scope["query_string"].decode("latin-1")))
+
+
+def _outcome(result: metrics_pb2.BatchResult) -> str:
+    """Returns the word for a result. Raises if its cause is not the statement."""
+    if result.status == metrics_pb2.BATCH_STATUS_ACCEPTED:
+        return COUNTED
+    if result.status == metrics_pb2.BATCH_STATUS_DUPLICATE:
+        return DUPLICATE
+    if result.reason == errors.ResourceExhaustedError.reason:
+        raise errors.ResourceExhaustedError(result.message, retry_after_ms=1_000)
+    if result.reason in ("UNAUTHENTICATED", "CREDENTIAL_REVOKED", "CREDENTIAL_EXPIRED"):
+        raise errors.UnauthenticatedError(result.message, reason=result.reason)
+    return result.reason.lower()

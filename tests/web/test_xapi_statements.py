@@ -1,0 +1,123 @@
+"""From the body of an xAPI request to batches: ids, times, students and broken statements."""
+
+from __future__ import annotations
+
+import copy
+import json
+from functools import partial
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from gaia_grpc.web.doors.statements import Sender, convert, parse
+from tests.classroom.test_statements import SAMPLES
+from tests.web import statements
+from tests.web.statements import VERBS, answer, in_course
+
+NOW_S = 1_800_000_000
+SERVER, DEVICE = Sender("math"), Sender("math", "5b", student_id="ben")
+timestamp = partial(statements.timestamp, now_s=NOW_S)
+
+
+def read(*found, sender=SERVER):
+    return convert(parse(json.dumps(found).encode(), "application/json"), sender, NOW_S * 1000)
+
+
+def ages_s(converted):
+    batches = converted.request.batches
+    return [(each.sent_at_ms - each.metrics[0].event_time_ms) / 1000 for each in batches]
+
+
+@pytest.mark.parametrize("sample", SAMPLES, ids=lambda sample: sample["name"])
+def test_a_sample_gives_the_metrics_that_a_replay_does(sample):
+    batches = read(*sample["statements"], sender=DEVICE).request.batches
+    found = [[metric.metric_type, metric.value] for each in batches for metric in each.metrics]
+    assert found == sample["metrics"]
+
+
+def test_a_statement_is_known_by_its_id_or_else_by_its_content_and_time():
+    def event(statement):
+        return read(statement).request.batches[0].event_id
+
+    same = partial(answer, id=None, timestamp=timestamp())
+    assert event(same(id="A-1")) == event(same(id="a-1", success=True)) != event(same(id="a-2"))
+    assert event(same()) == event(dict(reversed(same(stored=timestamp()).items())))
+    others = [same(), same("ben"), same(success=True), same(timestamp=timestamp(1))]
+    others += [same(object={"id": "urn:q2"}), same(timestamp=None), same(timestamp=None)]
+    assert len(set(map(event, others))) == len(others)
+
+
+def test_the_time_of_a_server_is_trusted():
+    times = [timestamp(age_s) for age_s in (30, 55 * 60, 55 * 60 + 1, -3_600)]
+    converted = read(*[answer(timestamp=each) for each in (*times, None, "noon")])
+    assert ages_s(converted) == [30, 55 * 60, 0, 0]
+    assert converted.skipped == {"too_old": 1, "invalid": 1}
+
+
+@pytest.mark.parametrize("behind_s", [3 * 3_600, -3 * 3_600, -400 * 86_400])
+def test_the_newest_statement_of_a_device_is_now(behind_s):
+    left = answer(verb={"id": VERBS + "terminated"}, timestamp=timestamp(behind_s))
+    times = [timestamp(behind_s + 20), timestamp(behind_s + 3_600), None]
+    converted = read(left, *[answer(timestamp=each) for each in times], sender=DEVICE)
+    assert ages_s(converted) == [20, 0]
+    assert converted.skipped == {"no_answer": 1, "too_old": 1}
+
+
+def test_one_absurd_time_does_not_make_the_others_of_a_device_old():
+    found = [answer(timestamp=each) for each in ("9999-01-01T00:00:00Z", timestamp(5))]
+    assert ages_s(read(*found, sender=DEVICE)) == [0, 0]
+
+
+@pytest.mark.parametrize(
+    ("context", "classroom"),
+    [
+        (in_course("https://oak.example/course/view.php?id=2"), "oak:2"),
+        (in_course("https://oak.example/course/course-v1:Oak+M+26"), "oak:course-v1:Oak+M+26"),
+        (None, ""),
+    ],
+)
+def test_an_lms_stands_before_student_and_course(context, classroom):
+    statement = answer(17, timestamp=None, context=context)
+    [batch] = read(statement, sender=Sender("math", lms="oak")).request.batches
+    assert (batch.student_id, batch.classroom_id) == ("oak:17", classroom)
+
+
+def test_broken_characters_and_huge_numbers_fail_nothing():
+    text = json.dumps([answer(timestamp=None, a="A", b="B", c="C", id="\ud800")]).encode()
+    text = text.replace(b'"A"', b'"\xff"').replace(b'"B"', b'"\n"').replace(b'"C"', b"9" * 5_000)
+    assert len(convert(parse(b"\xef\xbb\xbf" + text, ""), SERVER, 1).request.batches) == 1
+
+
+def places(value, path=()):
+    yield path
+    if isinstance(value, dict | list):
+        for key in value if isinstance(value, dict) else range(len(value)):
+            yield from places(value[key], (*path, key))
+
+
+WHOLE = answer(
+    timestamp=timestamp(),
+    result={"score": {"min": 0, "max": 4, "raw": 3, "scaled": 0.75}, "duration": "PT4S"},
+    context=in_course("https://oak.example/course/view.php?id=2"),
+)
+ODD = [None, True, 10**400, -1e308, 1e308, float("nan"), "", "\ud800", "x" * 200, [], [[1]], {}]
+ODD += ["0001-01-01T00:00:00+23:00", "9999-12-31T23:59:59-23:00", "P" + "9" * 400 + "Y"]
+
+
+@given(
+    st.lists(st.tuples(st.sampled_from(list(places(WHOLE))[1:]), st.sampled_from(ODD)), max_size=3),
+    st.sampled_from([SERVER, DEVICE, Sender("math", lms="oak")]),
+)
+def test_no_value_in_one_statement_fails_another(changes, sender):
+    broken = copy.deepcopy(WHOLE)
+    for (*path, last), value in sorted(changes, key=lambda change: -len(change[0])):
+        inner = broken
+        for key in path:
+            inner = inner[key]
+        inner[last] = value
+    converted = read(broken, answer(timestamp=None, success=True), sender=sender)
+    batches = converted.request.batches
+    assert len(batches) + converted.skipped.total() == len(converted.ids) == 2
+    assert batches[-1].metrics[0].metric_type == "correct"
+    assert all(0 < metric.value <= 600_000 for each in batches for metric in each.metrics)
