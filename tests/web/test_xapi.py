@@ -257,7 +257,9 @@ async def test_the_operator_sees_by_app_what_arrived_and_why_not(doors, browser)
 async def test_no_name_or_answer_is_in_any_file_or_log(doors):
     token = await doors.add_class("5a", "kai-17")
     sent = answer("kai-17", id=RESPONSE, object={"id": RESPONSE})
-    assert outcome(await send(doors.web, [sent, answer("stranger")], token))[1].startswith("counted=1")
+    assert outcome(await send(doors.web, [sent, answer("stranger")], token))[1].startswith(
+        "counted=1"
+    )
     await send(doors.web, json.dumps(sent).encode()[:-1], token)
     state = "/xapi/activities/state?stateId=1&agent=" + NAME.replace(" ", "+")
     assert (await send(doors.web, sent, token, state, method="PUT")).status == 204
