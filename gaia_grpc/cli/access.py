@@ -52,7 +52,7 @@ if TYPE_CHECKING:
 
 RETIRE = "7d"
 """Time for which the old tokens of a renewed principal still work."""
-ROLES = ("operator", "teacher", "worker", "app", "reader")
+ROLES = ("operator", "teacher", "worker", "app", "reader", "door")
 
 TOOLS = """\
 export GAIA_TOKEN="$(gaia access show {file} --token)"
@@ -73,6 +73,15 @@ ClassroomsOption = Annotated[
     list[str] | None,
     typer.Option("--classroom", metavar="ID", help="A classroom of an app; repeatable."),
 ]
+AllClassroomsOption = Annotated[
+    bool, typer.Option("--all-classrooms", help="The app serves every classroom with a roster.")
+]
+PrefixesOption = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--prefix", metavar="NAME:", help="A door may change rosters with such ids; repeatable."
+    ),
+]
 StudentOption = Annotated[
     str, typer.Option("--student", metavar="ID", help="The only student of an app.")
 ]
@@ -89,6 +98,8 @@ def add(
         str, typer.Option("--teacher", metavar="ID", help="Id in rosters, if it is not NAME.")
     ] = "",
     classrooms: ClassroomsOption = None,
+    all_classrooms: AllClassroomsOption = False,
+    prefixes: PrefixesOption = None,
     student: StudentOption = "",
     label: Annotated[str, typer.Option("--label", help="Name of the token's device.")] = "",
     expires: ExpiresOption = None,
@@ -115,6 +126,8 @@ def add(
         teacher_id=teacher,
         classroom_ids=classrooms or (),
         student_id=student,
+        all_classrooms=all_classrooms,
+        id_prefixes=prefixes or (),
     )
     lifetime = parse_duration("--expires", expires)
     page = page_of(wanted.role, pages) if link else None
@@ -167,7 +180,7 @@ def list_principals(
                 len(each.credentials),
                 time_text(each.create_time),
                 each.created_by or "-",
-                ", ".join(filter(None, (*each.classroom_ids, each.student_id))) or "-",
+                ", ".join(filter(None, (*_reach(each), each.student_id))) or "-",
             )
             for each in page.principals
         ),
@@ -196,10 +209,12 @@ def show(
 def set_classrooms(
     name: NameArgument,
     classrooms: ClassroomsOption = None,
+    all_classrooms: AllClassroomsOption = False,
+    prefixes: PrefixesOption = None,
     student: StudentOption = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
-    """Give an app other classrooms. Its tokens stay."""
+    """Give an app other classrooms, or a door other prefixes. Its tokens stay."""
     from gaia.access.v1 import access_pb2
 
     async def run(client: Client) -> None:
@@ -209,9 +224,11 @@ def set_classrooms(
             role=known.role,
             classroom_ids=classrooms or (),
             student_id=student or known.student_id,
+            all_classrooms=all_classrooms,
+            id_prefixes=prefixes or (),
         )
-        await client.call(lambda peer: peer.access.PutPrincipal, request)
-        print(f"{name}: {', '.join(sorted(classrooms or ())) or 'no classrooms'}")
+        answer = await client.call(lambda peer: peer.access.PutPrincipal, request)
+        print(f"{name}: {', '.join(_reach(answer.principal)) or 'no classrooms'}")
 
     _with_client(cluster, run)
 
@@ -362,6 +379,13 @@ async def _issue(client: Client, request: access_pb2.IssueCredentialRequest) -> 
 
 
 # --- output
+
+
+def _reach(principal: access_pb2.Principal) -> list[str]:
+    """Returns the classrooms of an app, or the prefixes of a door."""
+    if principal.all_classrooms:
+        return ["all classrooms"]
+    return [*principal.classroom_ids, *(f"{each}*" for each in principal.id_prefixes)]
 
 
 async def _show_tokens(name: str, json_output: bool, client: Client) -> None:

@@ -11,9 +11,13 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
+from gaia.access.v1 import access_pb2
+
+from gaia_grpc.cli.options import run_async
+from gaia_grpc.cli.secure.own_principal import keep_principal
 from gaia_grpc.cli.web import MISSING_EXTRA, has_extra
-from gaia_grpc.common.credentials import find_credentials
-from gaia_grpc.errors import GaiaError, StartupError
+from gaia_grpc.common.credentials import VARIABLE, find_credentials
+from gaia_grpc.errors import FailedPreconditionError, GaiaError, StartupError
 from gaia_grpc.testing.guard import GUARD
 from gaia_grpc.testing.process import PROGRAM, peer_environment
 from gaia_grpc.web.access import Tokens, load_tokens
@@ -32,6 +36,7 @@ class LocalPages:
     def __init__(self, data_dir: Path, cluster: Sequence[str], first_port: int) -> None:
         """Starts nothing yet."""
         self._secret_file = data_dir / "web-tokens.json"
+        self._credentials = data_dir / "web.json"
         self._log_path = data_dir / "web.log"
         self._cluster = cluster
         self._first_port = first_port
@@ -40,12 +45,18 @@ class LocalPages:
         self.trouble = ""
         """Why there are no pages; empty while they run."""
 
-    def start(self) -> None:
-        """Starts the process. `trouble` says why if that is not possible."""
+    def start(self, operator: Path | None = None) -> None:
+        """Starts the process. `trouble` says why if that is not possible.
+
+        `operator` is the credentials file of a secure cluster that answers already. The process
+        gets a file of its own instead.
+        """
         try:
             if not has_extra():
                 raise StartupError(MISSING_EXTRA)
             load_tokens(self._secret_file)
+            if operator is not None:
+                run_async(_keep_door(operator, self._credentials))
             self._port = _free_port(self._first_port)
         except (GaiaError, OSError) as error:
             self.trouble = str(error)
@@ -53,6 +64,8 @@ class LocalPages:
         command = [sys.executable, *PROGRAM, "web", "--cluster", ",".join(self._cluster)]
         command += ["--listen", f"{HOST}:{self._port}", "--secret-file", str(self._secret_file)]
         kept = {key: value for key, value in os.environ.items() if key.startswith("GAIA_")}
+        if operator is not None:
+            kept[VARIABLE] = str(self._credentials)
         with self._log_path.open("wb") as log:
             self._process = subprocess.Popen(
                 command,
@@ -100,6 +113,16 @@ class LocalPages:
             self._process.kill()
             self._process.wait()
         GUARD.forget(self._process.pid)
+
+
+async def _keep_door(operator: Path, file: Path) -> None:
+    door = access_pb2.PutPrincipalRequest(principal_id="local-door", role=access_pb2.ROLE_DOOR)
+    try:
+        await keep_principal(operator, door, file)
+    except FailedPreconditionError:
+        # Data of an older version has no doors until its feature level has risen.
+        door.principal_id, door.role, door.request_id = "local-reader", access_pb2.ROLE_READER, ""
+        await keep_principal(operator, door, file)
 
 
 def _free_port(first: int) -> int:

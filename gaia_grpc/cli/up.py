@@ -82,11 +82,13 @@ def up(
         cluster.claim()
         print(f"starting {counted(len(cluster.peers), 'peer')} ...", flush=True)
         cluster.start()
-        if pages is not None:
+        if pages is not None and cluster.authority is None:
             pages.start()
         leader = cluster.wait_ready(READY_TIMEOUT_S, stopping.is_set)
         if leader:
             if pages is not None:
+                if cluster.authority is not None:
+                    pages.start(cluster.authority.credentials)
                 pages.wait_ready(stopping.is_set)
             _print_started(cluster, leader, data_dir, pages)
             code = _watch_peers(cluster, stopping, restart)

@@ -108,6 +108,8 @@ def link_lines(listen: str, tokens: Tokens, scheme: str = "http") -> list[str]:
         f"teachers  {page_link(base, TEACHER, tokens.teacher)}",
         f"operators  {page_link(base, OPERATOR, tokens.operator)}",
     ]
+    if tokens.app:
+        lines.append(f"apps  {base}  token {tokens.app}")
     if tokens.teacher == OWN_TOKEN:
         add = f"gaia access add NAME --role teacher --link --pages {base}"
         lines.append(f"{OWN_TOKEN} is the one of whoever looks: `{add}` prints a teacher's link")

@@ -28,7 +28,7 @@ def test_a_taken_port_is_left_alone(tmp_path: Path) -> None:
         pages.start()
         try:
             pages.wait_ready(lambda: False)
-            teachers, operators = pages.lines()
+            teachers, operators, *_ = pages.lines()
         finally:
             pages.stop()
     link = teachers.split()[1]
@@ -47,6 +47,20 @@ def test_without_the_extra_one_line_says_how_to_get_it(
         "no web pages: web pages need more packages: pip install 'gaia-grpc[web]'"
     ]
     pages.stop()
+
+
+def test_the_pages_of_a_secure_cluster_get_no_operators_file(tmp_path, monkeypatch):
+    with Cluster(1, secure=True) as cluster:
+        monkeypatch.setenv("GAIA_CREDENTIALS", cluster.credentials)
+        # In place of `gaia web`, a program that asks whose credentials it has.
+        program = "from gaia_grpc.cli.main import main; "
+        program += "main(['call', 'AccessService/GetPrincipal', '--cluster', sys.argv[3]])"
+        monkeypatch.setattr(local_web, "PROGRAM", ("-c", f"import sys; {program}"))
+        pages = LocalPages(tmp_path, cluster.addresses, free_ports(1)[0])
+        pages.start(Path(cluster.credentials))
+        pages.wait_ready(lambda: False)
+        pages.stop()
+    assert '"role": "ROLE_DOOR"' in (tmp_path / "web.log").read_text()
 
 
 @pytest.fixture

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import http.client
 import json
 import os
 import random
@@ -10,7 +11,7 @@ import signal
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 
 import pytest
@@ -176,6 +177,21 @@ def test_a_secure_cluster_stays_secure(tmp_path: Path) -> None:
             )
             assert done.returncode == 0, done.stderr
             assert "3 of 3 peers answer" in done.stdout
+            address = re.findall(r"^operators  http://([^/]+)", printed, re.M)[0]
+            own = json.loads((data / "web.json").read_text())["token"]
+            assert whose(address, own) == (200, "ROLE_DOOR", 1)
+            assert whose(address, token) == (200, "ROLE_OPERATOR", 1)
+            assert whose(address, "")[0] == 401
+
+
+def whose(address, token):
+    """Returns the status of a call over HTTP, the caller's role and the number of its tokens."""
+    with closing(http.client.HTTPConnection(address, timeout=PATIENCE_S)) as connection:
+        headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
+        connection.request("POST", "/api/gaia.access.v1.AccessService/GetPrincipal", "{}", headers)
+        answer = connection.getresponse()
+        principal = json.load(answer).get("principal", {})
+    return answer.status, principal.get("role"), len(principal.get("credentials", ()))
 
 
 @pytest.mark.e2e

@@ -89,7 +89,7 @@ class Doors:
         """Starts one more web process."""
         if self.cluster.credentials and self._credentials is None:
             self._credentials = self.folder / "web.json"
-            token = await self.add("web", access_pb2.ROLE_READER)
+            token = await self.add("web", access_pb2.ROLE_DOOR)
             operator = read_credentials(Path(self.cluster.credentials))
             write_credentials(self._credentials, replace(operator, token=token))
         web = await asyncio.to_thread(

@@ -31,8 +31,19 @@ def test_a_token_tells_the_role(tmp_path: Path) -> None:
     roles = [tokens.identify(each) for each in (tokens.teacher, tokens.operator)]
     assert [each.role for each in roles if each] == ["teacher", "operator"]
     assert tokens.identify("") is None
+    assert tokens.identify(tokens.app) is None
     assert tokens.identify(tokens.teacher[:-1]) is None
     assert tokens.identify("ä" * 32) is None
+
+
+def test_an_older_file_gives_every_machine_the_same_further_secrets(tmp_path):
+    old = json.dumps({"teacher": "t" * 32, "operator": "o" * 32})
+    for name, text in (("a", old), ("b", old), ("other", old.replace("oooo", "pppp"))):
+        (tmp_path / name).write_text(text)
+    a, b, other = (load_tokens(tmp_path / name) for name in ("a", "b", "other"))
+    assert a == b
+    assert len({a.app, a.pass_key, other.app, other.pass_key}) == 4
+    assert (tmp_path / "a").read_text() == old
 
 
 @pytest.mark.parametrize(
@@ -51,6 +62,7 @@ def test_a_link_has_its_token_where_no_server_sees_it(tmp_path: Path) -> None:
     assert link_lines("127.0.0.1:8080", tokens) == [
         f"teachers  http://127.0.0.1:8080/#{tokens.teacher}",
         f"operators  http://127.0.0.1:8080/cluster#{tokens.operator}",
+        f"apps  http://127.0.0.1:8080  token {tokens.app}",
     ]
     assert link_lines("[::1]:80", tokens, "https")[0].startswith("teachers  https://[::1]:80/#")
 

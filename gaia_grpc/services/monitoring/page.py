@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 
 PATH = "/metrics"
 CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8"
-READERS = (access_pb2.ROLE_READER, access_pb2.ROLE_OPERATOR)
+READERS = (access_pb2.ROLE_READER, access_pb2.ROLE_DOOR, access_pb2.ROLE_OPERATOR)
 MOST_CONNECTIONS = 20
 SAMPLES_AT_ONCE = 100
 """Writing them takes about a millisecond."""

@@ -15,7 +15,8 @@ TEACHER: Final = access_pb2.ROLE_TEACHER
 WORKER: Final = access_pb2.ROLE_WORKER
 APP: Final = access_pb2.ROLE_APP
 READER: Final = access_pb2.ROLE_READER
-ROLES: Final = (OPERATOR, TEACHER, WORKER, APP, READER)
+DOOR: Final = access_pb2.ROLE_DOOR
+ROLES: Final = (OPERATOR, TEACHER, WORKER, APP, READER, DOOR)
 
 Role: TypeAlias = access_pb2.Role.ValueType
 ID_PREFIX: Final = "c-"
@@ -67,6 +68,8 @@ class Principal:
     create_ms: int
     created_by: str
     credentials: tuple[Credential, ...] = ()
+    all_classrooms: bool = False
+    id_prefixes: tuple[str, ...] = ()
 
     def message(self, *, credentials: bool = True) -> access_pb2.Principal:
         """Returns the principal as callers see it."""
@@ -76,6 +79,8 @@ class Principal:
             teacher_id=self.teacher_id,
             classroom_ids=self.classroom_ids,
             student_id=self.student_id,
+            all_classrooms=self.all_classrooms,
+            id_prefixes=self.id_prefixes,
             credentials=[each.message() for each in self.credentials] if credentials else (),
             create_time=timestamp(self.create_ms),
             created_by=self.created_by,
@@ -90,6 +95,8 @@ class Principal:
             teacher_id=self.teacher_id,
             classroom_ids=self.classroom_ids,
             student_id=self.student_id,
+            all_classrooms=self.all_classrooms,
+            id_prefixes=self.id_prefixes,
             create_ms=self.create_ms,
             created_by=self.created_by,
             credentials=[
@@ -116,6 +123,8 @@ def decode_principal(data: bytes) -> Principal:
         teacher_id=stored.teacher_id,
         classroom_ids=tuple(stored.classroom_ids),
         student_id=stored.student_id,
+        all_classrooms=stored.all_classrooms,
+        id_prefixes=tuple(stored.id_prefixes),
         create_ms=stored.create_ms,
         created_by=stored.created_by,
         credentials=tuple(

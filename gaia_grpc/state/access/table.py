@@ -16,6 +16,7 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia_grpc.state.access.invitations import Invitations, check_digest, check_time_known
 from gaia_grpc.state.access.record import (
     APP,
+    DOOR,
     OPERATOR,
     ROLES,
     TEACHER,
@@ -24,6 +25,7 @@ from gaia_grpc.state.access.record import (
     decode_principal,
 )
 from gaia_grpc.state.base import page_tokens, refusal, topics
+from gaia_grpc.state.base.commands import DOORS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import refused
 from gaia_grpc.state.base.snapshot import Part, Section
@@ -80,13 +82,17 @@ class AccessTable:
     # --- commands
 
     def put(self, body: command_pb2.PutPrincipal) -> command_pb2.CommandResult:
-        """Creates a principal, or changes its classrooms and its student."""
+        """Creates a principal, or changes its classrooms, its student and its prefixes."""
         self._check_secure()
         classrooms = tuple(sorted(set(body.classroom_ids)))
         teacher_id = body.teacher_id
         if body.role == TEACHER:
             teacher_id = teacher_id or body.principal_id
-        _check_fields(body, classrooms)
+        has_doors = self._context.feature_level >= DOORS_LEVEL
+        if not has_doors:
+            body.ClearField("all_classrooms")
+            body.ClearField("id_prefixes")
+        _check_fields(body, classrooms, has_doors)
         known = self._principals.get(body.principal_id)
         if known is None:
             most = self._context.settings.integer("access.max_principals")
@@ -95,7 +101,13 @@ class AccessTable:
             known = self._new(body.principal_id, body.role, teacher_id)
         elif (known.role, known.teacher_id) != (body.role, teacher_id):
             raise _role_fixed(known)
-        record = replace(known, classroom_ids=classrooms, student_id=body.student_id)
+        record = replace(
+            known,
+            classroom_ids=classrooms,
+            student_id=body.student_id,
+            all_classrooms=body.all_classrooms,
+            id_prefixes=tuple(sorted(set(body.id_prefixes))),
+        )
         self._store(record)
         return command_pb2.CommandResult(principal=record.message())
 
@@ -373,15 +385,25 @@ class AccessTable:
         self._insert(record)
 
 
-def _check_fields(body: command_pb2.PutPrincipal, classrooms: tuple[str, ...]) -> None:
+def _check_fields(
+    body: command_pb2.PutPrincipal, classrooms: tuple[str, ...], has_doors: bool
+) -> None:
     """Raises `Refused` for a field that the role does not have, or lacks."""
     if not body.principal_id:
         raise refusal.invalid("principal_id", "principal_id is empty")
-    if body.role not in ROLES:
+    if body.role not in ROLES or (body.role == DOOR and not has_doors):
         raise refusal.invalid("role", "role is not set")
     if body.teacher_id and body.role != TEACHER:
         raise refusal.invalid("teacher_id", "only a teacher has a teacher_id")
-    if body.role == APP:
+    if body.id_prefixes and body.role != DOOR:
+        raise refusal.invalid("id_prefixes", "only a door has id_prefixes")
+    # Without the colon, a prefix such as "5" would cover the school's own classrooms.
+    if not all(each.endswith(":") for each in body.id_prefixes):
+        raise refusal.invalid("id_prefixes", "a prefix must end with a colon, like 'moodle:'")
+    if body.all_classrooms:
+        if body.role != APP or classrooms:
+            raise refusal.invalid("all_classrooms", "all_classrooms is for an app that names none")
+    elif body.role == APP:
         if not 0 < len(classrooms) <= MAX_CLASSROOMS or not classrooms[0]:
             raise refusal.invalid("classroom_ids", f"an app needs 1 to {MAX_CLASSROOMS} classrooms")
     elif classrooms or body.student_id:

@@ -70,6 +70,9 @@ class ClassroomTable:
         """Ids of all classrooms, sorted."""
         self._by_teacher: dict[str, list[str]] = {}
         """Teacher -> ids of the teacher's classrooms, sorted."""
+        self._by_student: dict[str, tuple[str, ...]] | None = None
+        """Student -> ids of the student's classrooms, sorted. Few clusters need it, so it is made
+        on first use."""
         self._members = 0
         self._pieces: list[Classroom] = []
         self.commands: Mapping[str, CommandHandler] = {
@@ -95,6 +98,19 @@ class ClassroomTable:
         """Returns the ids of a classroom's teachers, sorted; none if it has no roster."""
         known = self._records.get(classroom_id)
         return () if known is None else known.teacher_ids
+
+    def members_of(self, classroom_id: str) -> tuple[str, ...]:
+        """Returns the ids of a classroom's teachers and students; none if it has no roster."""
+        known = self._records.get(classroom_id)
+        return () if known is None else known.teacher_ids + known.student_ids
+
+    def classrooms_with(self, student_id: str) -> tuple[str, ...]:
+        """Returns the ids of the classrooms whose rosters name a student, sorted."""
+        if self._by_student is None:
+            self._by_student = {}
+            for classroom_id in self._ids:
+                _list_students(self._by_student, self._records[classroom_id])
+        return self._by_student.get(student_id, ())
 
     def names(self, classroom_id: str, teacher_id: str, student_id: str) -> bool:
         """Returns whether a roster names the teacher and the student; an empty id matches."""
@@ -251,15 +267,22 @@ class ClassroomTable:
         self._members += record.size
         for teacher_id in record.teacher_ids:
             insort(self._by_teacher.setdefault(teacher_id, []), record.classroom_id)
+        if self._by_student is not None:
+            _list_students(self._by_student, record)
 
     def _unlist(self, known: Classroom) -> None:
-        """Takes a record out of the count of members and the lists of its teachers."""
+        """Takes a record out of the count of members and the lists of its members."""
         self._members -= known.size
         for teacher_id in known.teacher_ids:
             ids = self._by_teacher[teacher_id]
             del ids[bisect_left(ids, known.classroom_id)]
             if not ids:
                 del self._by_teacher[teacher_id]
+        if self._by_student is not None:
+            for student_id in known.student_ids:
+                listed = self._by_student.pop(student_id)
+                if others := [each for each in listed if each != known.classroom_id]:
+                    self._by_student[student_id] = tuple(others)
 
     # --- Replay
 
@@ -356,6 +379,13 @@ class ClassroomTable:
 
     def _loaded(self) -> None:
         self._complete()
+
+
+def _list_students(by_student: dict[str, tuple[str, ...]], record: Classroom) -> None:
+    alone = (record.classroom_id,)
+    for student_id in record.student_ids:
+        others = by_student.get(student_id)
+        by_student[student_id] = tuple(sorted(others + alone)) if others else alone
 
 
 def _holds(members: tuple[str, ...], member: str) -> bool:

@@ -259,7 +259,7 @@ def _open_principal(tokens: Tokens, token: str) -> access_pb2.Principal:
         raise UnauthenticatedError("the token is not in the --secret-file of this web process")
     if role not in _OPEN_ROLES:
         raise PermissionDeniedError("the teachers' token opens only the pages", reason="ROLE")
-    return access_pb2.Principal(principal_id=role, role=_OPEN_ROLES[role])
+    return access_pb2.Principal(principal_id=role, role=_OPEN_ROLES[role], all_classrooms=True)
 
 
 def _not_yours(message: str) -> PermissionDeniedError:

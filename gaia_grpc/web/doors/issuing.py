@@ -89,7 +89,7 @@ def _check_rights(principal: access_pb2.Principal, student_id: str, classroom_id
         raise PermissionDeniedError(
             "this app sends the metrics of another student", reason="NOT_YOUR_CLASS"
         )
-    if principal.classroom_ids and classroom_id not in principal.classroom_ids:
+    if not principal.all_classrooms and classroom_id not in principal.classroom_ids:
         raise PermissionDeniedError(
             f"this app's token lacks the classroom {classroom_id!r}: an operator can change that "
             "with `gaia access set`",

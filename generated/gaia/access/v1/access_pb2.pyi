@@ -41,6 +41,10 @@ class _RoleEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Role.ValueType],
     """Sends metrics of students in its classrooms."""
     ROLE_READER: _Role.ValueType  # 5
     """Reads the state of the cluster, and no student's data."""
+    ROLE_DOOR: _Role.ValueType  # 6
+    """A web process. It reads like a reader, sends metrics like an app for all classrooms, and changes
+    the rosters in which all ids begin with one of its id_prefixes. From feature level 16.
+    """
 
 class Role(_Role, metaclass=_RoleEnumTypeWrapper):
     """Role says which calls a principal may make."""
@@ -57,6 +61,10 @@ ROLE_APP: Role.ValueType  # 4
 """Sends metrics of students in its classrooms."""
 ROLE_READER: Role.ValueType  # 5
 """Reads the state of the cluster, and no student's data."""
+ROLE_DOOR: Role.ValueType  # 6
+"""A web process. It reads like a reader, sends metrics like an app for all classrooms, and changes
+the rosters in which all ids begin with one of its id_prefixes. From feature level 16.
+"""
 Global___Role: _TypeAlias = Role  # noqa: Y015
 
 @_typing.final
@@ -73,6 +81,8 @@ class Principal(_message.Message):
     CREDENTIALS_FIELD_NUMBER: _builtins.int
     CREATE_TIME_FIELD_NUMBER: _builtins.int
     CREATED_BY_FIELD_NUMBER: _builtins.int
+    ALL_CLASSROOMS_FIELD_NUMBER: _builtins.int
+    ID_PREFIXES_FIELD_NUMBER: _builtins.int
     principal_id: _builtins.str
     """Its name."""
     role: Global___Role.ValueType
@@ -83,6 +93,8 @@ class Principal(_message.Message):
     """The only student that an app sends metrics of; empty if there are more."""
     created_by: _builtins.str
     """Principal that created it; empty if a peer did."""
+    all_classrooms: _builtins.bool
+    """Whether an app serves every classroom, instead of classroom_ids."""
     @_builtins.property
     def classroom_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Classrooms whose students an app sends metrics of."""
@@ -95,6 +107,10 @@ class Principal(_message.Message):
     def create_time(self) -> _timestamp_pb2.Timestamp:
         """Log time of its creation."""
 
+    @_builtins.property
+    def id_prefixes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """What the ids in a door's own rosters begin with."""
+
     def __init__(
         self,
         *,
@@ -106,10 +122,12 @@ class Principal(_message.Message):
         credentials: _abc.Iterable[Global___Credential] | None = ...,
         create_time: _timestamp_pb2.Timestamp | None = ...,
         created_by: _builtins.str = ...,
+        all_classrooms: _builtins.bool = ...,
+        id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["create_time", b"create_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_ids", b"classroom_ids", "create_time", b"create_time", "created_by", b"created_by", "credentials", b"credentials", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_time", b"create_time", "created_by", b"created_by", "credentials", b"credentials", "id_prefixes", b"id_prefixes", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -361,6 +379,8 @@ class PutPrincipalRequest(_message.Message):
     CLASSROOM_IDS_FIELD_NUMBER: _builtins.int
     STUDENT_ID_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    ALL_CLASSROOMS_FIELD_NUMBER: _builtins.int
+    ID_PREFIXES_FIELD_NUMBER: _builtins.int
     principal_id: _builtins.str
     """Its name; required."""
     role: Global___Role.ValueType
@@ -371,9 +391,19 @@ class PutPrincipalRequest(_message.Message):
     """An app's only student, if set."""
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    all_classrooms: _builtins.bool
+    """The app serves every classroom, also future ones. It still sends metrics only of students whom
+    a roster names. From feature level 16.
+    """
     @_builtins.property
     def classroom_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """An app's classrooms, 1 to 100. Other roles have none."""
+        """An app's classrooms, 1 to 100; none with all_classrooms. Other roles have none."""
+
+    @_builtins.property
+    def id_prefixes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """A door's prefixes, at most 20, each like `moodle:` with a colon at its end. Without any it
+        changes no roster. Other roles have none.
+        """
 
     def __init__(
         self,
@@ -384,10 +414,12 @@ class PutPrincipalRequest(_message.Message):
         classroom_ids: _abc.Iterable[_builtins.str] | None = ...,
         student_id: _builtins.str = ...,
         request_id: _builtins.str = ...,
+        all_classrooms: _builtins.bool = ...,
+        id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_ids", b"classroom_ids", "principal_id", b"principal_id", "request_id", b"request_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "id_prefixes", b"id_prefixes", "principal_id", b"principal_id", "request_id", b"request_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

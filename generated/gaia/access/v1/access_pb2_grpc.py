@@ -119,8 +119,8 @@ class AccessServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def PutPrincipal(self, request, context):
-        """PutPrincipal creates a principal, or changes the classrooms and the student of one. Its role and
-        its teacher never change.
+        """PutPrincipal creates a principal, or changes the classrooms, student and prefixes of one. Its
+        role and its teacher never change.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -48,8 +48,8 @@ class AccessServiceStub:
     ListPrincipals: _grpc.UnaryUnaryMultiCallable[_access_pb2.ListPrincipalsRequest, _access_pb2.ListPrincipalsResponse]
     """ListPrincipals reads principals in the order of their ids, a page at a time."""
     PutPrincipal: _grpc.UnaryUnaryMultiCallable[_access_pb2.PutPrincipalRequest, _access_pb2.PutPrincipalResponse]
-    """PutPrincipal creates a principal, or changes the classrooms and the student of one. Its role and
-    its teacher never change.
+    """PutPrincipal creates a principal, or changes the classrooms, student and prefixes of one. Its
+    role and its teacher never change.
     """
     DeletePrincipal: _grpc.UnaryUnaryMultiCallable[_access_pb2.DeletePrincipalRequest, _access_pb2.DeletePrincipalResponse]
     """DeletePrincipal removes a principal with its credentials and its sessions. Their tasks return to
@@ -91,8 +91,8 @@ class AccessServiceAsyncStub(AccessServiceStub):
     ListPrincipals: _aio.UnaryUnaryMultiCallable[_access_pb2.ListPrincipalsRequest, _access_pb2.ListPrincipalsResponse]  # type: ignore[assignment]
     """ListPrincipals reads principals in the order of their ids, a page at a time."""
     PutPrincipal: _aio.UnaryUnaryMultiCallable[_access_pb2.PutPrincipalRequest, _access_pb2.PutPrincipalResponse]  # type: ignore[assignment]
-    """PutPrincipal creates a principal, or changes the classrooms and the student of one. Its role and
-    its teacher never change.
+    """PutPrincipal creates a principal, or changes the classrooms, student and prefixes of one. Its
+    role and its teacher never change.
     """
     DeletePrincipal: _aio.UnaryUnaryMultiCallable[_access_pb2.DeletePrincipalRequest, _access_pb2.DeletePrincipalResponse]  # type: ignore[assignment]
     """DeletePrincipal removes a principal with its credentials and its sessions. Their tasks return to
@@ -146,8 +146,8 @@ class AccessServiceServicer:
         request: _access_pb2.PutPrincipalRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_access_pb2.PutPrincipalResponse, _abc.Awaitable[_access_pb2.PutPrincipalResponse]]:
-        """PutPrincipal creates a principal, or changes the classrooms and the student of one. Its role and
-        its teacher never change.
+        """PutPrincipal creates a principal, or changes the classrooms, student and prefixes of one. Its
+        role and its teacher never change.
         """
 
     def DeletePrincipal(

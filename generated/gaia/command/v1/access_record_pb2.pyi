@@ -34,6 +34,8 @@ class PrincipalRecord(_message.Message):
     CREATE_MS_FIELD_NUMBER: _builtins.int
     CREATED_BY_FIELD_NUMBER: _builtins.int
     CREDENTIALS_FIELD_NUMBER: _builtins.int
+    ALL_CLASSROOMS_FIELD_NUMBER: _builtins.int
+    ID_PREFIXES_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Index of the log entry that created it. Records of its things name it as their owner."""
     principal_id: _builtins.str
@@ -48,6 +50,8 @@ class PrincipalRecord(_message.Message):
     """Creation."""
     created_by: _builtins.str
     """Principal that created it."""
+    all_classrooms: _builtins.bool
+    """The app serves every classroom."""
     @_builtins.property
     def classroom_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Classrooms, sorted."""
@@ -55,6 +59,10 @@ class PrincipalRecord(_message.Message):
     @_builtins.property
     def credentials(self) -> _containers.RepeatedCompositeFieldContainer[Global___CredentialRecord]:
         """Its credentials, oldest first."""
+
+    @_builtins.property
+    def id_prefixes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Prefixes of a door, sorted."""
 
     def __init__(
         self,
@@ -68,10 +76,12 @@ class PrincipalRecord(_message.Message):
         create_ms: _builtins.int = ...,
         created_by: _builtins.str = ...,
         credentials: _abc.Iterable[Global___CredentialRecord] | None = ...,
+        all_classrooms: _builtins.bool = ...,
+        id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_ids", b"classroom_ids", "create_ms", b"create_ms", "created_by", b"created_by", "credentials", b"credentials", "number", b"number", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_ms", b"create_ms", "created_by", b"created_by", "credentials", b"credentials", "id_prefixes", b"id_prefixes", "number", b"number", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1924,6 +1924,8 @@ class PutPrincipal(_message.Message):
     TEACHER_ID_FIELD_NUMBER: _builtins.int
     CLASSROOM_IDS_FIELD_NUMBER: _builtins.int
     STUDENT_ID_FIELD_NUMBER: _builtins.int
+    ALL_CLASSROOMS_FIELD_NUMBER: _builtins.int
+    ID_PREFIXES_FIELD_NUMBER: _builtins.int
     principal_id: _builtins.str
     """Name."""
     role: _access_pb2.Role.ValueType
@@ -1932,9 +1934,15 @@ class PutPrincipal(_message.Message):
     """Id in rosters; empty is principal_id."""
     student_id: _builtins.str
     """The only student; may be empty."""
+    all_classrooms: _builtins.bool
+    """The app serves every classroom. Ignored below feature level 16."""
     @_builtins.property
     def classroom_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Classrooms, sorted."""
+
+    @_builtins.property
+    def id_prefixes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Prefixes of a door. Ignored below feature level 16."""
 
     def __init__(
         self,
@@ -1944,10 +1952,12 @@ class PutPrincipal(_message.Message):
         teacher_id: _builtins.str = ...,
         classroom_ids: _abc.Iterable[_builtins.str] | None = ...,
         student_id: _builtins.str = ...,
+        all_classrooms: _builtins.bool = ...,
+        id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_ids", b"classroom_ids", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "id_prefixes", b"id_prefixes", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
