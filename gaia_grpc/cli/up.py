@@ -81,15 +81,7 @@ def up(
     try:
         cluster.claim()
         print(f"starting {counted(len(cluster.peers), 'peer')} ...", flush=True)
-        cluster.start()
-        if pages is not None and cluster.authority is None:
-            pages.start()
-        leader = cluster.wait_ready(READY_TIMEOUT_S, stopping.is_set)
-        if leader:
-            if pages is not None:
-                if cluster.authority is not None:
-                    pages.start(cluster.authority.credentials)
-                pages.wait_ready(stopping.is_set)
+        if leader := _start(cluster, pages, stopping):
             _print_started(cluster, leader, data_dir, pages)
             code = _watch_peers(cluster, stopping, restart)
         print("stopping ...", flush=True)
@@ -101,6 +93,19 @@ def up(
             signal.signal(number, handler)
     print("stopped; the next `gaia up` continues with the same data", flush=True)
     return code
+
+
+def _start(cluster: LocalCluster, pages: LocalPages | None, stopping: threading.Event) -> str:
+    """Starts peers and pages; returns the leader, or nothing if the user has stopped it."""
+    cluster.start()
+    if pages is not None and cluster.authority is None:
+        pages.start()
+    leader = cluster.wait_ready(READY_TIMEOUT_S, stopping.is_set)
+    if leader and pages is not None:
+        if cluster.authority is not None:  # only a running cluster gives them their token
+            pages.start(cluster.authority.credentials)
+        pages.wait_ready(stopping.is_set)
+    return leader
 
 
 def _print_started(

@@ -1,4 +1,4 @@
-"""`gaia web`: the pages for teachers and operators."""
+"""`gaia web`: the pages for teachers and operators, and the doors for apps."""
 
 from __future__ import annotations
 
@@ -14,6 +14,14 @@ from gaia_grpc.errors import ConfigError, StartupError
 MISSING_EXTRA = "web pages need more packages: pip install 'gaia-grpc[web]'"
 
 Listen = Annotated[str, typer.Option("--listen", metavar="HOST:PORT", help="Address of the pages.")]
+SecretFile = Annotated[
+    Path,
+    typer.Option(
+        "--secret-file",
+        metavar="FILE",
+        help="Tokens and the key of passes; all web processes need the same. Made if missing.",
+    ),
+]
 Also = Annotated[
     str,
     typer.Option(
@@ -40,22 +48,14 @@ Insecure = Annotated[bool, typer.Option("--insecure", help="A reverse proxy term
 def web(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     listen: Listen = "127.0.0.1:8080",
-    secret_file: Annotated[
-        Path,
-        typer.Option(
-            "--secret-file",
-            metavar="FILE",
-            help="Link tokens and the key of passes, the same for all web processes. Made if "
-            "it is missing.",
-        ),
-    ] = Path(".gaia/web-tokens.json"),
+    secret_file: SecretFile = Path(".gaia/web-tokens.json"),
     also: Also = "",
     tls_cert: TlsCert = None,
     tls_key: TlsKey = None,
     insecure: Insecure = False,
     with_cells: WithCells = "",
 ) -> None:
-    """Serve web pages for teachers and operators until Ctrl-C."""
+    """Serve the web pages and the HTTP API until Ctrl-C."""
     from gaia_grpc.cli.connect import tls_mismatch
     from gaia_grpc.common.credentials import find_credentials
     from gaia_grpc.logs import configure_logs

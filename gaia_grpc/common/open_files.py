@@ -1,4 +1,4 @@
-"""The file descriptors of a peer's process: each client takes one.
+"""The file descriptors of a server's process: each client takes one.
 
 If clients could take all of them, the peer could open no file and reach no other peer.
 """

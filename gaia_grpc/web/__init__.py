@@ -2,6 +2,7 @@
 
     server.py        runs the server in this process
     config.py        its options, and the links to the pages
+    connections.py   the limits of an HTTP connection
     certificate.py   TLS, where it has files for it
     app.py           addresses, files and security headers
     site.py          what all sockets share

@@ -10,12 +10,14 @@ from contextlib import contextmanager
 
 import uvicorn
 
+from gaia_grpc.common import open_files
 from gaia_grpc.common.addresses import split_address
 from gaia_grpc.errors import StartupError
 from gaia_grpc.web.access import Tokens
 from gaia_grpc.web.app import create_app
 from gaia_grpc.web.certificate import renewed_context
 from gaia_grpc.web.config import WebConfig, check_exposure
+from gaia_grpc.web.connections import KEEP_ALIVE_S, BoundedHttp
 from gaia_grpc.web.site import open_site
 
 MAX_MESSAGE_BYTES = 65_536
@@ -36,6 +38,7 @@ async def serve(config: WebConfig, tokens: Tokens | None, announce: Callable[[st
         ConfigError: the certificate does not fit, or people would send tokens in plain text.
         StartupError: the address is in use, or not of this machine.
     """
+    open_files.raise_limit()
     stop = asyncio.Event()
     loop = asyncio.get_running_loop()
     try:
@@ -49,6 +52,8 @@ async def serve(config: WebConfig, tokens: Tokens | None, announce: Callable[[st
             server = _Server(
                 uvicorn.Config(
                     create_app(site),
+                    http=BoundedHttp,
+                    timeout_keep_alive=KEEP_ALIVE_S,
                     ws="websockets-sansio",
                     ws_max_size=MAX_MESSAGE_BYTES,
                     server_header=False,

@@ -157,6 +157,16 @@ def test_an_app_of_one_student_stays_it_in_another_classroom(access: Access) -> 
     assert (found["classroomIds"], found["studentId"]) == (["6b"], "ana")
 
 
+def test_an_app_for_all_classrooms_and_a_door(access):
+    assert access("add", "lms", "--role", "app", "--all-classrooms")[0] == 0
+    assert access("add", "web", "--role", "door", "--prefix", "moodle:")[0] == 0
+    listed = access("list")[1]
+    assert ("all classrooms" in listed, "moodle:*" in listed) == (True, True)
+    assert access("set", "lms", "--classroom", "5b")[:2] == (0, "lms: 5b\n")
+    assert "allClassrooms" not in {key for key, value in principal(access, "lms").items() if value}
+    assert access("set", "lms", "--all-classrooms")[:2] == (0, "lms: all classrooms\n")
+
+
 def test_a_renewed_token_lets_the_old_ones_end(access: Access) -> None:
     _, out, _ = access("renew", "kim", "--label", "new")
     new = json.loads(out)["token"]

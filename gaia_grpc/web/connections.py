@@ -1,0 +1,88 @@
+"""HTTP connections: uvicorn's fast protocol, with limits for what comes before and after a body.
+
+uvicorn would wait for ever for the head of a request and keep all of it, and it would read the rest
+of a refused body for ever.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Final
+
+from uvicorn.protocols.http.httptools_impl import STATUS_LINE, HttpToolsProtocol
+
+from gaia_grpc.common import open_files
+
+MAX_CONNECTIONS: Final = 20_000
+MAX_HEAD_BYTES: Final = 64 << 10
+HEAD_TIMEOUT_S = 10.0
+KEEP_ALIVE_S: Final = 75
+"""Longer than a student thinks, and than proxies keep an idle connection (60 s)."""
+_CHUNK_FRAME_BYTES: Final = 16
+
+
+def most_connections() -> int:
+    """Returns how many connections this process takes."""
+    return min(MAX_CONNECTIONS, open_files.most_clients())
+
+
+class BoundedHttp(HttpToolsProtocol):
+    """See the module."""
+
+    _head_bytes = 0
+    """What has arrived of the present request, without its body."""
+    _overdue: asyncio.TimerHandle | None = None
+
+    def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]
+        super().connection_made(transport)
+        if len(self.connections) > most_connections():
+            self._refuse(503, "TOO_MANY_CONNECTIONS")
+        else:
+            self._overdue = self.loop.call_later(HEAD_TIMEOUT_S, self._give_up)
+
+    def connection_lost(self, exc: Exception | None) -> None:
+        self._stop_timer()
+        super().connection_lost(exc)
+
+    def data_received(self, data: bytes) -> None:
+        self._head_bytes += len(data)
+        super().data_received(data)
+        if self not in self.connections:
+            return  # it has become a WebSocket
+        if self._head_bytes > MAX_HEAD_BYTES:
+            self._refuse(431, "TOO_LARGE")
+        elif self._overdue is None and self._is_between_requests():
+            self._overdue = self.loop.call_later(HEAD_TIMEOUT_S, self._give_up)
+
+    def on_headers_complete(self) -> None:
+        self._stop_timer()
+        super().on_headers_complete()
+
+    def on_body(self, body: bytes) -> None:
+        self._head_bytes -= len(body) + _CHUNK_FRAME_BYTES
+        super().on_body(body)
+
+    def on_message_complete(self) -> None:
+        self._head_bytes = 0
+        super().on_message_complete()
+
+    def _is_between_requests(self) -> bool:
+        cycle = self.cycle
+        return cycle is None or cycle.response_complete  # type: ignore[redundant-expr]
+
+    def _stop_timer(self) -> None:
+        if self._overdue is not None:
+            self._overdue.cancel()
+            self._overdue = None
+
+    def _give_up(self) -> None:
+        if self._head_bytes > 0:
+            self._refuse(408, "TOO_SLOW")
+        else:
+            self.transport.close()
+
+    def _refuse(self, status: int, reason: str) -> None:
+        if self._is_between_requests() and not self.transport.is_closing():
+            headers = f"gaia-reason: {reason}\r\ncontent-length: 0\r\nconnection: close\r\n\r\n"
+            self.transport.write(STATUS_LINE[status] + headers.encode())
+        self.transport.close()
