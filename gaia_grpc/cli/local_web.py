@@ -14,10 +14,10 @@ from pathlib import Path
 from gaia.access.v1 import access_pb2
 
 from gaia_grpc.cli.options import run_async
-from gaia_grpc.cli.secure.own_principal import keep_principal
 from gaia_grpc.cli.web import MISSING_EXTRA, has_extra
 from gaia_grpc.common.credentials import VARIABLE, find_credentials
 from gaia_grpc.errors import FailedPreconditionError, GaiaError, StartupError
+from gaia_grpc.testing._principals import keep_principal
 from gaia_grpc.testing.guard import GUARD
 from gaia_grpc.testing.process import PROGRAM, peer_environment
 from gaia_grpc.web.access import Tokens, load_tokens

@@ -6,6 +6,5 @@ handing_over.py   files and links for people and programs
 invitation.py     makes join tokens
 joining.py        `gaia serve --join-token`
 last_uses.py      when tokens were last used
-own_principal.py  the principals of `gaia up --secure` for its own programs
 recovery.py       `gaia access ca` and `gaia access recover`
 """

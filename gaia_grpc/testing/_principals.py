@@ -1,4 +1,4 @@
-"""Principals that `gaia up --secure` keeps for its own programs, so that none is an operator."""
+"""Principals for the programs beside a local secure cluster, so that none is an operator."""
 
 from __future__ import annotations
 
