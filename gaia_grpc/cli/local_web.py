@@ -102,6 +102,15 @@ class LocalPages:
         tokens = Tokens(OWN_TOKEN, own.token) if own else load_tokens(self._secret_file)
         return link_lines(f"{HOST}:{self._port}", tokens)
 
+    def practice_lines(self) -> list[str]:
+        """Returns the link to the practice page, if there are pages."""
+        from gaia_grpc.cli.practice import practice_line
+
+        if self.check():
+            return []
+        tokens = None if find_credentials(None) else load_tokens(self._secret_file)
+        return [practice_line(f"http://{HOST}:{self._port}", self._cluster, tokens)]
+
     def stop(self) -> None:
         """Ends the process, if needed by SIGKILL."""
         if self._process is None:

@@ -127,7 +127,7 @@ def _print_started(
     print(f"export GAIA_CLUSTER={','.join(cluster.addresses)}")
     if cluster.authority is not None:
         print(f"export GAIA_CREDENTIALS={cluster.authority.credentials.resolve()}")
-    for line in pages.lines() if pages is not None else ():
+    for line in (*pages.lines(), *pages.practice_lines()) if pages is not None else ():
         print(line)
     print("ready; Ctrl-C stops the cluster", flush=True)
 

@@ -17,6 +17,7 @@
     topics/          one file for each topic
 
     doors/           /api/, /passes, /xapi/ and /sdk/: how apps without gRPC get in
+    sdk/             the JavaScript SDK; `make js` builds it from js/src/
 
     static/          the pages. index.html is the same for all of them and holds no data
         main.js      chooses the page by the address
@@ -24,6 +25,7 @@
         access.js    the token of a link
         cell.js      the cell that a page shows
         class.js     /class/ID and /class/ID/STUDENT
+        practice/    /practice, a student's page of its own
         vendor/      Preact, htm and signals, unchanged
 
 Any number of web processes may run, beside any peers. They keep nothing but the tokens' file, which

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from starlette.applications import Starlette
 from starlette.requests import Request
-from starlette.responses import HTMLResponse, Response
+from starlette.responses import FileResponse, HTMLResponse, Response
 from starlette.routing import Mount, Route, WebSocketRoute
 from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp
@@ -45,12 +45,16 @@ def create_app(site: Site) -> ASGIApp:
     async def show_page(request: Request) -> Response:
         return HTMLResponse(page)
 
+    async def show_practice(request: Request) -> Response:
+        return FileResponse(STATIC / "practice" / "index.html")
+
     async def open_socket(websocket: WebSocket) -> None:
         await serve_socket(site, websocket)
 
     pages = Starlette(
         routes=[
             *(Route(path, show_page) for path in PAGES),
+            Route("/practice", show_practice),
             WebSocketRoute("/ws", open_socket),
             Mount("/static", StaticFiles(directory=STATIC)),
         ]

@@ -1,7 +1,7 @@
 // The public API: collects the metrics of one student into batches.
 
 import { type Metric, type Omission, randomSourceId } from "./batch.js";
-import { type H5PDispatcher, metricOf } from "./h5p.js";
+import { follow, type H5PDispatcher } from "./h5p.js";
 import { type Counters, MAX_PENDING, Outbox } from "./outbox.js";
 import type { PassSource } from "./pass.js";
 
@@ -73,10 +73,7 @@ export function connect({ url, pass }: Options): App {
       }
       if (followed.has(dispatcher)) return;
       followed.add(dispatcher);
-      dispatcher.on("xAPI", (event) => {
-        const metric = metricOf(event?.data?.statement);
-        if (metric) record(...metric);
-      });
+      follow(dispatcher, record);
     },
     flush: (timeoutMs = FLUSH_TIMEOUT_MS) => buffer.flush(timeoutMs),
     close: ({ forget = false, timeoutMs = FLUSH_TIMEOUT_MS } = {}) =>
@@ -157,7 +154,7 @@ class Buffer {
   }
 
   flush(timeoutMs: number): Promise<boolean> {
-    this.send();
+    this.seal();
     return this.outbox.drain(timeoutMs);
   }
 

@@ -97,10 +97,8 @@ export class Outbox {
 
   /** Tries again at once, also with what closed tabs have left. */
   wake(): void {
-    clearTimeout(this.retry);
-    this.retry = undefined;
     this.recover();
-    void this.send();
+    this.sendNow();
   }
 
   /** Saves and sends what it can before the page is closed or frozen. */
@@ -118,8 +116,9 @@ export class Outbox {
       });
   }
 
-  /** Returns whether all batches that wait now get their outcome in time. */
+  /** Tries at once. Returns whether all batches that wait now get their outcome in time. */
   async drain(timeoutMs: number): Promise<boolean> {
+    this.sendNow();
     const keys = [...this.queue.keys()];
     const isDone = () => !keys.some((key) => this.queue.has(key));
     let check = () => {};
@@ -147,6 +146,12 @@ export class Outbox {
   warn(reason: string, message: string): void {
     if (!this.warned.has(reason)) console.warn(`GAIA: ${reason}: ${message}`);
     this.warned.add(reason);
+  }
+
+  private sendNow(): void {
+    clearTimeout(this.retry);
+    this.retry = undefined;
+    void this.send();
   }
 
   private stop(): void {
@@ -238,12 +243,8 @@ export class Outbox {
     this.pauseMs = Math.min(this.pauseMs * 2 || FIRST_PAUSE_MS, MAX_PAUSE_MS);
     // At random, so that a whole school does not come back in the same moment.
     const waitMs = (this.pauseMs * (1 + Math.random())) / 2;
-    const retry = () => {
-      this.retry = undefined;
-      void this.send();
-    };
     const askedMs = Math.min(problem.retryAfterMs, MAX_RETRY_AFTER_MS);
-    this.retry = setTimeout(retry, Math.max(waitMs, askedMs));
+    this.retry = setTimeout(() => this.sendNow(), Math.max(waitMs, askedMs));
   }
 
   private notify(): void {

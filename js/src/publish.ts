@@ -25,7 +25,6 @@ export interface BatchResult {
 
 interface Answer {
   results?: BatchResult[];
-  code?: string;
   message?: string;
 }
 
@@ -79,9 +78,8 @@ function resultsOf(response: Response, answer: Answer, batches: Batch[]): BatchR
     // Such as the login page of a guest network, or a proxy's error.
     throw new Problem("NO_ANSWER", `an answer (HTTP ${response.status}) that is not GAIA's`);
   }
-  const { code = "", message = "" } = answer;
-  const refusal = { reason: code.toUpperCase(), message };
-  if (FINAL.includes(refusal.reason)) return batches.map(() => refusal);
+  const { message = "" } = answer;
+  if (FINAL.includes(reason)) return batches.map(() => ({ reason, message }));
   const retryAfterMs = Number(response.headers.get("Retry-After")) * 1000 || 0;
   throw new Problem(reason, message, retryAfterMs, response.status === 401);
 }

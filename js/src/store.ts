@@ -19,6 +19,8 @@ export class Store {
   private opening: Promise<void> | undefined;
   /** Entries that IndexedDB has not confirmed. */
   private readonly unwritten = new Map<string, Entry>();
+  /** For each read under way, the keys that were removed since it began. */
+  private readonly reads = new Set<Set<string>>();
 
   constructor(readonly holder: string) {}
 
@@ -31,6 +33,7 @@ export class Store {
   remove(batch: Batch): void {
     const key = keyOf(batch);
     this.unwritten.delete(key);
+    for (const removed of this.reads) removed.add(key);
     attempt(() => localStorage.removeItem(PREFIX + key));
     void this.transact("readwrite", (table) => table.delete(key));
   }
@@ -44,14 +47,20 @@ export class Store {
 
   /** Passes the holder's batches to `take`, in two parts. Deletes the expired ones of everybody. */
   async read(take: (batches: Batch[]) => void): Promise<void> {
+    const removed = new Set<string>();
     const sort = (found: unknown[]) => {
-      const entries = found.filter(isEntry);
-      for (const entry of entries.filter(isExpired)) this.remove(entry);
-      take(entries.filter((entry) => entry.holder === this.holder && !isExpired(entry)));
+      const batches: Batch[] = [];
+      for (const entry of found.filter(isEntry)) {
+        if (isExpired(entry) || removed.has(keyOf(entry))) this.remove(entry);
+        else if (entry.holder === this.holder) batches.push(entry);
+      }
+      take(batches);
     };
+    this.reads.add(removed);
     sort(readStash());
     await this.open();
     sort((await this.transact("readonly", (table) => table.getAll())) ?? []);
+    this.reads.delete(removed);
   }
 
   /** Deletes all batches of the holder, also those of other tabs. */

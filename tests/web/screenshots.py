@@ -16,6 +16,7 @@ from playwright.async_api import Page
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
 from tests.web.browser import open_browser, visit
+from tests.web.lesson import answer_practice
 from tests.web.stage import set_stage
 from tests.web.support import WebProcess, web_processes
 
@@ -58,6 +59,7 @@ async def take_all() -> None:
                 async with open_browser() as browser:
                     for picture in PICTURES[:-1]:
                         await take(browser, web, picture)
+                    await take_practice(browser, web)
                     clock = await browser.new_page()
                     await clock.wait_for_timeout(RUNS_MS / 2)
                     await cluster.aio.kill(await cluster.aio.leader())
@@ -82,6 +84,17 @@ async def take(browser: object, web: WebProcess, picture: Picture) -> None:
         await page.wait_for_timeout(DRAWN_MS)
         await page.screenshot(path=IMAGES / f"{picture.name}.png")
         print(f"{IMAGES}/{picture.name}.png")
+
+
+async def take_practice(browser: object, web: WebProcess) -> None:
+    """Saves the picture of the practice page after five wrong answers."""
+    link = f"{web.origin}/practice#{web.app_token}.{web.tokens.teacher}"
+    async with visit(browser, link, viewport={"width": 1100, "height": 640}) as visitor:
+        for _ in range(5):
+            await answer_practice(visitor.page, right=False)
+        await visitor.page.get_by_text("5 answers have reached GAIA").wait_for()
+        await visitor.page.screenshot(path=IMAGES / "practice.png")
+        print(f"{IMAGES}/practice.png")
 
 
 if __name__ == "__main__":

@@ -1,0 +1,370 @@
+"""The JavaScript SDK in Chromium, on another site than `gaia web`, with three secure peers."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+
+import pytest
+import pytest_asyncio
+
+pytest.importorskip("playwright.async_api")
+
+from gaia.access.v1 import access_pb2
+from playwright.async_api import expect
+
+from gaia_grpc.testing.proxy import Proxy
+from tests.support.doors import PUBLISH, fetch, open_doors
+from tests.support.pages import FENCED, ROOT
+from tests.support.ports import free_port
+from tests.web.browser import open_browser, visit
+from tests.web.lesson import Lesson, app_site, counters, flush, stored, until
+
+pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
+
+SAMPLES = json.loads((ROOT / "tests/classroom/xapi_samples.json").read_text(encoding="utf-8"))
+H5P_SAMPLES = [each for each in SAMPLES if each["h5p"]]
+H5P = """
+window.H5P = { externalDispatcher: { listeners: [], on(name, listener) {
+    if (name === "xAPI") this.listeners.push(listener);
+} } };
+window.tell = (statement) =>
+    H5P.externalDispatcher.listeners.forEach((listener) => listener({ data: { statement } }));
+"""
+WRONG_ANSWER = next(
+    statement
+    for sample in H5P_SAMPLES
+    for statement in sample["statements"]
+    if statement.get("result", {}).get("success") is False
+)
+FIVE_ERRORS = "for (let i = 0; i < 5; i++) gaia.answer(false);"
+
+
+def denied(name):
+    """Returns a script after which a kind of storage fails, as in a sandboxed frame."""
+    return f"Object.defineProperty(window, '{name}', {{ get() {{ throw new Error('no'); }} }});"
+
+
+NO_STORAGE = denied("indexedDB") + denied("localStorage")
+SILENT_DATABASE = "indexedDB.open = () => ({});"
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def school():
+    async with open_browser() as browser, open_doors(secure=True, peers=3) as doors:
+        with app_site() as site:
+            yield browser, doors, site
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def lesson(school):
+    browser, doors, site = school
+    line = Proxy(doors.web.address, free_port())
+    await line.listen()
+    lesson = Lesson(doors, site, await browser.new_context(), line)
+    await lesson.begin()
+    yield lesson
+    await lesson.context.close()
+    await line.close()
+    assert lesson.errors == []
+
+
+async def wait_for_problem(page, problem):
+    await page.wait_for_function("(problem) => gaia.problem === problem", arg=problem)
+
+
+async def wait_until_recovered(page, count):
+    await page.wait_for_function(f"gaia.counters.recovered === {count} && !gaia.counters.pending")
+
+
+# --- H5P
+
+
+async def test_one_tag_on_another_site_brings_five_wrong_h5p_answers_to_the_board(lesson):
+    doors = lesson.doors
+    tag = lesson.tag(f'data-pass="{await lesson.get_pass(lesson.ana)}"')
+    page = await lesson.visit(lesson.serve(tag + tag))
+    sent = []
+    page.on("request", lambda request: sent.append(request.post_data or ""))
+    await page.add_script_tag(url=lesson.serve(H5P, "text/javascript"))  # H5P comes later
+    statement = {**WRONG_ANSWER, "result": {"success": False, "response": "my secret"}}
+    await page.evaluate("(one) => Array(5).fill(one).forEach(tell)", statement)
+
+    token = await doors.add("kim", access_pb2.ROLE_TEACHER)
+    board = f"/class/{lesson.classroom}"
+    async with visit(lesson.context.browser, f"{doors.web.origin}{board}#{token}") as kim:
+        await expect(kim.page.locator(".next .first h2")).to_have_text(lesson.ana)
+    assert await flush(page) == {"recorded": 5, "acknowledged": 5}
+    assert "error" in "".join(sent)
+    assert "secret" not in "".join(sent)
+    headers = (await fetch(doors.web, board, method="GET")).headers
+    assert "frame-ancestors 'none'" in headers["Content-Security-Policy"]
+    assert headers["Cross-Origin-Resource-Policy"] == "same-origin"
+    assert headers["Access-Control-Allow-Origin"] is None
+
+
+async def test_h5p_statements_give_the_metrics_that_the_xapi_door_finds(lesson):
+    page = await lesson.open(lesson.ana)
+    sent = []
+    page.on("request", lambda request: sent.extend(request.post_data_json["batches"]))
+    odd = {"name": "no statements", "statements": [None, 5, {"verb": 1, "result": 2}]}
+    assert len(H5P_SAMPLES) > 5
+    for sample in [{**odd, "metrics": []}, *H5P_SAMPLES]:
+        sent.clear()
+        await page.evaluate(f"{H5P}; gaia.h5p(H5P.externalDispatcher)")
+        await page.evaluate("(statements) => statements.forEach(tell)", sample["statements"])
+        await flush(page)
+        batches = {batch["sequence"]: batch["metrics"] for batch in sent}  # some may be repeated
+        found = [[each["metricType"], each["value"]] for one in batches.values() for each in one]
+        assert found == sample["metrics"], sample["name"]
+
+
+# --- each metric counts once
+
+
+async def test_2000_metrics_count_once_over_lost_answers_six_tabs_and_a_killed_leader(lesson):
+    tabs = [await lesson.open(lesson.ana) for _ in range(6)]
+    numbers = iter(range(1, 2001))
+
+    async def work(count, then=""):
+        for tab in tabs:
+            values = [next(numbers) for _ in range(count)]
+            await tab.evaluate(f"{values}.forEach((n) => gaia.record('step', n)); {then}")
+
+    await work(33)
+    await asyncio.gather(*map(flush, tabs))
+
+    lesson.line.backward.discarding = True
+    await work(100)
+    await lesson.wait_for_counts(lesson.ana, step=6 * 133)
+    assert [(await counters(tab))["pending"] for tab in tabs] == [100] * 6
+    lesson.line.backward.heal()
+    await lesson.line.reset()
+
+    cluster = lesson.doors.cluster.aio
+    await asyncio.gather(cluster.kill(await cluster.leader()), work(150))
+    await work(50)
+    await tabs[0].evaluate(f"{list(numbers)}.forEach((n) => gaia.record('step', n))")
+    await tabs[0].reload()
+    await lesson.wait_for_counts(lesson.ana, step=2000)
+    await asyncio.gather(*map(flush, tabs))
+    [steps] = (await lesson.window(lesson.ana)).metrics
+    assert (steps.count, steps.sum) == (2000, sum(range(2001)))
+
+
+@pytest.mark.parametrize("before", ["", denied("indexedDB"), SILENT_DATABASE], ids=range(3))
+async def test_metrics_recorded_offline_just_before_a_reload_count_once(lesson, before):
+    page = await lesson.open(lesson.ana, before)
+    await lesson.go_offline()
+    async with page.expect_navigation():
+        await page.evaluate("""
+            addEventListener("pagehide", () => gaia.record("left"));
+            gaia.error(); gaia.correct(); location.reload();
+        """)
+    await wait_for_problem(page, "NO_ANSWER")
+    await page.reload()
+    await lesson.line.listen()
+    await wait_until_recovered(page, 3)
+    assert await lesson.counts(lesson.ana) == {"correct": 1, "error": 1, "left": 1}
+    assert await page.evaluate("localStorage.length") == 0
+    assert before or await stored(page) == []
+
+
+async def test_a_page_that_ends_without_notice_has_stored_its_batches(lesson):
+    page = await lesson.open(lesson.ana, denied("localStorage"))
+    await lesson.go_offline()
+    await page.evaluate("gaia.error()")
+    await until(lambda: stored(page))
+    await page.close()
+    page = await lesson.open(lesson.ana)
+    await lesson.line.listen()
+    await wait_until_recovered(page, 1)
+    assert await lesson.counts(lesson.ana) == {"error": 1}
+
+
+async def test_without_storage_it_sends_also_when_the_page_is_left(lesson):
+    page = await lesson.open(lesson.ana, NO_STORAGE)
+    await page.evaluate("gaia.correct()")
+    await lesson.wait_for_counts(lesson.ana, correct=1)  # by the timer
+    await page.evaluate("gaia.hint(); location = 'about:blank'")
+    await lesson.wait_for_counts(lesson.ana, correct=1, hint=1)
+
+
+async def test_a_full_buffer_reports_what_is_missing(lesson):
+    page = await lesson.open(lesson.ana)
+    kept = "Array.from({ length: 10_050 }, () => gaia.record('keypress')).filter(Boolean).length"
+    assert await page.evaluate(kept) == 10_000
+    assert await flush(page) == {"recorded": 10_050, "acknowledged": 10_000, "dropped": 50}
+    [keys] = (await lesson.window(lesson.ana)).metrics
+    assert (keys.count, keys.omitted_count) == (10_000, 50)
+
+
+async def test_the_login_page_of_a_guest_network_is_no_answer(lesson):
+    page = await lesson.open(lesson.ana)
+    answers = [
+        {"status": 200, "body": "<h1>Welcome</h1>"},
+        {"status": 200, "json": {}},
+        {"status": 400, "json": {"code": "invalid_argument"}},
+    ]
+
+    async def intercept(route):
+        await (route.fulfill(**answers.pop()) if answers else route.continue_())
+
+    await page.route(f"**{PUBLISH}", intercept)
+    await page.evaluate("gaia.error()")
+    while answers:
+        await page.evaluate("gaia.flush(20)")
+    assert await flush(page) == {"recorded": 1, "acknowledged": 1}
+    assert await page.evaluate("gaia.problem") == ""
+
+
+async def test_metrics_wait_for_a_late_roster(lesson):
+    late = f"{lesson.classroom}-late"
+    page = await lesson.open(late)
+    await page.evaluate("gaia.error(); gaia.error()")
+    await wait_for_problem(page, "NOT_YOUR_CLASS")
+    assert not await page.evaluate("gaia.flush(100)")  # the refusal of two batches in one call
+    await lesson.doors.client.classrooms.change(lesson.classroom, add_student_ids=[late])
+    assert await flush(page) == {"recorded": 2, "acknowledged": 2}
+
+
+# --- shared devices
+
+
+async def test_a_second_child_sends_none_of_the_first_ones_metrics(lesson):
+    await lesson.go_offline()
+    page = await lesson.open(lesson.ana)
+    await page.evaluate(FIVE_ERRORS + "gaia.hint()")
+    await page.goto(lesson.serve(""))
+    kept = json.dumps([await stored(page), await page.evaluate("({ ...localStorage })")])
+    assert "error" in kept
+    assert "gaiap" not in kept
+    assert lesson.classroom not in kept
+
+    await lesson.line.listen()
+    page = await lesson.open(lesson.ben)
+    await stored(page)  # after the SDK's own read
+    await page.evaluate("gaia.correct()")
+    assert await flush(page) == {"recorded": 1, "acknowledged": 1}
+    await page.evaluate("gaia.close({ forget: true })")
+    assert await lesson.counts(lesson.ben) == {"correct": 1}
+
+    await wait_until_recovered(await lesson.open(lesson.ana), 6)
+    assert await lesson.counts(lesson.ana) == {"error": 5, "hint": 1}
+
+
+async def test_forget_empties_the_students_storage(lesson):
+    await lesson.go_offline()
+    page = await lesson.open(lesson.ana)
+    await page.evaluate("gaia.hint()")
+    await page.reload()
+    await page.evaluate("gaia.error()")
+    await until(lambda: stored(page))
+    assert not await page.evaluate("gaia.close({ forget: true, timeoutMs: 0 })")
+    assert not await page.evaluate("gaia.error()")
+    assert await counters(page) == {"recorded": 2, "recovered": 1, "dropped": 3}
+    await page.goto(lesson.serve(""))
+    assert (await stored(page), await page.evaluate("localStorage.length")) == ([], 0)
+
+
+@pytest.mark.parametrize("next_one", ["ana", "ben"])
+async def test_an_ended_pass_is_renewed_but_only_for_the_same_student(lesson, next_one):
+    short = await lesson.get_pass(lesson.ana, lifetimeS=1)
+    address = lesson.serve(short, "text/plain")
+    page = await lesson.visit(lesson.serve(lesson.tag(f'data-pass-url="{address}"')))
+
+    async def has_ended():
+        answer = await fetch(lesson.doors.web, PUBLISH, {}, short)
+        return answer.refusal == (401, "PASS_EXPIRED")
+
+    await until(has_ended)
+    await page.evaluate("gaia.error()")
+    await wait_for_problem(page, "PASS_EXPIRED")
+    renewed = await lesson.get_pass(getattr(lesson, next_one))
+    lesson.files[address.removeprefix(lesson.origin)] = "text/plain", renewed
+    if next_one == "ben":
+        await wait_for_problem(page, "OTHER_STUDENT")
+        assert not await page.evaluate("gaia.correct() || gaia.flush()")
+        await wait_until_recovered(await lesson.open(lesson.ana), 1)
+    else:
+        await flush(page)
+    assert await lesson.counts(lesson.ana) == {"error": 1}
+    assert await lesson.counts(lesson.ben) == {}
+
+
+async def test_a_pass_in_the_address_leaves_it_and_the_next_one_changes_the_student(lesson):
+    address = lesson.serve(lesson.tag())
+    page = await lesson.visit(f"{address}#a=1&gaia_pass={await lesson.get_pass(lesson.ana)}&b=2")
+    assert await page.evaluate("gaia.error(); location.hash") == "#a=1&b=2"
+    await page.goto(f"{address}#gaia_pass={await lesson.get_pass(lesson.ben)}")
+    await page.wait_for_function("(address) => location.href === address", arg=address)
+    await page.evaluate("gaia.help()")
+    await lesson.wait_for_counts(lesson.ana, error=1)
+    await lesson.wait_for_counts(lesson.ben, help=1)
+    await page.reload()
+    await page.evaluate("gaia.error()")
+    await wait_for_problem(page, "NO_PASS")
+
+
+# --- clocks
+
+
+async def test_errors_before_ten_minutes_of_sleep_raise_no_alert(lesson):
+    # With the proxy, a call from before the sleep could still be on its way after it.
+    network = "{ const real = fetch; fetch = (...all) => skewMs ? real(...all) : Promise.reject() }"
+    page = await lesson.open(lesson.ana, network)
+    await page.evaluate(FIVE_ERRORS + "skewMs += 10 * 60_000")
+    assert await flush(page) == {"recorded": 5, "late": 5}
+    assert await lesson.alerted() == []
+
+
+async def test_a_clock_three_hours_behind_prevents_no_alert(lesson):
+    page = await lesson.open(lesson.ana, "skewMs = -3 * 3_600_000")
+    await page.evaluate(FIVE_ERRORS)
+    assert await flush(page) == {"recorded": 5, "acknowledged": 5}
+    assert await lesson.alerted() == [lesson.ana]
+
+
+async def test_batches_that_the_cluster_may_have_forgotten_are_not_sent_again(lesson):
+    await lesson.go_offline()
+    first, second = await lesson.open(lesson.ana), await lesson.open(lesson.ben)
+    await second.evaluate("gaia.error()")
+    await until(lambda: stored(second))
+    await second.close()
+    await first.evaluate("gaia.error()")
+    await first.evaluate("skewMs += 56 * 60_000; dispatchEvent(new Event('online'))")
+    assert await flush(first) == {"recorded": 1, "dropped": 1}
+
+    async def is_empty():
+        return await stored(first) == []  # the other child's batch is gone too
+
+    await until(is_empty)
+
+
+# --- the API
+
+
+async def test_wrong_arguments_are_counted_and_never_throw(lesson):
+    junk = "localStorage['gaia.batch.a'] = '{'; localStorage['gaia.batch.b'] = 'null';"
+    page = await lesson.open(lesson.ana, junk)
+    kept = await page.evaluate("""[
+        gaia.answer("false"), gaia.answer(), gaia.record("two words"), gaia.record(Symbol()),
+        gaia.record("x", NaN), gaia.record("x", 1e10), gaia.record("x", "3"), gaia.h5p() ?? false,
+        gaia.answer(true), gaia.record("correct", false), gaia.record("move_time", 3.5),
+    ]""")
+    assert kept == [False] * 8 + [True] * 3
+    assert await flush(page) == {"recorded": 10, "rejected": 7, "acknowledged": 3}
+    assert await lesson.counts(lesson.ana) == {"correct": 1, "error": 1, "move_time": 1}
+
+
+async def test_the_pages_of_the_manual_send_an_answer(lesson):
+    manual = (ROOT / "docs" / "browsers.md").read_text(encoding="utf-8")
+    examples = [code for kind, code in FENCED.findall(manual) if "<button" in code]
+    assert len(examples) == 2  # the script tag and the module
+    lesson.files["/my/gaia-pass"] = "text/plain", await lesson.get_pass(lesson.ana)
+    for count, code in enumerate(examples, start=1):
+        code = code.replace("http://127.0.0.1:8080", lesson.doors.web.origin)
+        code = code.replace("PASS", await lesson.get_pass(lesson.ana))
+        page = await lesson.visit(lesson.serve(code))
+        await page.get_by_role("button", name="54").click()
+        await lesson.wait_for_counts(lesson.ana, error=count)
