@@ -107,6 +107,6 @@ async def make_bed(cluster: Cluster | None = None, *, quick: bool) -> AsyncItera
     """Starts a cluster, by default of three peers, and a client, and removes both at the end."""
     async with (
         cluster or Cluster(3) as cluster,
-        Client.connect(cluster.addresses, timeout=30.0) as client,
+        cluster.client(timeout=30.0) as client,
     ):
         yield Bed(cluster, client, quick)

@@ -16,6 +16,7 @@ from pathlib import Path
 
 from gaia_grpc.benchmarks import (
     alerts,
+    browsers,
     cells,
     coordination,
     depth,
@@ -39,6 +40,7 @@ from gaia_grpc.benchmarks.figures import Figure, Report
 from gaia_grpc.benchmarks.others.compare import compare
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
 from gaia_grpc.errors import ConfigError, GaiaError
+from gaia_grpc.testing.cluster import Cluster
 
 Case = Callable[[Bed], Awaitable[list[Figure]]]
 
@@ -76,15 +78,26 @@ FRESH_CASES: Mapping[str, Case] = {
     "keys": windows.keys,
     "school": windows.school,
     "devices": devices.devices,
+    "browsers": browsers.browsers,
     "load": scenarios.load,
     "cells": cells.cells,
     "monitoring": monitoring.monitoring,
     "steady": steady.steady,
 }
 """Cases that get a new cluster each, because they stop peers or fill them with data."""
+SECURE_CASES = ("browsers",)
 ECHO = "echo"
 OTHERS = "peers"
-ONLY_WHEN_NAMED = ("million", "devices", "load", "cells", "monitoring", "steady", OTHERS)
+ONLY_WHEN_NAMED = (
+    "million",
+    "devices",
+    "browsers",
+    "load",
+    "cells",
+    "monitoring",
+    "steady",
+    OTHERS,
+)
 """Cases that take minutes and run only if `--only` names them."""
 PROFILE = "profile"
 
@@ -116,7 +129,7 @@ async def run_benchmarks(
     for name in chosen:
         if name in FRESH_CASES:
             tell(name)
-            async with make_bed(quick=quick) as bed:
+            async with make_bed(Cluster(3, secure=name in SECURE_CASES), quick=quick) as bed:
                 await _warm_up(bed)
                 await _run_case(report, name, FRESH_CASES[name], bed)
     if ECHO in chosen:

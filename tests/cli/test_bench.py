@@ -145,3 +145,11 @@ def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_pat
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     # 80 tasks; then 6 and 20 devices with two batches each, in two figures
     assert [figure["samples"] for figure in figures] == [80, 12, 12, 40, 40]
+
+
+@pytest.mark.benchmark
+def test_each_browser_sends_its_batches_and_each_stuck_student_reaches_the_board(tmp_path):
+    assert main(["bench", "--quick", "--only", "browsers", "--out", str(tmp_path)]) == 0
+    figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
+    # 40 browsers with two calls each, 4 of which have errors
+    assert [figure["samples"] for figure in figures] == [80, 80, 4, 80, 40]

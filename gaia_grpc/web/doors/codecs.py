@@ -1,18 +1,51 @@
-"""Messages as JSON and binary, in the form of `connectrpc`."""
+"""Messages as JSON and binary, in the form of `connectrpc`.
+
+protobuf's JSON is written in Python and would be the largest part of a browser's call. So the two
+messages of PublishMetrics, whose fields are all simple, have a short way that gives the same.
+"""
 
 from __future__ import annotations
 
+import asyncio
 import json
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from dataclasses import dataclass
 from typing import Any, Final
 
+from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest, PublishMetricsResponse
 from google.protobuf import json_format
+from google.protobuf.descriptor import FieldDescriptor
 from google.protobuf.message import DecodeError, Message
 
 from gaia_grpc.errors import InvalidArgumentError
-from gaia_grpc.web.doors.refusals import CallError
+from gaia_grpc.web.doors.exchange import SMALL_BODY_BYTES
+from gaia_grpc.web.doors.refusals import too_large
 
 MAX_DEPTH: Final = 20
 """No request is nested half as deep."""
+MAX_JSON_VALUES: Final = 400_000
+"""4 MiB of metrics have 260,000. Each takes up to 100 bytes of memory, however short its text."""
+
+_PARSER: Final = ThreadPoolExecutor(1, thread_name_prefix="large-bodies")
+"""Parses one large body at a time, while the loop serves the small ones."""
+
+
+@dataclass(slots=True)
+class Unparsed:
+    """A request as it came. `connectrpc` would parse it on the loop, so it gets this instead."""
+
+    parse: Callable[[bytes, Any], Any]
+    data: bytes
+    kind: Any
+
+    async def message(self) -> Any:
+        """Returns the request; raises `InvalidArgumentError`."""
+        if len(self.data) <= SMALL_BODY_BYTES:
+            return self.parse(self.data, self.kind)
+        loop = asyncio.get_running_loop()
+        return await loop.run_in_executor(_PARSER, self.parse, self.data, self.kind)
 
 
 class BinaryCodec:
@@ -24,13 +57,10 @@ class BinaryCodec:
     def encode(self, message: Message) -> bytes:
         return message.SerializeToString()
 
-    def decode(self, data: bytes | bytearray, message_class: type[Any]) -> Any:
-        try:
-            return self.parse(bytes(data), message_class)
-        except InvalidArgumentError as error:
-            raise CallError(error) from None
+    def decode(self, data: bytes | bytearray, message_class: Any) -> Any:
+        return Unparsed(self.parse, bytes(data), message_class)
 
-    def parse(self, data: bytes, kind: type[Any]) -> Any:
+    def parse(self, data: bytes, kind: Any) -> Any:
         """Returns the message; raises `InvalidArgumentError`."""
         try:
             return kind.FromString(data)
@@ -46,9 +76,15 @@ class JsonCodec(BinaryCodec):
         return "json"
 
     def encode(self, message: Message) -> bytes:
-        return json.dumps(json_format.MessageToDict(message), separators=(",", ":")).encode()
+        simple = isinstance(message, PublishMetricsResponse)
+        return _ENCODE(_to_dict(message) if simple else json_format.MessageToDict(message)).encode()
 
-    def parse(self, data: bytes, kind: type[Any]) -> Any:
+    def parse(self, data: bytes, kind: Any) -> Any:
+        check_json_size(data)
+        if kind is PublishMetricsRequest:
+            # Whatever is unusual, such as a number in quotes or a mistake, takes the long way.
+            with suppress(KeyError, TypeError, ValueError, OverflowError, RecursionError):
+                return kind(**_DECODE_SIMPLE(data.decode()))
         try:
             fields = json.loads(data or b"{}")
         except ValueError as error:
@@ -61,3 +97,59 @@ class JsonCodec(BinaryCodec):
             return json_format.ParseDict(fields, kind(), max_recursion_depth=MAX_DEPTH)
         except Exception as error:  # it lets OverflowError and others through
             raise InvalidArgumentError(str(error), reason="BAD_MESSAGE") from None
+
+
+def check_json_size(data: bytes) -> None:
+    """Raises `HttpError` for JSON that would take too much memory."""
+    if len(data) > MAX_JSON_VALUES and sum(map(data.count, (b",", b"{", b"["))) > MAX_JSON_VALUES:
+        raise too_large(MAX_JSON_VALUES, "JSON values")
+
+
+# --- the short way
+
+
+def _fields(described: Any) -> Iterator[Any]:
+    """Yields the fields of a message, and of all messages in it."""
+    for field in described.fields:
+        yield field
+        if field.message_type is not None:
+            yield from _fields(field.message_type)
+
+
+def _converter(field: Any) -> Callable[[Any], Any]:
+    """Returns what gives a field's value its JSON form. A new kind of field fails at the start."""
+    if field.type == FieldDescriptor.TYPE_ENUM:
+        names = {each.number: each.name for each in field.enum_type.values}
+        return lambda number: names.get(number, number)
+    kinds: dict[tuple[int, bool], Callable[[Any], Any]] = {
+        (FieldDescriptor.TYPE_MESSAGE, True): lambda items: [_to_dict(each) for each in items],
+        (FieldDescriptor.TYPE_STRING, False): str,
+        (FieldDescriptor.TYPE_INT64, False): str,
+        (FieldDescriptor.TYPE_INT32, False): int,
+        (FieldDescriptor.TYPE_BOOL, False): bool,
+    }
+    return kinds[field.type, field.is_repeated]
+
+
+def _to_dict(message: Message) -> dict[str, Any]:
+    found = {}
+    for field, value in message.ListFields():
+        name, convert = _ANSWER_FIELDS[field]
+        found[name] = convert(value)
+    return found
+
+
+def _rename(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    return {_REQUEST_NAMES[name]: value for name, value in pairs}
+
+
+_ANSWER_FIELDS: Final = {
+    field: (field.json_name, _converter(field))
+    for field in _fields(PublishMetricsResponse.DESCRIPTOR)
+}
+_REQUEST_NAMES: Final = {
+    field.json_name: field.name for field in _fields(PublishMetricsRequest.DESCRIPTOR)
+}
+_ENCODE: Final = json.JSONEncoder(separators=(",", ":")).encode
+# `int` refuses NaN and Infinity, which are no JSON.
+_DECODE_SIMPLE: Final = json.JSONDecoder(object_pairs_hook=_rename, parse_constant=int).decode

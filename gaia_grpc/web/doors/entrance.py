@@ -39,6 +39,9 @@ from gaia_grpc.web.doors.passes import Pass, Seal
 CALL_TIMEOUT_S: Final = 10.0
 KEPT_CALLERS: Final = 20_000
 MAX_CREDENTIAL_CHARACTERS: Final = 4_096
+MAX_PASS_BODY_BYTES: Final = 1 << 20
+MAX_BATCHES: Final = 10_000
+"""More than any peer takes in a call. Each costs time here before a peer can refuse it."""
 MAX_SOURCE_CHARACTERS: Final = 100
 """Of a `source_id` under a pass; the holder takes the rest of the cluster's 128."""
 _OPEN_ROLES: Final = {OPERATOR: access_pb2.ROLE_OPERATOR, APP: access_pb2.ROLE_APP}
@@ -109,10 +112,17 @@ class Entrance:
 
     async def read(self, exchange: Exchange, caller: Caller) -> bytes:
         """Returns the body, which counts against the limit of a pass. See `Exchange.body`."""
+        if caller.pass_ is None:
+            return await exchange.body()
+        exchange.most_bytes = MAX_PASS_BODY_BYTES
         body = await exchange.body()
+        self.count_body(caller, body)
+        return body
+
+    def count_body(self, caller: Caller, body: bytes) -> None:
+        """Counts a body, or what it unpacks to, against the limit of a pass."""
         if caller.pass_ is not None:
             self._holders.count_body(caller.pass_.holder, len(body))
-        return body
 
     async def _identify(self, authorization: str, school_id: str, client_id: str) -> Caller:
         user, token = _credential(authorization)
@@ -162,6 +172,8 @@ class Entrance:
         time that the batch waits here. Raises what `PublishMetrics` does, and `NOT_YOUR_PASS`.
         """
         batches = request.batches
+        if len(batches) > MAX_BATCHES:
+            raise InvalidArgumentError(f"batches has {len(batches):,} items, which is too many")
         try:
             if caller.pass_ is not None:
                 self._bind(caller.pass_, batches)

@@ -50,8 +50,8 @@ class Exchange:
     """One request. A door reads it and answers, or raises a `GaiaError`."""
 
     __slots__ = (
-        "_headers", "_held_bytes", "_room", "_route_headers", "_send", "answered", "receive",
-        "scope",
+        "_headers", "_held_bytes", "_room", "_route_headers", "_send", "answered",
+        "most_bytes", "receive", "scope",
     )  # fmt: skip
 
     def __init__(
@@ -65,6 +65,8 @@ class Exchange:
         self._room = room
         self._held_bytes = 0
         self._headers: dict[bytes, bytes] = dict(scope["headers"])
+        self.most_bytes = MAX_BODY_BYTES
+        """Limit of the body, which a door may lower before it reads."""
         self.answered = False
         """Whether the answer has begun."""
 
@@ -87,7 +89,7 @@ class Exchange:
             self._route_headers = [*self._route_headers, allow]
             raise HttpError(405, "METHOD", f"this address takes only {' and '.join(methods)}")
 
-    async def body(self, most_bytes: int = MAX_BODY_BYTES) -> bytes:
+    async def body(self) -> bytes:
         """Reads the whole body, and unpacks it if its Content-Encoding is gzip.
 
         Raises:
@@ -98,12 +100,12 @@ class Exchange:
         if encoding not in (b"identity", b"gzip", b""):
             raise HttpError(415, "ENCODING", "Content-Encoding must be gzip or identity")
         length = self._headers.get(b"content-length", b"")
-        if length.isdigit() and int(length) > most_bytes:
-            raise too_large(most_bytes)
-        data = await self._read(most_bytes)
-        return self.unpack(data, most_bytes) if encoding == b"gzip" and data else data
+        if length.isdigit() and int(length) > self.most_bytes:
+            raise too_large(self.most_bytes)
+        data = await self._read()
+        return self.unpack(data) if encoding == b"gzip" and data else data
 
-    async def _read(self, most_bytes: int) -> bytes:
+    async def _read(self) -> bytes:
         data = bytearray()
         try:
             async with asyncio.timeout(BODY_TIMEOUT_S) as limit:
@@ -112,8 +114,8 @@ class Exchange:
                     if message["type"] != "http.request":
                         raise HttpError(400, "INCOMPLETE", "the body ends early", Code.CANCELED)
                     data += message["body"]
-                    if len(data) > most_bytes:
-                        raise too_large(most_bytes)
+                    if len(data) > self.most_bytes:
+                        raise too_large(self.most_bytes)
                     self._hold(len(data))
                     if not message.get("more_body"):
                         return bytes(data)
@@ -124,15 +126,15 @@ class Exchange:
             text = "the body arrives too slowly"
             raise HttpError(408, "TOO_SLOW", text, Code.DEADLINE_EXCEEDED) from None
 
-    def unpack(self, data: bytes, most_bytes: int = MAX_BODY_BYTES) -> bytes:
+    def unpack(self, data: bytes) -> bytes:
         """Returns the content of gzip data of this request; raises like `body`."""
         reader = zlib.decompressobj(wbits=31)
         try:
-            content = reader.decompress(data, most_bytes + 1)
+            content = reader.decompress(data, self.most_bytes + 1)
         except zlib.error as error:
             raise HttpError(400, "BAD_GZIP", f"the body is no gzip: {error}") from None
-        if len(content) > most_bytes:
-            raise too_large(most_bytes)
+        if len(content) > self.most_bytes:
+            raise too_large(self.most_bytes)
         if not reader.eof or reader.unused_data:
             raise HttpError(400, "BAD_GZIP", "the body is not one whole gzip stream")
         self._hold(len(content))

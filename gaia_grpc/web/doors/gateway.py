@@ -3,6 +3,9 @@
 The endpoints come from the descriptors, and `connectrpc` speaks the protocols. Before it sees a
 request, the caller is known and the body is read. A refusal up to then has an HTTP status in every
 protocol; a later one has the form of its protocol.
+
+Nearly all calls are a plain POST of PublishMetrics. Those go past the library, whose tasks, timers
+and compression would cost more than all the rest of such a call.
 """
 
 from __future__ import annotations
@@ -21,6 +24,7 @@ from connectrpc.errors import ConnectError
 from connectrpc.method import IdempotencyLevel, MethodInfo, StreamType
 from connectrpc.request import RequestContext
 from connectrpc.server import ConnectASGIApplication, Endpoint
+from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest
 from google.protobuf.descriptor import MethodDescriptor
 from google.protobuf.message_factory import GetMessageClass
 from starlette.types import Message
@@ -35,7 +39,7 @@ from gaia_grpc.errors import (
     PermissionDeniedError,
     UnavailableError,
 )
-from gaia_grpc.web.doors.codecs import BinaryCodec, JsonCodec
+from gaia_grpc.web.doors.codecs import BinaryCodec, JsonCodec, Unparsed
 from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, Caller, Entrance
 from gaia_grpc.web.doors.exchange import MAX_BODY_BYTES, Exchange
 from gaia_grpc.web.doors.refusals import CallError, HttpError, UnrepeatableError
@@ -53,7 +57,8 @@ PUBLISH: Final = "/gaia.metrics.v1.MetricsService/PublishMetrics"
 ANSWER_S: Final = 0.05
 """Kept back from the caller's time, so that it learns why a call failed."""
 _GRPC_WEB: Final = tuple(f"application/grpc-web{end}" for end in ("", "+proto", "+json"))
-UNARY_TYPES: Final = ("application/json", "application/proto", *_GRPC_WEB)
+CODECS: Final = {"application/json": JsonCodec(), "application/proto": BinaryCodec()}
+UNARY_TYPES: Final = (*CODECS, *_GRPC_WEB)
 STREAM_TYPES: Final = ("application/connect+json", "application/connect+proto", *_GRPC_WEB)
 
 _CALL: Final[ContextVar[tuple[Caller, Exchange]]] = ContextVar("call")
@@ -79,13 +84,20 @@ class _Library(ConnectASGIApplication[None]):
 class _Gzip(GzipCompression):
     """Unpacks the message in an envelope within the limits of its request."""
 
+    def __init__(self, entrance: Entrance) -> None:
+        super().__init__(level=1)  # answers are packed on the loop
+        self._entrance = entrance
+
     def decompress(
         self, data: bytes | bytearray | memoryview, read_max_bytes: int | None = None
     ) -> bytes:
+        caller, exchange = _CALL.get()
         try:
-            return _CALL.get()[1].unpack(bytes(data))
+            content = exchange.unpack(bytes(data))
         except GaiaError as error:
             raise CallError(error) from None
+        self._entrance.count_body(caller, content)
+        return content
 
 
 class _Reasons:
@@ -131,8 +143,17 @@ class _Rpc:
         make = peer.channel.unary_stream if self._streams else peer.channel.unary_unary
         return make(self._path, self._info.input.SerializeToString, self._info.output.FromString)
 
-    async def _unary(self, request: Any, context: RequestContext[Any, Any]) -> Any:
+    async def _parse(self, unparsed: Unparsed) -> tuple[Caller, Any]:
         caller = _CALL.get()[0]
+        try:
+            return caller, await unparsed.message()
+        except GaiaError as error:
+            if self._path == PUBLISH:
+                self._entrance.note_refusal(caller, error)
+            raise CallError(error) from None
+
+    async def _unary(self, unparsed: Unparsed, context: RequestContext[Any, Any]) -> Any:
+        caller, request = await self._parse(unparsed)
         # A claim or a lock may wait on purpose.
         wait_s = max(request.wait.ToNanoseconds() / 1e9, 0) if hasattr(request, "wait") else 0
         timeout_s = CALL_TIMEOUT_S + wait_s
@@ -151,9 +172,10 @@ class _Rpc:
                 raise CallError(UnrepeatableError(error.message, metadata=error.metadata)) from None
             raise CallError(error) from None
 
-    async def _stream(self, request: Any, context: RequestContext[Any, Any]) -> AsyncIterator[Any]:
+    async def _stream(self, unparsed: Unparsed, context: object) -> AsyncIterator[Any]:
+        caller, request = await self._parse(unparsed)
         try:
-            call, message = await self._open(_CALL.get()[0].connection, request)
+            call, message = await self._open(caller.connection, request)
         except GaiaError as error:
             raise CallError(error) from None
         closing = asyncio.ensure_future(self._entrance.closing.wait())
@@ -204,8 +226,8 @@ class Gateway:
             endpoints=lambda _: {path: rpc.endpoint() for path, rpc in self._rpcs.items()},
             interceptors=[_Reasons()],
             read_max_bytes=MAX_BODY_BYTES,
-            compressions=[_Gzip(level=1)],
-            codecs=[BinaryCodec(), JsonCodec()],
+            compressions=[_Gzip(entrance)],
+            codecs=CODECS.values(),
         )
 
     async def __call__(self, exchange: Exchange) -> None:
@@ -221,11 +243,23 @@ class Gateway:
             who = "the apps' token" if caller.pass_ is None else "a pass"
             raise PermissionDeniedError(f"{who} may only call PublishMetrics", reason="ROLE")
         content_type = exchange.header("content-type").partition(";")[0].strip().lower()
-        if content_type not in rpc.content_types:
-            text = f"Content-Type must be one of {', '.join(rpc.content_types)}"
-            raise HttpError(415, "CONTENT_TYPE", text)
-        body = await self._entrance.read(exchange, caller)
-        await self._hand_over(exchange, caller, content_type, body)
+        codec = CODECS.get(content_type)
+        short = metrics and not exchange.header("connect-timeout-ms")
+        try:
+            if content_type not in rpc.content_types:
+                text = f"Content-Type must be one of {', '.join(rpc.content_types)}"
+                raise HttpError(415, "CONTENT_TYPE", text)
+            body = await self._entrance.read(exchange, caller)
+            if codec is None or not short:
+                await self._hand_over(exchange, caller, content_type, body)
+                return
+            request = await codec.decode(body, PublishMetricsRequest).message()
+        except GaiaError as error:
+            if metrics:
+                self._entrance.note_refusal(caller, error)
+            raise
+        answer = await self._entrance.publish(caller, request)
+        await exchange.answer(200, codec.encode(answer), content_type)
 
     async def _hand_over(
         self, exchange: Exchange, caller: Caller, content_type: str, body: bytes

@@ -43,7 +43,8 @@ class PassDoor:
         caller = await entrance.admit(exchange)
         if caller.pass_ is not None:
             raise PermissionDeniedError("a pass gets no other pass", reason="ROLE")
-        ids, lifetime_s = _parse(await exchange.body(MAX_REQUEST_BYTES))
+        exchange.most_bytes = MAX_REQUEST_BYTES
+        ids, lifetime_s = _parse(await exchange.body())
         student_id, classroom_id, app_name = ids
         principal = await entrance.principal(caller, common_pb2.CONSISTENCY_LINEARIZABLE)
         _check_rights(principal, student_id, classroom_id)

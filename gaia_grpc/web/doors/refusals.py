@@ -56,9 +56,9 @@ _ROWS: Final[Mapping[type, tuple[Code, int]]] = {
 }
 
 
-def too_large(most_bytes: int) -> HttpError:
+def too_large(most: int, unit: str = "bytes, also when it is unpacked") -> HttpError:
     """Returns the error for a long body. It is no 429, which clients would repeat for ever."""
-    text = f"the body may have at most {most_bytes:,} bytes, also when it is unpacked"
+    text = f"the body may have at most {most:,} {unit}"
     return HttpError(413, "TOO_LARGE", text, Code.RESOURCE_EXHAUSTED)
 
 
