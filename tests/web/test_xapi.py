@@ -171,6 +171,13 @@ async def test_the_address_names_the_classroom_of_a_student_who_has_two(doors):
     assert (await doors.client.metrics.aggregate("dan", "math")).aggregate.classroom_id == "2/b"
 
 
+async def test_a_put_has_its_id_in_the_query_or_in_the_statement(doors):
+    put = partial(send, doors.web, token=await doors.add_class("2c", "dee"), method="PUT")
+    first = await put(answer("dee", id=None), path=STATEMENTS + "?statementId=a1")
+    again = await put(answer("dee", id="a1"))
+    assert [outcome(first), outcome(again)] == [(204, "counted=1"), (204, "duplicate=1")]
+
+
 async def test_bad_statements_do_not_fail_a_good_one(doors):
     token = await doors.add_class("3a", "eve")
     good = answer("eve", unknownField=1)
@@ -194,14 +201,14 @@ async def test_bad_requests_get_a_reason(doors):
     one = answer("fay")
     for body in (b"", b"{", b"7", b"{}", b"[1]", b"[" * 100_000, json.dumps(one).encode()[:-1]):
         assert (await ask(body, token)).refusal == (400, "NO_STATEMENTS"), body[:20]
-    for body in ([one] * 1_001, {**one, "more": [{}] * 200_000}):
+    for body in ([one] * 1_001, {**one, "more": [{}] * 125_000}):
         assert (await ask(body, token)).refusal == (413, "TOO_LARGE")
     bomb = gzip.compress(b" " * (8 << 20))
     refused = [
         (await ask(bomb, token, Content_Encoding="gzip"), 413, "TOO_LARGE"),
         (await ask(b"", token, Content_Length=str(5 << 20)), 413, "TOO_LARGE"),
         (await ask(one, token, Content_Type="multipart/mixed; boundary=b"), 400, "NO_STATEMENTS"),
-        (await ask(one, token, method="PUT"), 400, "NO_STATEMENTS"),
+        (await ask([], token, STATEMENTS + "?statementId=1"), 400, "NO_STATEMENTS"),
         (await ask(one, token, STATEMENTS + "?method=PUT"), 400, "NO_STATEMENTS"),
         (await ask(one, token, method="DELETE"), 405, "METHOD"),
         (await ask(one, token, "/xapi/"), 404, "NOT_FOUND"),
@@ -251,6 +258,7 @@ async def test_the_operator_sees_by_app_what_arrived_and_why_not(doors, browser)
         await expect(rows).to_contain_text(["1counted", "2not on a roster", "1not graded"])
         await ask(b"{")
         await expect(rows.nth(2)).to_contain_text("1without statements")
+        await expect(rows.first).not_to_have_text(await rows.first.text_content())  # it ages
         await check_access(page)
 
 

@@ -89,6 +89,23 @@ def test_broken_characters_and_huge_numbers_fail_nothing():
     assert len(convert(parse(b"\xef\xbb\xbf" + text, ""), SERVER, 1).request.batches) == 1
 
 
+@pytest.mark.parametrize("boundary", ["a+b", '"a+b"; charset=utf-8'])
+@pytest.mark.parametrize("end", ["\r\n", "\n"])
+def test_the_first_part_of_a_multipart_body_has_the_statements(boundary, end):
+    sent = [answer(), answer()]
+    lines = [
+        "--a+b",
+        "Content-Type: application/json",
+        "",
+        json.dumps(sent),
+        "--a+b",
+        "",
+        "{",
+        "--a+b--",
+    ]
+    assert parse(end.join(lines).encode(), f"multipart/mixed; boundary={boundary}") == sent
+
+
 def places(value, path=()):
     yield path
     if isinstance(value, dict | list):

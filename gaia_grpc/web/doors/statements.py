@@ -7,11 +7,11 @@ outcome, and never fails the others: many senders give up a whole request after 
 from __future__ import annotations
 
 import json
+import re
 import uuid
 from collections import Counter
 from contextlib import suppress
 from dataclasses import dataclass, field
-from email.message import Message
 from hashlib import sha256
 from typing import Any, Final
 
@@ -22,12 +22,13 @@ from gaia_grpc.common.ids import normalize_school_id
 from gaia_grpc.web.doors.refusals import HttpError
 
 MAX_STATEMENTS: Final = 1_000
-MAX_BRACKETS: Final = 200_000
-"""Bounds the memory: `{}` has 2 bytes in a body, and 64 when it is parsed."""
+MAX_MARKS: Final = 250_000
+"""Opening brackets and commas. A value may have 2 bytes in a body, and 100 when it is parsed."""
 MAX_AGE_MS: Final = 55 * 60_000
 """The cluster remembers a statement for an hour. An older one might count twice."""
 MAX_AHEAD_MS: Final = 86_400_000
 """A timestamp further ahead is no hint at the time of a device, if the request has others."""
+_BOUNDARY: Final = re.compile(r'boundary="?([^";]{1,70})', re.IGNORECASE)
 _DERIVED_IDS: Final = uuid.UUID("0f6b1d52-7c3e-4a89-b1f4-2e9d6a50c7b3")
 
 
@@ -59,8 +60,9 @@ def parse(body: bytes, content_type: str) -> list[Any]:
     """Returns the statements of a body. Raises `HttpError` if it has none, or too many."""
     if content_type.lower().startswith("multipart/"):
         body = _first_part(body, content_type)
-    if body.count(b"{") + body.count(b"[") > MAX_BRACKETS:
-        raise HttpError(413, "TOO_LARGE", f"the body may have at most {MAX_BRACKETS:,} brackets")
+    if sum(map(body.count, b"{[,")) > MAX_MARKS:
+        text = f"the body may have at most {MAX_MARKS:,} opening brackets and commas"
+        raise HttpError(413, "TOO_LARGE", text)
     try:
         # A broken character or a huge number in one answer must not fail the others.
         text = body.decode("utf-8-sig", "replace")
@@ -153,10 +155,8 @@ def _student_and_classroom(statement: Any, sender: Sender) -> tuple[str, str]:
 
 def _first_part(body: bytes, content_type: str) -> bytes:
     """Returns the statements of a multipart body. The other parts are attachments."""
-    header = Message()
-    header["content-type"] = content_type
-    boundary = (header.get_boundary() or "").encode("latin-1", "replace")
-    parts = (b"\n" + body).split(b"\n--" + boundary, 2) if boundary else []
+    boundary = _BOUNDARY.search(content_type)
+    parts = (b"\n" + body).split(b"\n--" + boundary[1].strip().encode(), 2) if boundary else []
     if len(parts) < 3:
         raise _no_statements("the multipart body has no part between two boundaries")
     return parts[1].replace(b"\r\n", b"\n").partition(b"\n\n")[2]

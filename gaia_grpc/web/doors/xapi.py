@@ -125,9 +125,10 @@ def _convert(exchange: Exchange, body: bytes, sender: statements.Sender) -> stat
     if "method" in query:
         raise HttpError(400, "NO_STATEMENTS", "the form-encoded syntax is not supported; send JSON")
     found = statements.parse(body, exchange.header("content-type"))
-    if exchange.method == "PUT":
-        if len(found) != 1 or not query.get("statementId"):
-            raise HttpError(400, "NO_STATEMENTS", "PUT needs a statementId and one statement")
+    # Ralph forwards a PUT without its query; the statement has the id then.
+    if query.get("statementId"):
+        if len(found) != 1:
+            raise HttpError(400, "NO_STATEMENTS", "with a statementId, send one statement")
         found[0]["id"] = query["statementId"]
     return statements.convert(found, sender, time.time_ns() // 1_000_000)
 

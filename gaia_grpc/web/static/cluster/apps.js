@@ -2,11 +2,17 @@
 import { inCell } from "../cell.js";
 import { html } from "../html.js";
 import { cluster as words, dayOf } from "../words.js";
-import { arrivals } from "./data.js";
+import { arrivals, now } from "./data.js";
 
 const SHOWN = 6;
 const RECENT_MS = 900000; // an older problem is no longer red
 const HARMLESS = ["duplicate", "no_answer", "not_graded"]; // every sender has these
+
+// The times are those of the web process and no log time. Reading `now` renders anew each second.
+function since(ms) {
+  void now.value;
+  return Math.max(Date.now() - ms, 0);
+}
 
 // Returns the apps, those with a recent problem first. Reasons come in the same order.
 function inOrder(apps) {
@@ -14,7 +20,7 @@ function inOrder(apps) {
   const read = ({ app_name: name, outcomes: { counted, ...others } }) => {
     const reasons = Object.entries(others).map(([reason, { count, last_ms: lastMs }]) => {
       const harmless = HARMLESS.includes(reason);
-      return { reason, count, lastMs, harmless, bad: !harmless && Date.now() - lastMs < RECENT_MS };
+      return { reason, count, lastMs, harmless, bad: !harmless && since(lastMs) < RECENT_MS };
     });
     reasons.sort((a, b) => byCare(a, b) || a.harmless - b.harmless || b.count - a.count);
     return { name, counted, reasons, bad: reasons.some((each) => each.bad) };
@@ -22,7 +28,7 @@ function inOrder(apps) {
   return [...apps.values()].map(read).sort((a, b) => byCare(a, b) || a.name.localeCompare(b.name));
 }
 
-const ago = (ms) => words.ago(Math.max(Date.now() - ms, 0));
+const ago = (ms) => words.ago(since(ms));
 const explain = (reason) => words.outcomes[reason] ?? [reason.replaceAll("_", " ")];
 
 // For the overview: a line for each app, and nothing in a cluster that only gRPC reaches.

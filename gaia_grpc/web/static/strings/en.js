@@ -339,7 +339,7 @@ export const cluster = {
     pass_limit: ["too often", "One student’s pages call too often. They may send again."],
     unauthenticated: ["without a valid token", "The token or pass is missing or unknown."],
     credential_expired: ["with an ended token", "Give the app a new token."],
-    credential_revoked: ["with a revoked token", "Give the app a new token."],
+    credential_revoked: ["with an unknown token", "It is mistyped, or was revoked."],
     role: ["with a token of another role", "Give the app a token of the role app."],
     too_large: ["too large", "Let the app send less at once."],
     invalid_argument: ["invalid", "A field breaks a rule. The answer to the request names it."],
