@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from gaia_grpc.common.ids import normalize_school_id
+
 MAX_EXAMPLES = 5
 MAX_SHOWN_LENGTH = 60
 
@@ -62,6 +64,16 @@ class RowCounts:
         return (
             f"{rows} skipped: {reason}" + (f": {', '.join(cells)}" if cells else "") + f" ({place})"
         )
+
+
+def checked_id(text: str, name: str) -> str:
+    """Returns the id of a student or an app as the cluster keeps it, or raises `CellError`."""
+    if not text:
+        raise CellError(f"{name} is missing")
+    try:
+        return normalize_school_id(text)
+    except ValueError:
+        raise CellError(f"{name} malformed", text) from None
 
 
 def shorten(text: str) -> str:

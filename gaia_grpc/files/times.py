@@ -22,6 +22,8 @@ FIRST_DAY, LAST_DAY = 20_000, 80_000
 """Spreadsheets count days. These are in 1954 and 2119."""
 DAY_OF_1970 = 25_569
 DAY_MS = 86_400_000
+MAX_RESPONSE_MS = 600_000
+"""Nobody thinks longer about one answer. Whoever takes longer was away."""
 MIN_DAY_DIGITS = 4
 """Digits after the point of a day that tell its time to a few seconds."""
 MAX_ROUGH_DAY_DIGITS = 7

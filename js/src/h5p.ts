@@ -1,5 +1,5 @@
 // H5P tells its page of each answer by an xAPI statement. Only a number of it leaves the device.
-// The rules are those of gaia_grpc/classroom/recordings/xapi.py, as far as H5P needs them.
+// The rules are those of gaia_grpc/files/xapi.py, as far as H5P needs them.
 
 /** Content types whose questions have statements of their own, so that their total is no answer. */
 const SETS = [

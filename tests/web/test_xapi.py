@@ -201,7 +201,7 @@ async def test_bad_requests_get_a_reason(doors):
     one = answer("fay")
     for body in (b"", b"{", b"7", b"{}", b"[1]", b"[" * 100_000, json.dumps(one).encode()[:-1]):
         assert (await ask(body, token)).refusal == (400, "NO_STATEMENTS"), body[:20]
-    for body in ([one] * 1_001, {**one, "more": [{}] * 125_000}):
+    for body in ([one] * 1_001, {**one, "more": [{}] * 200_000}):
         assert (await ask(body, token)).refusal == (413, "TOO_LARGE")
     bomb = gzip.compress(b" " * (8 << 20))
     refused = [

@@ -4,7 +4,6 @@ reading.py     reads a log of any format
 metric.py      one metric of a log
 tables.py      the formats that are tables
 statements.py  an export of xAPI statements
-xapi.py        what one statement means, also for those that arrive live
 """
 
 from gaia_grpc.classroom.recordings.metric import RecordedMetric

@@ -5,11 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from gaia_grpc.common.ids import is_plain_id, normalize_school_id
+from gaia_grpc.common.ids import is_plain_id
 from gaia_grpc.files.rows import CellError
-
-MAX_RESPONSE_MS = 600_000
-"""Nobody thinks longer about one answer. Whoever takes longer was away."""
+from gaia_grpc.files.times import MAX_RESPONSE_MS
 
 
 class RecordedMetric(NamedTuple):
@@ -20,16 +18,6 @@ class RecordedMetric(NamedTuple):
     app_name: str
     metric_type: str
     value: float
-
-
-def checked_id(text: str, name: str) -> str:
-    """Returns the id of a student or an app as the cluster keeps it, or raises `CellError`."""
-    if not text:
-        raise CellError(f"{name} is missing")
-    try:
-        return normalize_school_id(text)
-    except ValueError:
-        raise CellError(f"{name} malformed", text) from None
 
 
 def checked_type(text: str, name: str) -> str:

@@ -1,6 +1,6 @@
 """Answers and hints in xAPI statements, as learning record stores export them (`xapi`).
 
-xapi.py judges each statement alone. This file adds what only the whole export tells: which
+files/xapi.py judges each statement alone. This file adds what only the whole export tells: which
 statements are repeated, voided or totals, and which accounts of several systems have one name.
 """
 
@@ -12,10 +12,10 @@ from itertools import islice
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from gaia_grpc.classroom.recordings import xapi
-from gaia_grpc.classroom.recordings.metric import RecordedMetric, checked_id
+from gaia_grpc.classroom.recordings.metric import RecordedMetric
+from gaia_grpc.files import xapi
 from gaia_grpc.files.objects import read_objects
-from gaia_grpc.files.rows import CellError, RowCounts
+from gaia_grpc.files.rows import CellError, RowCounts, checked_id
 from gaia_grpc.files.sorting import Sorted
 from gaia_grpc.files.sources import Source
 

@@ -8,20 +8,14 @@ from contextlib import suppress
 from itertools import islice
 from typing import ClassVar
 
-from gaia_grpc.classroom.recordings.metric import (
-    MAX_RESPONSE_MS,
-    RecordedMetric,
-    checked_id,
-    checked_type,
-    response_time,
-)
+from gaia_grpc.classroom.recordings.metric import RecordedMetric, checked_type, response_time
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.files.numbers import Numbers
-from gaia_grpc.files.rows import CellError, Row, RowCounts
+from gaia_grpc.files.rows import CellError, Row, RowCounts, checked_id
 from gaia_grpc.files.sorting import Sorted
 from gaia_grpc.files.sources import Source
 from gaia_grpc.files.tables import Table
-from gaia_grpc.files.times import Times, shows_seconds
+from gaia_grpc.files.times import MAX_RESPONSE_MS, Times, shows_seconds
 
 ASSISTMENTS_BEGIN_MS = 1_251_763_200_000
 """2009-09-01. Each student starts here, since ASSISTments logs have no clock."""

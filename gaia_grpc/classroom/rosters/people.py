@@ -5,7 +5,6 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from gaia_grpc.classroom.recordings.metric import checked_id
 from gaia_grpc.classroom.rosters.formats import (
     DELETED,
     INACTIVE,
@@ -15,7 +14,7 @@ from gaia_grpc.classroom.rosters.formats import (
     Format,
     word,
 )
-from gaia_grpc.files.rows import MAX_EXAMPLES, CellError, Row, shorten
+from gaia_grpc.files.rows import MAX_EXAMPLES, CellError, Row, checked_id, shorten
 from gaia_grpc.files.tables import Table
 
 

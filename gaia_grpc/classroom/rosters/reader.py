@@ -8,7 +8,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
-from gaia_grpc.classroom.recordings.metric import checked_id
 from gaia_grpc.classroom.rosters.dates import Dates, Stage, joined
 from gaia_grpc.classroom.rosters.formats import (
     DELETED,
@@ -20,7 +19,7 @@ from gaia_grpc.classroom.rosters.formats import (
     word,
 )
 from gaia_grpc.classroom.rosters.people import People
-from gaia_grpc.files.rows import CellError, Row, RowCounts
+from gaia_grpc.files.rows import CellError, Row, RowCounts, checked_id
 from gaia_grpc.files.tables import Table
 
 MAX_NAME_LENGTH: Final = 128

@@ -17,13 +17,12 @@ from typing import Any, Final
 
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.classroom.recordings import xapi
 from gaia_grpc.common.ids import normalize_school_id
+from gaia_grpc.files import xapi
+from gaia_grpc.web.doors.codecs import check_json_size
 from gaia_grpc.web.doors.refusals import HttpError
 
 MAX_STATEMENTS: Final = 1_000
-MAX_MARKS: Final = 250_000
-"""Opening brackets and commas. A value may have 2 bytes in a body, and 100 when it is parsed."""
 MAX_AGE_MS: Final = 55 * 60_000
 """The cluster remembers a statement for an hour. An older one might count twice."""
 MAX_AHEAD_MS: Final = 86_400_000
@@ -60,9 +59,7 @@ def parse(body: bytes, content_type: str) -> list[Any]:
     """Returns the statements of a body. Raises `HttpError` if it has none, or too many."""
     if content_type.lower().startswith("multipart/"):
         body = _first_part(body, content_type)
-    if sum(map(body.count, b"{[,")) > MAX_MARKS:
-        text = f"the body may have at most {MAX_MARKS:,} opening brackets and commas"
-        raise HttpError(413, "TOO_LARGE", text)
+    check_json_size(body)
     try:
         # A broken character or a huge number in one answer must not fail the others.
         text = body.decode("utf-8-sig", "replace")

@@ -12,9 +12,8 @@ from collections.abc import Container, Iterator, Mapping
 from decimal import Decimal
 from typing import Any, Final, NamedTuple
 
-from gaia_grpc.classroom.recordings.metric import MAX_RESPONSE_MS, checked_id
-from gaia_grpc.files.rows import CellError
-from gaia_grpc.files.times import iso_to_ms
+from gaia_grpc.files.rows import CellError, checked_id
+from gaia_grpc.files.times import MAX_RESPONSE_MS, iso_to_ms
 
 EVALUATED: Final = "https://w3id.org/xapi/acrossx/verbs/evaluated"
 """Open edX's verb for a graded answer. Its `attempted` tells of the same answer."""
