@@ -24,6 +24,16 @@ from tests.support.patience import PATIENCE_S
 PUBLISH = "/api/gaia.metrics.v1.MetricsService/PublishMetrics"
 
 
+def batch(sequence: int = 1, source: str = "page", **fields: Any) -> dict[str, Any]:
+    """Returns a request of PublishMetrics with one error."""
+    identity = {"sourceId": source, "sourceEpoch": 1, "sequence": sequence}
+    return {"batches": [{**identity, "metrics": [{"metricType": "error", "value": 1}], **fields}]}
+
+
+class Chunks(list[bytes]):
+    """A body that is sent without a length."""
+
+
 @dataclass(frozen=True)
 class Answer:
     status: int
@@ -52,7 +62,8 @@ async def fetch(
     sent = {"Content-Type": "application/json"}
     if token is not None:
         sent["Authorization"] = f"Bearer {token}"
-    data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+    as_it_is = body is None or isinstance(body, bytes | Chunks)
+    data = body if as_it_is else json.dumps(body).encode()
 
     def ask() -> Answer:
         connection = http.client.HTTPConnection(web.address, timeout=PATIENCE_S)

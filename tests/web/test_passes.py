@@ -1,40 +1,162 @@
-"""Passes at a real web process of a secure cluster."""
+"""Passes at real web processes of a secure cluster."""
 
 from __future__ import annotations
+
+import base64
+import time
+from dataclasses import replace
 
 import pytest
 import pytest_asyncio
 from gaia.access.v1 import access_pb2
 
-from tests.support.doors import PUBLISH, fetch, open_doors
+from gaia_grpc.web.access import load_tokens
+from gaia_grpc.web.doors.gateway import public_methods
+from gaia_grpc.web.doors.holders import SOURCES_AN_HOUR
+from gaia_grpc.web.doors.passes import Seal
+from tests.support.doors import PUBLISH, batch, fetch, open_doors
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
+
+ASKED = {"studentId": "ana", "classroomId": "5b", "appName": "math"}
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def doors():
     async with open_doors(secure=True) as doors:
+        doors.app = await doors.add_class("5b", "ana", "ben", "zoé")
+        doors.seal = Seal(load_tokens(doors.web.secret_file).pass_key)
         yield doors
 
 
-def batch(sequence=1, source="page", **fields):
-    identity = {"sourceId": source, "sourceEpoch": 1, "sequence": sequence}
-    return {"batches": [{**identity, "metrics": [{"metricType": "error", "value": 1}], **fields}]}
+async def status_of(doors, sent, token, **headers):
+    answer = await fetch(doors.web, PUBLISH, sent, token, headers=headers)
+    return answer.json["results"][0]["status"].removeprefix("BATCH_STATUS_")
 
 
-async def test_a_pass_sends_for_its_student_once(doors):
-    ana = await doors.get_pass(await doors.add_class("1a", "ana"), "ana", "1a")
+async def test_a_pass_sends_for_its_student_once_and_spoils_no_other(doors):
+    ana, renewed, ben = [await doors.get_pass(doors.app, s, "5b") for s in ("ana", "ana", "ben")]
     first = (await fetch(doors.web, PUBLISH, batch(), ana)).json["results"][0]
-    again = (await fetch(doors.web, PUBLISH, batch(), ana)).json["results"][0]
     assert (first["status"], first["sourceId"]) == ("BATCH_STATUS_ACCEPTED", "page")
-    assert again["status"] == "BATCH_STATUS_DUPLICATE"
-    found = (await doors.client.metrics.aggregate("ana", "math")).aggregate
-    assert (found.classroom_id, found.metrics[0].count) == ("1a", 1)
+    # With a time, the call takes the library's way.
+    slow = {"Connect-Timeout-Ms": "60000"}
+    assert await status_of(doors, batch(), renewed, **slow) == "DUPLICATE"
+    assert await status_of(doors, batch(), ben) == "ACCEPTED"
+    for student in ("ana", "ben"):
+        found = (await doors.client.metrics.aggregate(student, "math")).aggregate
+        assert (found.classroom_id, found.metrics[0].count) == ("5b", 1)
 
 
-async def test_a_pass_ends_with_its_app(doors):
-    ben = await doors.get_pass(await doors.add_class("1b", "ben"), "ben", "1b")
-    assert (await fetch(doors.web, PUBLISH, batch(), ben)).status == 200
-    delete = access_pb2.DeletePrincipalRequest(principal_id="app-1b")
+async def test_a_pass_shows_neither_token_nor_student(doors):
+    text = await doors.get_pass(doors.app, "a-long-student-id", "5b")
+    raw = text.encode() + base64.urlsafe_b64decode(text.split(".")[2] + "==")
+    assert doors.app.encode() not in raw
+    assert b"a-long-student-id" not in raw
+
+
+@pytest.mark.parametrize("field", ["studentId", "classroomId", "appName", "timelineId"])
+async def test_a_pass_sends_for_nobody_else(doors, field):
+    ana = await doors.get_pass(doors.app, "ana", "5b", app=field)
+    sent = {"batches": [*batch()["batches"], *batch(2, **{field: "ben"})["batches"]]}
+    assert (await fetch(doors.web, PUBLISH, sent, ana)).refusal == (403, "NOT_YOUR_PASS")
+    assert await status_of(doors, batch(), ana) == "ACCEPTED"
+
+
+async def test_a_pass_may_name_its_student_in_either_form_of_unicode(doors):
+    zoe = await doors.get_pass(doors.app, "zoe\u0301", "5b")
+    assert await status_of(doors, batch(studentId="zoe\u0301"), zoe) == "ACCEPTED"
+    assert await status_of(doors, batch(studentId="zo\xe9"), zoe) == "DUPLICATE"
+
+
+async def test_a_pass_makes_no_other_call(doors):
+    own = doors.seal.open(await doors.get_pass(doors.app, "ana", "5b"))
+    for number, path in enumerate(["/passes", *(f"/api{path}" for path, _ in public_methods())]):
+        # Another holder each time, so that none reaches its limit.
+        text = doors.seal.close(replace(own, holder=f"h{number}"))
+        if path != PUBLISH:
+            assert (await fetch(doors.web, path, ASKED, text)).refusal == (403, "ROLE"), path
+
+
+async def test_a_changed_or_ended_pass_fails(doors):
+    ana, ben = [await doors.get_pass(doors.app, s, "5b", "ends") for s in ("ana", "ben")]
+    _, holder, sealed = ana.split(".")
+    other = "B" if sealed[30] == "A" else "A"
+    for changed in (
+        f"gaiap.{holder}.{sealed[:30]}{other}{sealed[31:]}",
+        f"gaiap.{ben.split('.')[1]}.{sealed}",
+        f"{ana}!",
+        ana[:-1],
+        f"gaiap.{holder}.",
+        "gaiap.",
+    ):
+        assert (await fetch(doors.web, PUBLISH, batch(), changed)).refusal == (401, "PASS_INVALID")
+    ended = doors.seal.close(replace(doors.seal.open(ana), end_s=int(time.time()) - 1))
+    for _ in range(2):  # also once the process knows the pass
+        assert (await fetch(doors.web, PUBLISH, batch(), ended)).refusal == (401, "PASS_EXPIRED")
+
+
+@pytest.mark.parametrize(("more", "lifetime_s"), [({}, 3_600), ({"lifetime_s": 60}, 60)])
+async def test_a_pass_lasts_as_long_as_it_says(doors, more, lifetime_s):
+    before_s = time.time()
+    answer = await fetch(doors.web, "/passes", {**ASKED, **more}, doors.app)
+    assert (answer.json["expiresInS"], answer.headers["Cache-Control"]) == (lifetime_s, "no-store")
+    assert before_s <= doors.seal.open(answer.json["pass"]).end_s - lifetime_s <= time.time() + 1
+
+
+async def test_a_pass_needs_the_roster_and_ends_with_its_app(doors):
+    lms = await doors.add("lms", access_pb2.ROLE_APP, all_classrooms=True)
+    cem = await doors.get_pass(lms, "cem", "6a")
+    assert (await fetch(doors.web, PUBLISH, batch(), cem)).refusal == (403, "NOT_YOUR_CLASS")
+    await doors.client.classrooms.put("6a", student_ids=["cem"])
+    assert await status_of(doors, batch(), cem) == "ACCEPTED"
+    delete = access_pb2.DeletePrincipalRequest(principal_id="lms")
     await doors.client.call(lambda peer: peer.access.DeletePrincipal, delete)
-    assert (await fetch(doors.web, PUBLISH, batch(2), ben)).refusal == (401, "CREDENTIAL_REVOKED")
+    assert (await fetch(doors.web, PUBLISH, batch(2), cem)).refusal == (401, "CREDENTIAL_REVOKED")
+    assert (await fetch(doors.web, "/passes", ASKED, lms)).refusal == (401, "CREDENTIAL_REVOKED")
+
+
+async def test_only_an_app_of_the_student_gets_a_pass(doors):
+    bens = await doors.add("bens", access_pb2.ROLE_APP, classroom_ids=["5b"], student_id="ben")
+    for token, more, refusal in (
+        (None, {}, (401, "UNAUTHENTICATED")),
+        (doors.web.app_token, {}, (401, "CREDENTIAL_REVOKED")),
+        (doors.operator_token, {}, (403, "ROLE")),
+        (bens, {}, (403, "NOT_YOUR_CLASS")),
+        (doors.app, {"classroomId": "7c"}, (403, "NOT_YOUR_CLASS")),
+    ):
+        assert (await fetch(doors.web, "/passes", {**ASKED, **more}, token)).refusal == refusal
+
+
+@pytest.mark.parametrize(
+    ("body", "named"),
+    [
+        (b"{", "JSON object"),
+        (b"[" * 10_000, "JSON object"),
+        (b" " * 20_000, "at most"),
+        ({**ASKED, "student": "ana"}, "'student'"),
+        ({**ASKED, "studentId": 17}, "studentId"),
+        ({**ASKED, "appName": ""}, "appName"),
+        ({**ASKED, "classroomId": "<b>"}, "classroomId"),
+        ({**ASKED, "lifetimeS": 12 * 3_600 + 1}, "lifetimeS"),
+        ({**ASKED, "lifetimeS": True}, "lifetimeS"),
+    ],
+    ids=range(9),
+)
+async def test_a_wrong_request_for_a_pass_is_told_why(doors, body, named):
+    answer = await fetch(doors.web, "/passes", body, doors.app)
+    assert (answer.status in (400, 413), named in answer.json["message"]) == (True, True)
+
+
+async def test_a_holder_has_limits_that_a_new_pass_does_not_lift(doors):
+    first, second = [await doors.get_pass(doors.app, "ana", "5b", "many") for _ in range(2)]
+    large = b" " * ((1 << 20) + 1)
+    assert (await fetch(doors.web, PUBLISH, large, first)).refusal == (413, "TOO_LARGE")
+    assert (await fetch(doors.web, PUBLISH, batch(source="s" * 101), first)).status == 400
+
+    def sources(name, count):
+        return {"batches": [batch(source=f"{name}{each}")["batches"][0] for each in range(count)]}
+
+    assert await status_of(doors, sources("a", SOURCES_AN_HOUR), first) == "ACCEPTED"
+    refused = await fetch(doors.web, PUBLISH, sources("b", 100), second)
+    assert (refused.refusal, int(refused.headers["Retry-After"]) > 0) == ((429, "PASS_LIMIT"), True)
+    assert await status_of(doors, batch(2, source="a0"), second) == "ACCEPTED"

@@ -42,7 +42,7 @@ from gaia_grpc.errors import (
 from gaia_grpc.web.doors.codecs import BinaryCodec, JsonCodec, Unparsed
 from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, Caller, Entrance
 from gaia_grpc.web.doors.exchange import MAX_BODY_BYTES, Exchange
-from gaia_grpc.web.doors.refusals import CallError, HttpError, UnrepeatableError
+from gaia_grpc.web.doors.refusals import CallError, HttpError, UnrepeatableError, report_bug
 
 PREFIX: Final = "/api"
 PACKAGES: Final = (
@@ -109,11 +109,15 @@ class _Reasons:
     async def on_end(
         self, token: None, context: RequestContext[Any, Any], error: Exception | None
     ) -> None:
-        if not isinstance(error, ConnectError):
+        if error is None:
             return
-        own = error.headers if isinstance(error, CallError) else [("gaia-reason", error.code.name)]
+        # The library would send the text of any other exception.
+        told = error if isinstance(error, ConnectError) else CallError(report_bug(error))
+        own = told.headers if isinstance(told, CallError) else [("gaia-reason", told.code.name)]
         began = _CALL.get()[1].answered
         (context.response_trailers if began else context.response_headers).update(own)
+        if told is not error:
+            raise told
 
 
 class _Rpc:
@@ -290,6 +294,8 @@ async def _send(exchange: Exchange, message: Message) -> None:
         headers = message["headers"]
         if message["status"] != 200 and all(name != b"gaia-reason" for name, _ in headers):
             headers.append((b"gaia-reason", b"BAD_HEADER"))  # refused before any interceptor
+        if message["status"] == 429 and (b"gaia-reason", b"TOO_LARGE") in headers:
+            message["status"] = 413
         # A stream must not keep the room of its request.
         exchange.release()
     await exchange.send(message)

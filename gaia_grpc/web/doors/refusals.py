@@ -6,8 +6,10 @@ import base64
 import json
 import math
 from collections.abc import Mapping
+from traceback import extract_tb
 from typing import Final
 
+import structlog
 from connectrpc.code import Code
 from connectrpc.errors import ConnectError
 from google.protobuf.json_format import MessageToDict
@@ -20,6 +22,8 @@ from gaia_grpc.errors import DOMAIN, GaiaError
 
 MAX_MESSAGE_CHARACTERS: Final = 1_000
 """A parser's message may quote the request."""
+
+log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
 
 
 class HttpError(errors.InvalidArgumentError):
@@ -60,6 +64,16 @@ def too_large(most: int, unit: str = "bytes, also when it is unpacked") -> HttpE
     """Returns the error for a long body. It is no 429, which clients would repeat for ever."""
     text = f"the body may have at most {most:,} {unit}"
     return HttpError(413, "TOO_LARGE", text, Code.RESOURCE_EXHAUSTED)
+
+
+def report_bug(error: Exception) -> GaiaError:
+    """Logs the kind and place of an error, but not its text, which may quote the request.
+
+    Returns the error for the caller.
+    """
+    places = [f"{frame.filename}:{frame.lineno}" for frame in extract_tb(error.__traceback__)]
+    log.error("door_failed", error=type(error).__name__, places=places)
+    return GaiaError("the web server has a bug; its log says where")
 
 
 def code_and_status(error: GaiaError) -> tuple[Code, int]:

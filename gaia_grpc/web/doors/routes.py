@@ -10,7 +10,6 @@ import re
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Final
 
-import structlog
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from gaia_grpc.errors import GaiaError
@@ -18,6 +17,7 @@ from gaia_grpc.web.doors.entrance import Entrance
 from gaia_grpc.web.doors.exchange import Exchange, Room, raw_headers
 from gaia_grpc.web.doors.gateway import Gateway
 from gaia_grpc.web.doors.issuing import PassDoor
+from gaia_grpc.web.doors.refusals import report_bug
 from gaia_grpc.web.doors.script import ScriptDoor
 from gaia_grpc.web.doors.xapi import XAPI_HEADERS, XapiDoor
 
@@ -32,8 +32,6 @@ SHARED: Final = (
 _HEADER_NAMES: Final = re.compile(r"[\w, -]*", re.ASCII)
 
 Door = Callable[[Exchange], Awaitable[None]]
-
-log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
 
 
 class Route:
@@ -75,9 +73,9 @@ class Routes:
         except GaiaError as error:
             await exchange.refuse(error)
         except Exception as error:
-            _log_bug(error)
+            bug = report_bug(error)
             if not exchange.answered:
-                await exchange.refuse(GaiaError("the web server has a bug; its log says where"))
+                await exchange.refuse(bug)
         finally:
             exchange.release()
 
@@ -100,11 +98,3 @@ async def _allow(exchange: Exchange) -> None:
         ("Vary", "Access-Control-Request-Headers"),
     ]
     await exchange.answer(204, headers=headers)
-
-
-def _log_bug(error: Exception) -> None:
-    """Logs the kind and place of an error. Its text may quote the request, so it stays out."""
-    from traceback import extract_tb
-
-    places = [f"{frame.filename}:{frame.lineno}" for frame in extract_tb(error.__traceback__)]
-    log.error("door_failed", error=type(error).__name__, places=places)

@@ -183,6 +183,8 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """RESOURCE_EXHAUSTED: the cell has too many schools."""
     ERROR_REASON_CLASSROOM_CHANGED: _ErrorReason.ValueType  # 61
     """FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
+    ERROR_REASON_NOT_YOUR_ROSTER: _ErrorReason.ValueType  # 62
+    """PERMISSION_DENIED: a door may not change the roster, since an id in it lacks the door's prefixes."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the `google.rpc.ErrorInfo` with the domain
@@ -324,4 +326,6 @@ ERROR_REASON_TOO_MANY_SCHOOLS: ErrorReason.ValueType  # 60
 """RESOURCE_EXHAUSTED: the cell has too many schools."""
 ERROR_REASON_CLASSROOM_CHANGED: ErrorReason.ValueType  # 61
 """FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
+ERROR_REASON_NOT_YOUR_ROSTER: ErrorReason.ValueType  # 62
+"""PERMISSION_DENIED: a door may not change the roster, since an id in it lacks the door's prefixes."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
