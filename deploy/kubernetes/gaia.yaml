@@ -216,7 +216,7 @@ spec:
       containers:
         - name: web
           image: gaia
-          # The tokens of the links are in a Secret, so that they outlive the pod.
+          # The tokens and the key of the passes are in a Secret, so that they outlive the pod.
           args: [web, --listen, "0.0.0.0:8080", --secret-file, /run/gaia/tokens.json]
           env:
             - name: GAIA_CLUSTER

@@ -12,7 +12,6 @@ coordination.py     registering a session; applying an entry on every peer
 stream.py           metrics in large calls, aggregates, and a teacher's live view
 ingest.py           metrics in small calls, in streams and through the SDK
 devices.py          metrics from devices with a connection each
-browsers.py         metrics from browsers with a pass each, through one web process
 windows.py          metrics of up to 100,000 students; memory of a full school
 alerts.py           alerts: delay, deliveries, slow subscribers, detection
 mixed.py            tasks, metrics and alerts at the same time
@@ -20,10 +19,10 @@ scenarios.py        five classes that send at a fixed rate
 cells.py            several clusters at the same time, on both engines
 steady.py           memory at 2,000 requests a second
 monitoring.py       the price of /metrics and traces
-pages.py            alerts on 100 open web pages
 snapshots.py        writes during a snapshot, and a start from it
 failover.py         the pause in writes after the leader is killed, stopped or paused
 profile.py          the share of each part of the code in the leader's CPU time
 echo.py             a bare gRPC server, to compare with
+web/                web pages and browsers, through `gaia web`
 others/             etcd, JetStream and Celery, measured in the same run
 """

@@ -16,7 +16,6 @@ from pathlib import Path
 
 from gaia_grpc.benchmarks import (
     alerts,
-    browsers,
     cells,
     coordination,
     depth,
@@ -25,7 +24,6 @@ from gaia_grpc.benchmarks import (
     ingest,
     mixed,
     monitoring,
-    pages,
     queue,
     scenarios,
     snapshots,
@@ -39,6 +37,7 @@ from gaia_grpc.benchmarks.echo import measure_echo
 from gaia_grpc.benchmarks.figures import Figure, Report
 from gaia_grpc.benchmarks.others.compare import compare
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
+from gaia_grpc.benchmarks.web import browsers, pages
 from gaia_grpc.errors import ConfigError, GaiaError
 from gaia_grpc.testing.cluster import Cluster
 

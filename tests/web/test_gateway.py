@@ -64,7 +64,8 @@ async def call(doors, tmp_path_factory):
     folder = tmp_path_factory.mktemp("connect-web")
     plugin = {"local": "protoc-gen-es", "out": str(folder), "opt": "target=js", "strategy": "all"}
     template = {"version": "v2", "plugins": [plugin]}
-    run_tool(BUF, "generate", "--template", json.dumps(template), cwd=ROOT)
+    inner = [f"--exclude-path=protos/gaia/{name}" for name in ("command", "raft")]
+    run_tool(BUF, "generate", "--template", json.dumps(template), *inner, cwd=ROOT)
     (folder / "services.js").write_text(
         "".join(
             f'export {{ {name.title()}Service }} from "./gaia/{name}/v1/{name}_pb.js";\n'

@@ -1,0 +1,5 @@
+"""The cases with a web process.
+
+pages.py      alerts on 100 open web pages
+browsers.py   metrics from 2,000 browsers with a pass each
+"""
