@@ -15,7 +15,7 @@ It uses only the public contracts, so a client in another language can do all of
     retry.py             rules for retries
     rpc_errors.py        gRPC errors as exceptions
     silence.py           finds peers that do not answer any more
-    calls/               small calls that travel together, and all pages of a list
+    calls/               small calls that travel on a stream, and all pages of a list
     streams.py           streams that continue at another peer
     watches.py           watches of tasks and sessions
 

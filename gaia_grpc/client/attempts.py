@@ -131,9 +131,13 @@ class Attempt:
         counters: WorkerCounters,
         *,
         draw: Callable[[], float],
+        on_completing: Callable[[], None] = lambda: None,
     ) -> None:
         """If `handler` is None, `run` gives the task back."""
         self.task = task
+        self.is_completing = False
+        """Whether its handler has succeeded, and only the report is left."""
+        self._on_completing = on_completing
         self._tasks = client.tasks
         self._handler = handler
         self._counters = counters
@@ -280,6 +284,8 @@ class Attempt:
             # Another attempt may compute another value, but will return the same type.
             await self._fail(error, permanent=is_type_mistake(error))
             return
+        self.is_completing = True
+        self._on_completing()
         try:
             await self._report(
                 lambda: self._tasks.complete(self.task, data, timeout=OUTCOME_TIMEOUT_S),

@@ -36,14 +36,17 @@ from gaia_grpc.errors import GaiaError, InvalidArgumentError, UnavailableError
 
 FLUSH_SIZE = 100
 FLUSH_INTERVAL_S = 1.0
+PATIENT_S = 0.5
+"""With at least this flush interval, a batch may wait at the peer for those of other devices."""
 MAX_PENDING = 10_000
 CLOSE_TIMEOUT_S = 30.0
 SPOOLED_CLOSE_TIMEOUT_S = 2.0
 """Short, because the spool keeps the rest for the next start."""
 URGENT_TYPES = frozenset({"error", "hesitation", "help"})
 
-Ripe = tuple[list[metrics_pb2.Metric], list[metrics_pb2.Omission]]
-"""A complete batch that is not sealed yet: its metrics, and which metrics are missing."""
+Ripe = tuple[list[metrics_pb2.Metric], list[metrics_pb2.Omission], bool]
+"""A complete batch that is not sealed yet: its metrics, which metrics are missing, and whether only
+its age has completed it."""
 
 
 class MetricsBuffer:
@@ -194,12 +197,12 @@ class MetricsBuffer:
     def _complete_if_old(self, now_ms: int) -> None:
         """Needed besides the timer, since a simulated clock may run faster than the loop's."""
         if self._open and now_ms - self._opened_at_ms >= self._flush_interval * 1000:
-            self._complete_batch()
+            self._complete_batch(by_time=True)
 
-    def _complete_batch(self) -> None:
+    def _complete_batch(self, *, by_time: bool = False) -> None:
         """Ends the open batch. The caller holds the lock."""
         if self._open or self._gaps:
-            self._complete.append((self._open, self._gaps.take()))
+            self._complete.append((self._open, self._gaps.take(), by_time))
             self._open = []
             self._counters.batches += 1
 
@@ -237,13 +240,15 @@ class MetricsBuffer:
         if complete and self._timer is not None:
             self._timer.cancel()
             self._timer = None
-        for metrics, omissions in complete:
+        for metrics, omissions, by_time in complete:
             message = metrics_pb2.MetricBatch()
             message.CopyFrom(self._template)
             message.metrics.extend(metrics)
             message.omissions.extend(omissions)
             message.sent_at_ms = self._clock()
-            self._publisher.submit(self._source, SealedBatch(message, self._account, self._clock))
+            may_wait = by_time and self._flush_interval >= PATIENT_S and not message.timeline_id
+            batch = SealedBatch(message, self._account, self._clock, may_wait=may_wait)
+            self._publisher.submit(self._source, batch)
         if opened_at_s is not None and self._timer is None:
             age_s = time.monotonic() - opened_at_s
             self._set_timer(max(self._flush_interval - age_s, 0.0))
@@ -257,7 +262,9 @@ class MetricsBuffer:
 
     def _timer_fired(self) -> None:
         self._timer = None
-        self.seal()
+        with self._lock:
+            self._complete_batch(by_time=True)
+        self._advance()
 
     async def flush(self, timeout: Seconds = 30.0) -> None:
         """Sends all buffered metrics and waits until everything recorded so far has an outcome.
@@ -274,6 +281,7 @@ class MetricsBuffer:
     async def _deliver(self, timeout_s: float) -> str:
         """Flushes; returns how many metrics have no outcome in time and why, or "" if all have."""
         self.seal()
+        self._publisher.hurry(self._source)
         target = self._counters.batches
         try:
             async with asyncio.timeout(timeout_s):

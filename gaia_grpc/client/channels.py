@@ -39,6 +39,7 @@ class PeerSet:
     """A peer that did not answer is not asked for this long, if there is another one."""
     RECHECK_S = 10.0
     """A leader whose address failed the check is not checked for this long, as others forward."""
+    SPREAD_AGAIN_S = 60.0
 
     def __init__(self, addresses: Iterable[str], credentials: Credentials | None = None) -> None:
         self._credentials = credentials
@@ -120,6 +121,19 @@ class PeerSet:
 
         check.add_done_callback(checked)
         return check
+
+    def spread(self, share: float, now: float) -> Peer:
+        """Returns this client's own peer for calls that any peer may serve; `share` is in [0, 1).
+
+        No call waits for a connection to it, or tries it soon after a failure.
+        """
+        peer = self._peers[self.addresses[int(share * len(self._peers))]]
+        if now - peer.failed_at >= self.SPREAD_AGAIN_S:
+            if not self.may_call(peer):
+                self._check(peer)
+            elif peer.channel.get_state(try_to_connect=True) is grpc.ChannelConnectivity.READY:
+                return peer
+        return self.preferred
 
     def pass_over(self, peer: Peer, now: float, *, silent: bool) -> bool:
         """Prefers another peer; returns False if all of them failed within `SUSPECT_S`."""

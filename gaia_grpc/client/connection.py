@@ -12,7 +12,7 @@ import asyncio
 import copy
 import random
 import uuid
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Coroutine, Iterable
 from typing import Any, Generic, TypeVar
 
 import grpc
@@ -20,7 +20,9 @@ from gaia.cluster.v1 import cluster_pb2
 from google.protobuf.message import Message
 
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
-from gaia_grpc.client.calls.groups import METHODS
+from gaia_grpc.client.calls._carrier import Carrier, may_wait, send
+from gaia_grpc.client.calls._series import OWN_ID
+from gaia_grpc.client.calls._stream import CallStream
 from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.process.home import Loop, require_loop
@@ -50,6 +52,7 @@ MIN_RETRY_S = 0.25
 the attempt would only turn "definitely not applied" into an unknown outcome."""
 LEADER_WAIT_S = 0.3
 """A new client waits this long for the leader; meanwhile and after that, other peers forward."""
+CHORES_S = 1.0
 READ_PREFIXES = ("Get", "List", "Score", "Explain", "Find", "Watch")
 
 
@@ -94,6 +97,10 @@ class Connection:
         self._closed = False
         self._owner: Connection | None = None
         """The connection whose channels this one uses."""
+        self._carrier = Carrier()
+        self._share = random.random()
+        """Chooses the peer that gets the metrics for which nobody waits."""
+        self._chores: set[asyncio.Task[None]] = set()
 
     @property
     def peers(self) -> PeerSet:
@@ -122,6 +129,24 @@ class Connection:
     def staying(self) -> Connection:
         """Returns a connection that stays in the present cell, also if its school moves."""
         return self
+
+    def hurry(self) -> None:
+        """Ends the wait of metrics that were sent with `may_wait`."""
+        self._carrier.hurry()
+
+    def start_chore(self, work: Coroutine[Any, Any, None]) -> None:
+        """Runs work that no caller waits for. `close` gives it a moment to end."""
+        task = asyncio.get_running_loop().create_task(work)
+        self._chores.add(task)
+        task.add_done_callback(self._chores.discard)
+
+    async def _end_chores(self) -> None:
+        if self._chores:
+            await asyncio.wait(self._chores, timeout=CHORES_S)
+        for chore in self._chores:
+            chore.cancel()
+        if self._chores:
+            await asyncio.wait(self._chores)
 
     async def way(self, request: Request) -> Way[Request]:
         """Returns where to open a stream."""
@@ -237,20 +262,31 @@ class Connection:
         """Makes one attempt after the other; adds those at silent peers to `given_up`."""
         loop = asyncio.get_running_loop()
         deadline = loop.time() + total
-        request_id = assign_request_id(request)
         attempts = Attempts(self.draw)
         while True:
-            peer = self.peers.preferred
-            if before_attempt is not None:
-                before_attempt(request)
+            peers = self.peers
+            peer = first = peers.preferred
+            if not attempts.failed and may_wait(request):
+                peer = peers.spread(self._share, loop.time())
+            # After an unknown outcome a call goes alone, with more patience for each next peer.
+            stream = None
+            if not attempts.outcome_unknown:
+                stream = self._carrier.find(peers, peer, request, self.metadata)
             hint = ""
             failure: GaiaError
             cause: Exception
             try:
-                await self.peers.require(peer)
+                if stream is not None:
+                    left = max(deadline - loop.time(), MIN_ATTEMPT_S)
+                    response: Response = await self._stream(
+                        stream, request, min(each, left), before_attempt
+                    )
+                    return response
+                _prepare_alone(request, before_attempt)
+                await peers.require(peer)
                 left = max(deadline - loop.time(), MIN_ATTEMPT_S)
-                rpc = self._start(peer, method(peer), request, min(each, left))
-                response: Response = await self._answer(peer, rpc, request, given_up)
+                rpc = method(peer)(request, timeout=min(each, left), metadata=self.metadata)
+                response = await self._answer(peer, rpc, request, given_up)
                 self._follow(leader_hint(await rpc.trailing_metadata()))
                 return response
             except grpc.aio.AioRpcError as error:
@@ -262,19 +298,44 @@ class Connection:
                 each *= 2  # or a call that needs more than one attempt's time would never end well
             step = attempts.after(failure)
             if step is Next.RAISE:
+                if isinstance(failure, OutcomeUnknownError) and assign_request_id(request):
+                    failure.metadata = {**failure.metadata, REQUEST_ID: assign_request_id(request)}
                 raise failure from cause
+            if peer is not first and step is not Next.SAME_PEER:
+                peer.failed_at = loop.time()
+                continue
             pause = self._choose_next(peer, step, attempts, hint)
             if loop.time() + pause + min(MIN_RETRY_S, total / 4) >= deadline:
                 raise attempts.final_error(
-                    read=is_read(request), timeout_s=total, request_id=request_id
+                    read=is_read(request), timeout_s=total, request_id=assign_request_id(request)
                 ) from cause
             await asyncio.sleep(pause)
 
-    def _start(self, peer: Peer, send: Any, request: Message, timeout: float) -> Any:
-        """Starts one attempt. Some requests may travel with others."""
-        if type(request) in METHODS:
-            return peer.groups.start(send, request, timeout, self.metadata)
-        return send(request, timeout=timeout, metadata=self.metadata)
+    async def _stream(
+        self,
+        stream: CallStream,
+        request: Any,
+        timeout_s: float,
+        before_attempt: Callable[[Any], None] | None,
+    ) -> Any:
+        """Makes one attempt on a stream. It has a number if it is the first with the SDK's id."""
+        series, number, answered = None, 0, False
+        if getattr(request, REQUEST_ID, None) == OWN_ID:
+            series = self._carrier.series_of(stream)
+            number = series.open()
+            request.request_id = f"{series.name}.{number}"
+        elif getattr(request, REQUEST_ID, None) == "":
+            assign_request_id(request)
+        try:
+            if before_attempt is not None:
+                before_attempt(request)
+            response = await send(stream, request, timeout_s, series, number)
+            answered = True
+        finally:
+            if series is not None:
+                series.close(number, answered=answered)
+        self._follow(stream.leader_address)
+        return response
 
     async def _answer(
         self,
@@ -313,9 +374,19 @@ class Connection:
 
     async def close(self) -> None:
         """Closes all channels; idempotent."""
+        await self._end_chores()
         if not self._closed and self._peers is not None:
+            await self._carrier.close()
             await self._peers.close()
         self._closed = True
+
+
+def _prepare_alone(request: Any, before_attempt: Callable[[Any], None] | None) -> None:
+    assign_request_id(request)
+    if before_attempt is not None:
+        before_attempt(request)
+    if may_wait(request):
+        request.may_wait = False  # only a stream can end that wait
 
 
 def assign_request_id(request: Message) -> str:
@@ -323,7 +394,7 @@ def assign_request_id(request: Message) -> str:
     if REQUEST_ID not in request.DESCRIPTOR.fields_by_name:
         return ""
     current: str = getattr(request, REQUEST_ID)
-    if not current:
+    if not current or current == OWN_ID:
         current = uuid.uuid4().hex
         setattr(request, REQUEST_ID, current)
     return current

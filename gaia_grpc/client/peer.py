@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import cached_property
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import grpc
 from gaia.access.v1.access_pb2_grpc import AccessServiceStub
@@ -16,13 +16,13 @@ from gaia.metrics.v1.metrics_pb2_grpc import MetricsServiceStub
 from gaia.session.v1.session_pb2_grpc import SessionServiceStub
 from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
-from gaia_grpc.client.calls.groups import CallGroups
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.common.credentials import Credentials
 
 if TYPE_CHECKING:  # the asyncio views of the stubs exist only as types
     from gaia.access.v1.access_pb2_grpc import AccessServiceAsyncStub
     from gaia.alert.v1.alert_pb2_grpc import AlertServiceAsyncStub
+    from gaia.batch.v1.batch_pb2_grpc import BatchServiceAsyncStub
     from gaia.classroom.v1.classroom_pb2_grpc import ClassroomServiceAsyncStub
     from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceAsyncStub
     from gaia.lock.v1.lock_pb2_grpc import LockServiceAsyncStub
@@ -65,8 +65,13 @@ class Peer:
         self.metrics: MetricsServiceAsyncStub = MetricsServiceStub(calls)
         self.sessions: SessionServiceAsyncStub = SessionServiceStub(calls)
         self.tasks: TaskServiceAsyncStub = TaskServiceStub(calls)
-        self.groups = CallGroups(BatchServiceStub(calls))
+        self.batches: BatchServiceAsyncStub = BatchServiceStub(calls)
         self._calls = calls
+
+    def signed(self, metadata: tuple[tuple[str, str], ...]) -> tuple[tuple[str, str], ...]:
+        """Returns the metadata that a call gets now, with the token."""
+        calls: Any = self._calls
+        return metadata if calls is self.channel else tuple(calls.with_token(metadata))
 
     @cached_property
     def schools(self) -> SchoolServiceAsyncStub:

@@ -57,6 +57,8 @@ class MetricsPublisher:
         self._wakeups: set[asyncio.TimerHandle] = set()
         self._changed: list[asyncio.Future[None]] = []
         self._closed = False
+        self._waiting_calls = 0
+        """Calls with `may_wait` that have no answer yet."""
         self.last_error: GaiaError | None = None
         """Error of the latest call; None if it succeeded."""
         self.calls_total = 0
@@ -77,7 +79,16 @@ class MetricsPublisher:
     def submit(self, source: Source, batch: SealedBatch) -> None:
         """Numbers the batch and queues it. Never waits."""
         source.add(batch)
+        if not batch.may_wait:
+            self.hurry(source)
         self._continue(source)
+
+    def hurry(self, source: Source) -> None:
+        """Lets no batch of the source wait for those of other devices, nor a call before it."""
+        if source.queue:
+            source.queue[0].may_wait = False  # which is enough for their call
+            if self._waiting_calls:
+                self._connection.hurry()
 
     def withdraw(self, source: Source, owner: Owner) -> None:
         """Drops the batches of `owner`. Those in a running call may still arrive."""
@@ -185,16 +196,22 @@ class MetricsPublisher:
                 item.stamp(message)
 
         self.calls_total += 1
+        may_wait = all(item.may_wait for item in batches)
+        self._waiting_calls += may_wait
         try:
             response = await self._connection.call(
                 lambda peer: peer.metrics.PublishMetrics,
-                metrics_pb2.PublishMetricsRequest(batches=[item.message for item in batches]),
+                metrics_pb2.PublishMetricsRequest(
+                    batches=[item.message for item in batches], may_wait=may_wait
+                ),
                 timeout=CALL_TIMEOUT_S,
                 before_attempt=stamp,
             )
         except GaiaError as error:
             self._call_failed(taken, batches, error)
             return
+        finally:
+            self._waiting_calls -= may_wait
         if len(response.results) != len(batches):
             self._retry_later(taken, GaiaError("the answer has a wrong number of results"))
             return

@@ -98,17 +98,22 @@ class SilenceWatch:
         self._end(answered=False)
 
     async def _is_silent(self) -> bool:
-        """Returns whether another peer accepts writes, and this one does not or gives no answer."""
-        others = self._peers.after(self._peer.address)
-        looks = [
-            self._peers.look_at(peer, LOOK_TIMEOUT_S, max_age_s=FIRST_LOOK_S)
-            for peer in (self._peer, *others)
-        ]
-        await asyncio.wait(looks)
-        own, *answers = (look.result() for look in looks)
-        if own is not None and own.writable:
-            return False
-        return any(
-            answer is not None and answer.writable and self._peers.may_call(other)
-            for other, answer in zip(others, answers, strict=True)
-        )
+        return await is_silent(self._peers, self._peer)
+
+
+async def is_silent(peers: PeerSet, peer: Peer) -> bool:
+    """Returns whether another peer accepts writes, and this one does not or gives no answer."""
+    others = peers.after(peer.address)
+    if not others:
+        return False
+    looks = [
+        peers.look_at(each, LOOK_TIMEOUT_S, max_age_s=FIRST_LOOK_S) for each in (peer, *others)
+    ]
+    await asyncio.wait(looks)
+    own, *answers = (look.result() for look in looks)
+    if own is not None and own.writable:
+        return False
+    return any(
+        answer is not None and answer.writable and peers.may_call(other)
+        for other, answer in zip(others, answers, strict=True)
+    )

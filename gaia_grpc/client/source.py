@@ -51,6 +51,8 @@ class SealedBatch:
     """Whether it needs a call of its own, because a call with several batches was rejected."""
     attempts: int = 0
     """Number of attempts under its sequence."""
+    may_wait: bool = False
+    """Whether it was sealed only because its time had come, and nobody is waiting for it."""
 
     @property
     def key(self) -> Key:

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 from collections.abc import Iterable, Sequence
 from typing import Any, TypeVar, overload
 
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
+from gaia_grpc.client.calls._series import OWN_ID
 from gaia_grpc.client.calls._text import clean_name, clean_text
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.resources import duration
@@ -21,6 +23,7 @@ from gaia_grpc.client.task_specs import (
     task_id_of,
     task_ids_of,
 )
+from gaia_grpc.errors import GaiaError
 
 MAX_ERROR_CHARACTERS = 4_096
 MAX_ERROR_TYPE_CHARACTERS = 128
@@ -76,7 +79,7 @@ class TasksApi(TaskReads):
             delay=optional_duration(delay),
             deadline=optional_duration(deadline),
             depends_on=task_ids_of(depends_on),
-            request_id=request_id,
+            request_id=request_id or OWN_ID,
         )
         return await self._connection.call(
             lambda peer: peer.tasks.EnqueueTask, request, timeout=timeout
@@ -184,7 +187,8 @@ class TasksApi(TaskReads):
     ) -> task_pb2.ClaimTasksResponse:
         """Claims up to `max_tasks` tasks; waits up to `wait` seconds (at most 60) for the first.
 
-        With `incarnation`, the call gets no tasks if the session has registered again since.
+        With `incarnation`, the call gets no tasks if the session has registered again since. If a
+        call without `wait` and `request_id` is cancelled, the tasks that it got are released.
         """
         wait, timeout = to_seconds(wait), to_seconds(timeout)
         request = task_pb2.ClaimTasksRequest(
@@ -194,14 +198,26 @@ class TasksApi(TaskReads):
             task_types=task_types,
             include_unmatched=include_unmatched,
             incarnation=incarnation,
-            request_id=request_id,
+            request_id=request_id or OWN_ID,
         )
-        return await self._connection.call(
-            lambda peer: peer.tasks.ClaimTasks,
-            request,
-            timeout=(self._connection.timeout if timeout is None else timeout) + wait,
-            attempt_timeout=self._connection.attempt_timeout + wait,
-        )
+        try:
+            return await self._connection.call(
+                lambda peer: peer.tasks.ClaimTasks,
+                request,
+                timeout=(self._connection.timeout if timeout is None else timeout) + wait,
+                attempt_timeout=self._connection.attempt_timeout + wait,
+            )
+        except asyncio.CancelledError:
+            # The peer itself takes back what a waiting claim is granted after its caller has left.
+            if not request_id and not wait and request.request_id != OWN_ID:
+                self._connection.start_chore(self._give_back(request))
+            raise
+
+    async def _give_back(self, claim: task_pb2.ClaimTasksRequest) -> None:
+        """Releases the tasks of a claim whose caller has left. Its repetition tells which."""
+        with contextlib.suppress(GaiaError):  # they go back when their claim or session ends
+            answer = await self._connection.call(lambda peer: peer.tasks.ClaimTasks, claim)
+            await asyncio.gather(*map(self.release, answer.tasks), return_exceptions=True)
 
     async def extend(
         self,
@@ -220,6 +236,7 @@ class TasksApi(TaskReads):
                 session_id=task.claimed_by,
                 progress=progress,
                 checkpoint=checkpoint,
+                request_id=OWN_ID,
             ),
             timeout=timeout,
         )

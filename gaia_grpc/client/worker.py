@@ -15,10 +15,9 @@ from __future__ import annotations
 
 import asyncio
 import random
-import uuid
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import nullcontext
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from types import TracebackType
 from typing import Any, Self, TypeAlias, TypeVar, overload
 
@@ -67,10 +66,12 @@ MAX_ABANDONED = 32
 class ClaimCall:
     """One call for tasks. It is repeated unchanged, so a lost answer does not lose its tasks."""
 
-    request_id: str
     session: session_pb2.Session
     max_tasks: int
     task_types: tuple[str, ...]
+    wait_s: float
+    request_id: str = ""
+    """Empty until an attempt had an unknown outcome."""
 
 
 class Worker:
@@ -112,6 +113,9 @@ class Worker:
             to `concurrency`. With more, the worker takes no tasks.
         draw: returns a random number in [0, 1), to spread workers that started together.
     """
+
+    _has_backlog = False
+    """Whether the last claim got all it asked for. The next one then goes with completions."""
 
     @names_bad_arguments
     def __init__(
@@ -354,6 +358,9 @@ class Worker:
         failures = 0
         while not self._stopping.is_set():
             free = self._concurrency - len(self._running)
+            if self._has_backlog:
+                # The cluster applies the completions first. If not, it grants fewer tasks.
+                free += sum(attempt.is_completing for attempt in self._running.values())
             session = self._keeper.session
             if free <= 0 or session is None or self._is_stuck:
                 self._slot_free.clear()
@@ -361,7 +368,8 @@ class Worker:
                 continue
             call = self._open_claim
             if call is None or call.session is not session:
-                call = ClaimCall(uuid.uuid4().hex, session, free, self._wanted_types())
+                wait_s = 0.0 if self._has_backlog else self._claim_wait
+                call = ClaimCall(session, free, self._wanted_types(), wait_s)
             failures = await self._claim(call, failures)
             if failures:
                 await asyncio.sleep(backoff_s(failures, self._draw))
@@ -374,18 +382,20 @@ class Worker:
         """
         loop = asyncio.get_running_loop()
         began = loop.time()
-        self._open_claim = call
+        self._open_claim, self._has_backlog = call, False
         try:
             response = await self._client.tasks.claim(
                 call.session.session_id,
                 max_tasks=call.max_tasks,
-                wait=self._claim_wait,
+                wait=call.wait_s,
                 task_types=call.task_types,
                 include_unmatched=self._include_unmatched,
                 incarnation=call.session.incarnation,
                 request_id=call.request_id,
             )
         except OutcomeUnknownError as error:
+            request_id = call.request_id or error.metadata.get("request_id", "")
+            self._open_claim = replace(call, request_id=request_id)
             self.counters.note(error)
             return failures + 1
         except GaiaError as error:
@@ -406,7 +416,9 @@ class Worker:
         self._open_claim = None
         for task in response.tasks:
             self._start_attempt(task, granted_to=call.session)
-        if response.tasks or loop.time() - began >= min(self._claim_wait, 1.0) / 2:
+        self._has_backlog = len(response.tasks) == call.max_tasks
+        had_no_wait = call.wait_s < self._claim_wait
+        if response.tasks or had_no_wait or loop.time() - began >= min(self._claim_wait, 1.0) / 2:
             return 0
         return failures + 1  # no task, and the cluster did not wait: ask less often
 
@@ -418,6 +430,7 @@ class Worker:
             self._handler_of(task.task_type),
             self.counters,
             draw=self._draw,
+            on_completing=self._slot_free.set,
         )
         if self._stopping.is_set():
             attempt.claim.stopping.set()

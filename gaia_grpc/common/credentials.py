@@ -166,16 +166,18 @@ class _SigningChannel:
         self._channel = channel
         self._token = token
 
+    def with_token(self, metadata: Any) -> Any:
+        """Returns the metadata with the present token, unless it has one."""
+        if any(name == HEADER for name, _ in metadata):
+            return metadata
+        return (*metadata, self._token.header())
+
     def _signed(self, make: Callable[..., Any]) -> Callable[..., Any]:
         def make_method(*arguments: Any, **options: Any) -> Any:
             method = make(*arguments, **options)
-            header = self._token.header
 
             def call(*request: Any, metadata: Any = None, **rest: Any) -> Any:
-                signed = metadata or ()
-                if not any(name == HEADER for name, _ in signed):
-                    signed = (*signed, header())
-                return method(*request, metadata=signed, **rest)
+                return method(*request, metadata=self.with_token(metadata or ()), **rest)
 
             return call
 

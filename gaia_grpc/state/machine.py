@@ -7,7 +7,7 @@ gives the same bytes on every peer.
 from __future__ import annotations
 
 import hashlib
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Sequence
 
 from gaia.cluster.v1 import cluster_pb2
@@ -17,9 +17,16 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvariantError, invariant
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base.calendar import Calendar
-from gaia_grpc.state.base.commands import ANNOUNCED_EARLIER, CALENDAR_LEVEL, required_level
+from gaia_grpc.state.base.commands import (
+    ANNOUNCED_EARLIER,
+    CALENDAR_LEVEL,
+    CLAIM_TAG,
+    MERGING_LEVEL,
+    required_level,
+)
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import (
+    FAILED_PRECONDITION,
     INVALID_ARGUMENT,
     Refused,
     feature_level_too_low,
@@ -29,12 +36,15 @@ from gaia_grpc.state.base.refusal import (
 from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.base.snapshot_codec import FORMAT, SnapshotEncoder
-from gaia_grpc.state.requests.table import RequestTable
+from gaia_grpc.state.requests.series import Series
+from gaia_grpc.state.requests.table import RequestTable, scope_of
 from gaia_grpc.state.tables import build_tables
 
 HASHES_KEPT = 4_096
 MINUTE_MS = 60_000
 FIRST_HASH = bytes(32)
+MERGED_RESULTS_BYTES = 1 << 20
+"""Results of merged calls, after which no further one is applied. A claim brings up to 3 MiB."""
 
 
 class ChainHash:
@@ -208,6 +218,10 @@ class StateMachine:
     def claim_size_bytes(self, command: bytes) -> int:
         """Returns about how large the answer to a claim of tasks will be; 0 for other commands."""
         body = command_pb2.Command.FromString(command)
+        if body.HasField("merged_calls"):
+            # Claims of one moment are mostly equal. Other calls are told by the tag of their body.
+            claims = Counter(each for each in body.merged_calls.bodies if each[:2] == CLAIM_TAG)
+            return sum([self.claim_size_bytes(each) * count for each, count in claims.items()])
         return self._claims.size_bytes(body.claim_tasks) if body.HasField("claim_tasks") else 0
 
     def next_due_ms(self) -> int | None:
@@ -316,13 +330,42 @@ class StateMachine:
         except Exception as error:
             raise InvariantError(f"applying entry {index} ({name}) failed: {error!r}") from error
 
-    def _run(self, name: str, command: command_pb2.Command) -> bytes:
+    def _run_merged(self, command: command_pb2.Command) -> bytes:
+        """Runs each call as a command of its own, after the receipt."""
+        merged, index = command.merged_calls, self._context.index
+        series = None
+        if merged.HasField("receipt"):
+            series = self._requests.series.receive(scope_of(command), merged.receipt)
+        origin = command_pb2.Command(
+            client_id=command.client_id, credential=command.credential, school_id=command.school_id
+        ).SerializeToString()
+        results: list[bytes] = []
+        size_bytes = 0
+        columns = merged.bodies, merged.request_ids, merged.digests, merged.numbers
+        for body, request_id, digest, number in zip(*columns, strict=True):
+            call, name = _decode(index, body + origin)
+            if request_id or number:
+                call.request_id = f"{merged.receipt.series}.{number}" if number else request_id
+                call.request_digest = digest
+            results.append(self._run(name, call, series if number else None, number))
+            size_bytes += len(results[-1])
+            if size_bytes >= MERGED_RESULTS_BYTES:
+                break
+        answer = command_pb2.MergedResults(results=results, received=series is not None)
+        return command_pb2.CommandResult(merged=answer).SerializeToString(deterministic=True)
+
+    def _run(
+        self, name: str, command: command_pb2.Command, series: Series | None = None, number: int = 0
+    ) -> bytes:
+        """Returns the result of a command, which may be the call `number` of a series."""
         if self._context.secure:
             try:
                 self._rules.command(name, command)
             except Refused as error:
                 denied = command_pb2.CommandResult(refusal=error.refusal)
                 return denied.SerializeToString(deterministic=True)
+        if name == "merged_calls" and self._context.feature_level >= MERGING_LEVEL:
+            return self._run_merged(command)
         handler = self._commands.get(name)
         replay = self._replays.get(name)
         try:
@@ -330,6 +373,8 @@ class StateMachine:
                 repeated = self._requests.find(command, replay)
                 if repeated is not None:
                     return repeated
+                if series is not None and number < series.below:
+                    raise _ended(command.request_id)
             self._context.school_id = self._schools.check(command.school_id, name)
             if handler is None:
                 raise unimplemented(name)
@@ -349,8 +394,17 @@ class StateMachine:
             transient = error.transient
         encoded = result.SerializeToString(deterministic=True)
         if command.request_id and not transient:
-            self._requests.keep(command, replay.to_stored(result) if replay else encoded)
+            outcome = replay.to_stored(result) if replay else encoded
+            if series is None:
+                self._requests.keep(command, outcome)
+            else:
+                self._requests.keep_in(series, number, command, outcome)
         return encoded
+
+
+def _ended(request_id: str) -> Refused:
+    message = f"the request {request_id} has ended: its client waits for it no more"
+    return refused(FAILED_PRECONDITION, "REQUEST_ENDED", message, transient=True)
 
 
 def _decode(index: int, data: bytes) -> tuple[command_pb2.Command, str]:

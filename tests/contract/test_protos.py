@@ -23,7 +23,7 @@ RPCS = {
         "FailTask ReleaseTask CancelTask RequeueTask GetTask ListTasks GetQueueStats WatchTasks* "
         "ExplainAssignment"
     ),
-    "gaia.batch.v1.BatchService": "RunBatch",
+    "gaia.batch.v1.BatchService": "RunBatch *StreamCalls*",
     "gaia.lock.v1.LockService": "AcquireLock RenewLock ReleaseLock GetLock",
     "gaia.classroom.v1.ClassroomService": (
         "PutClassroom GetClassroom ListClassrooms DeleteStudentData"

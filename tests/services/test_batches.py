@@ -12,7 +12,8 @@ from gaia.batch.v1 import batch_pb2, batch_pb2_grpc
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.client.calls.groups import LARGE_BYTES, METHODS, ON_THEIR_WAY
+from gaia_grpc.client.calls._carrier import LARGE_BYTES
+from gaia_grpc.client.calls._stream import ON_THEIR_WAY
 from gaia_grpc.config import LimitsConfig
 from gaia_grpc.errors import InvalidArgumentError, NotFoundError
 from gaia_grpc.testing import Cluster
@@ -27,13 +28,6 @@ ENQUEUE = "/gaia.task.v1.TaskService/EnqueueTask"
 @pytest.fixture
 async def client(cluster3: Cluster) -> AsyncIterator[Client]:
     async with Client.connect(cluster3.addresses) as connected:
-        yield connected
-
-
-@pytest.fixture
-async def lone_client(cluster1: Cluster) -> AsyncIterator[Client]:
-    """For tests that look at one peer's groups: no election leads this client to another."""
-    async with cluster1.client() as connected:
         yield connected
 
 
@@ -121,32 +115,6 @@ async def test_grouped_calls_over_a_killed_leader_are_each_done_once(cluster3: C
         found = [task_id for each in await asyncio.gather(*callers) for task_id in each]
         assert len(set(found)) == len(found) == 640
         assert (await client.tasks.stats()).enqueued_total - before == 641
-
-
-async def test_an_older_peer_gets_single_calls(lone_client: Client) -> None:
-    peer = lone_client.peer()
-
-    class OlderStub:
-        def RunBatch(self, *_: object, **__: object) -> object:
-            return lone_client.peer().channel.unary_unary("/gaia.batch.v1.BatchService/Unknown")(
-                b""
-            )
-
-    peer.groups._stub = OlderStub()
-    answers = await asyncio.gather(*(lone_client.tasks.enqueue("grade") for _ in range(20)))
-    assert len({each.task.task_id for each in answers}) == 20
-    assert not peer.groups._is_known
-    await lone_client.tasks.enqueue("grade")
-
-
-async def test_an_older_peer_gets_single_claims(
-    lone_client: Client, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """It knows RunBatch, but answers UNIMPLEMENTED for a claim in it."""
-    unknown = "/gaia.task.v1.TaskService/Unknown"
-    monkeypatch.setitem(METHODS, task_pb2.ClaimTasksRequest, (unknown, task_pb2.ClaimTasksResponse))
-    assert len(await claim_at_once(lone_client, payload=b"x")) == CLAIMS
-    assert lone_client.peer().groups._alone == {task_pb2.ClaimTasksRequest}
 
 
 async def test_claims_made_at_once_get_all_payloads(client: Client) -> None:

@@ -1,9 +1,11 @@
 """Parts of calls: their arguments, their way and their responses.
 
-groups.py       many small calls in one RPC
 pages.py        one list over many RPCs
 _answers.py     right and wrong answers among the metrics that an app records
 _arguments.py   durations, and errors that name an argument of a wrong type
+_carrier.py     which calls travel on a stream, and the streams of a client
 _responses.py   ids on responses
+_series.py      numbers of calls, and the receipts that end their outcomes
+_stream.py      one stream of small calls to one peer
 _text.py        foreign text in a form that the cluster accepts
 """

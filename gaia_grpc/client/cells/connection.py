@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any, cast
 
 from gaia.cluster.v1 import cluster_pb2
@@ -17,12 +18,14 @@ from gaia.metrics.v1 import metrics_pb2
 from google.protobuf.message import Message
 
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
+from gaia_grpc.client.calls._series import OWN_ID
 from gaia_grpc.client.cells.doubts import Doubts
 from gaia_grpc.client.cells.ids import add_cell, take_cell
 from gaia_grpc.client.cells.route import Cell, Route
 from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.connection import (
     MIN_RETRY_S,
+    REQUEST_ID,
     SCHOOL_KEY,
     Connection,
     Request,
@@ -118,6 +121,10 @@ class SchoolConnection(Connection):
         """See `Connection.staying`."""
         return self._into(self._cell, for_school=True)
 
+    def hurry(self) -> None:
+        """See `Connection.hurry`."""
+        self._cell.connection.hurry()
+
     def _into(self, cell: Cell, *, for_school: bool) -> Connection:
         school = ((SCHOOL_KEY, self._school_id),) if for_school else ()
         return cell.connection.with_metadata((*self.metadata, *school))
@@ -158,12 +165,14 @@ class SchoolConnection(Connection):
         call = _Call(method, request, deadline_s, each_s, before_attempt)
         if isinstance(request, metrics_pb2.PublishMetricsRequest) and request.batches:
             return cast(Response, await self._publish(call))
-        keys = [request_id] if (request_id := assign_request_id(request)) else []
+        keys: list[Hashable] = []
+        if getattr(request, REQUEST_ID, "") != OWN_ID and assign_request_id(request):
+            keys.append(getattr(request, REQUEST_ID))
         answer: Response = await self._deliver(call, keys)
         self._doubts.settle(keys)
         return answer
 
-    async def _deliver(self, call: _Call, keys: Sequence[Hashable]) -> Any:
+    async def _deliver(self, call: _Call, keys: list[Hashable]) -> Any:
         """Tries one cell after the other. `keys` name the changes, which stay in doubt."""
         attempts = Attempts(self.draw)
         while True:
@@ -176,7 +185,7 @@ class SchoolConnection(Connection):
                         way.request,
                         timeout=round(call.left_s, 2),
                         attempt_timeout=call.attempt_timeout_s,
-                        before_attempt=call.before_attempt,
+                        before_attempt=partial(self._before_attempt, call, keys, way.cell_id),
                     )
             except GaiaError as failure:
                 attempts.after(failure)
@@ -187,6 +196,15 @@ class SchoolConnection(Connection):
             else:
                 way.arrived(answer)
                 return answer
+
+    def _before_attempt(self, call: _Call, keys: list[Hashable], cell_id: str, sent: Any) -> None:
+        """The SDK's own request id is chosen in the first cell, and is in doubt from then on."""
+        if not keys and hasattr(sent, REQUEST_ID):
+            call.request.request_id = sent.request_id
+            keys.append(sent.request_id)
+            self._doubts.bind(keys, cell_id)
+        if call.before_attempt is not None:
+            call.before_attempt(sent)
 
     async def _publish(self, call: _Call) -> metrics_pb2.PublishMetricsResponse:
         """Delivers each batch to one cell: a move may fall between two batches of a call."""
@@ -220,6 +238,7 @@ class SchoolConnection(Connection):
 
     async def close(self) -> None:
         """Closes the channels to all cells; idempotent."""
+        await self._end_chores()
         await self._route.close()
         self._closed = True
 

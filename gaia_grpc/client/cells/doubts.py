@@ -26,13 +26,18 @@ class Doubts:
         """Returns the cell that must get the change; empty if any may."""
         return self._cells.get(key, "")
 
-    @contextmanager
-    def sending(self, keys: Sequence[Hashable], cell_id: str) -> Iterator[None]:
-        """Binds changes to a cell until `settle`, unless the block's error says "not applied"."""
+    def bind(self, keys: Sequence[Hashable], cell_id: str) -> list[Hashable]:
+        """Binds changes to a cell until `settle`; returns those that were not bound before."""
         new = [key for key in keys if key not in self._cells]
         self._cells.update(dict.fromkeys(new, cell_id))
         while len(self._cells) > MOST_DOUBTS:
             self._cells.popitem(last=False)
+        return new
+
+    @contextmanager
+    def sending(self, keys: Sequence[Hashable], cell_id: str) -> Iterator[None]:
+        """Binds changes to a cell until `settle`, unless the block's error says "not applied"."""
+        new = self.bind(keys, cell_id)
         try:
             yield
         except WrongCellError:

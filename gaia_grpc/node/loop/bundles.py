@@ -13,23 +13,20 @@ from gaia.command.v1 import command_pb2
 
 from gaia_grpc.node.api import Applied
 from gaia_grpc.node.loop.pending import Proposal, Waiting
-from gaia_grpc.state.base.commands import NUMBERED_BY_ENTRY, required_level, stamp
+from gaia_grpc.state.base.commands import (
+    CLAIM_TAG,
+    NUMBERED_BY_ENTRY,
+    required_level,
+    stamp,
+    tag_of,
+)
 from gaia_grpc.state.machine import StateMachine
 
 MOST_COMMANDS = 32
 """Applying them takes about 2 ms, in which the loop does nothing else."""
 MOST_BYTES = 16 << 10
-
-
-def _tag_of(name: str) -> bytes:
-    """Returns the bytes before a body in a serialized command."""
-    command = command_pb2.Command()
-    getattr(command, name).SetInParent()
-    return command.SerializeToString()[:-1]
-
-
-_ALONE = tuple(_tag_of(name) for name in NUMBERED_BY_ENTRY)
-_CLAIM_TAG = _tag_of("claim_tasks")
+_ALONE = tuple(tag_of(name) for name in NUMBERED_BY_ENTRY)
+_WITH_CLAIMS = (CLAIM_TAG, tag_of("merged_calls"))
 
 
 class Outcomes:
@@ -79,7 +76,7 @@ def _weight_of(command: bytes, machine: StateMachine) -> int:
     tag = _body_tag(command)
     if tag in _ALONE:
         return MOST_BYTES + 1
-    return len(command) + (machine.claim_size_bytes(command) if tag == _CLAIM_TAG else 0)
+    return len(command) + (machine.claim_size_bytes(command) if tag in _WITH_CLAIMS else 0)
 
 
 def _body_tag(command: bytes) -> bytes:
@@ -87,7 +84,7 @@ def _body_tag(command: bytes) -> bytes:
     if command[:1] >= b"\x80":  # tags of bodies have two bytes, those of all other fields one
         return command[:2]
     name = command_pb2.Command.FromString(command).WhichOneof("body")
-    return _tag_of(name) if name else b""
+    return tag_of(name) if name else b""
 
 
 def _command_of(group: Sequence[Proposal]) -> bytes:

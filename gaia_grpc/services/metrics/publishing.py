@@ -4,6 +4,10 @@ Calls and streams submit their batches here and wait. One task packs as many bat
 holds and proposes the command. Meanwhile more batches gather, so many small calls need few entries.
 At most `max_metrics_in_log` metrics are proposed at once. So another command waits behind no more
 than that many in the log, however many metrics wait here.
+
+Devices that send one after the other would still pay for a round of the log each. So batches that
+nobody waits for (`may_wait`) gather until `SHARE_S` after the last command. Any other takes them
+along.
 """
 
 from __future__ import annotations
@@ -39,6 +43,9 @@ MAX_ERROR_BATCHES_PER_COMMAND = 8
 window. A thousand in one entry would delay the heartbeats of every peer for seconds."""
 MAX_COMMANDS_IN_LOG = 4
 """While so many are proposed, batches gather for the next one."""
+SHARE_S = 0.05
+ENOUGH_CALLS = 100
+"""So many calls are worth a round of their own."""
 PACK_SLICE_NS = 2_000_000
 """Packing pauses after this time, since peers wait for heartbeats."""
 
@@ -177,6 +184,8 @@ class Publisher:
         self._in_log = 0
         self._woken = asyncio.Event()
         """Set when a command is done or a new submission is queued."""
+        self._share_until_s = 0.0
+        self._sharing: asyncio.TimerHandle | None = None
 
     async def publish(
         self, request: metrics_pb2.PublishMetricsRequest, timeout_s: float
@@ -188,10 +197,16 @@ class Publisher:
         deadline_s = time.monotonic() + timeout_s
         metrics = sum([len(batch.metrics) for batch in request.batches])
         hold = self.gate.admit(sender_of(request.batches[0]), metrics, request.ByteSize())
-        return await self.submit(request.batches, hold, deadline_s).wait()
+        may_wait = request.may_wait and timeout_s > 10 * SHARE_S
+        return await self.submit(request.batches, hold, deadline_s, may_wait=may_wait).wait()
 
     def submit(
-        self, batches: Sequence[metrics_pb2.MetricBatch], hold: Hold, deadline_s: float
+        self,
+        batches: Sequence[metrics_pb2.MetricBatch],
+        hold: Hold,
+        deadline_s: float,
+        *,
+        may_wait: bool = False,
     ) -> Submission:
         """Queues batches; frees their room once they have results or an error."""
         future: asyncio.Future[Published] = asyncio.get_running_loop().create_future()
@@ -204,13 +219,28 @@ class Publisher:
 
         future.add_done_callback(settled)
         self._queue.append(submission)
+        left_s = self._share_until_s - time.monotonic()
+        if not may_wait or left_s <= 0 or len(self._queue) >= ENOUGH_CALLS:
+            self.hurry()
+        elif self._sharing is None:
+            self._sharing = asyncio.get_running_loop().call_later(left_s, self.hurry)
+        return submission
+
+    def hurry(self) -> None:
+        """Sends what is queued, as soon as the log has room."""
+        if self._sharing is not None:
+            self._sharing.cancel()
+            self._sharing = None
+        if not self._queue:
+            return
+        self._share_until_s = time.monotonic() + SHARE_S
         self._woken.set()
         if self._gathering is None or self._gathering.done():
             self._gathering = asyncio.get_running_loop().create_task(self._serve())
-        return submission
 
     async def close(self) -> None:
         """Waits for all commands; each has a deadline."""
+        self.hurry()
         while self._gathering is not None and not self._gathering.done():
             await asyncio.wait((self._gathering,))
         while self._commands:

@@ -18,6 +18,7 @@ follow each other in one task; calls that run at the same time need a task each.
 from __future__ import annotations
 
 import asyncio
+import logging
 import time
 import uuid
 from collections.abc import Awaitable, Callable, Iterator, Mapping
@@ -46,10 +47,13 @@ from gaia_grpc.services.port.reading import ParsingQueue, Unparsed, checked
 from gaia_grpc.services.port.refusal_log import OFTEN, RefusalLog
 
 OVERLOAD_RETRY_MS = 200
+STREAM_OF_CALLS = "/gaia.batch.v1.BatchService/StreamCalls"
 OK, CANCELLED = grpc.StatusCode.OK.name, grpc.StatusCode.CANCELLED.name
 
 Behavior: TypeAlias = Callable[[Any, Context], Any]
-"""A handler: returns an awaitable answer, or an async generator of answers."""
+"""A handler: returns an awaitable answer, or an async generator of answers.
+
+A stream of calls also has `OpenStream.owes_answers`."""
 Send: TypeAlias = Callable[[Any], Awaitable[None]]
 """Hands one message of a stream to the client, and waits while the client does not read."""
 UnaryCall: TypeAlias = Callable[[Any, Context], Awaitable[Any]]
@@ -64,7 +68,7 @@ _LEVELS: Mapping[grpc.StatusCode, str] = {
 
 
 class Calls:
-    """The calls of one port. `running` and `streams` count those that have not ended."""
+    """The calls of one port. `running` counts those with one answer that have not ended."""
 
     def __init__(
         self,
@@ -82,7 +86,8 @@ class Calls:
         `explain` adds metadata to the errors of services. `trace` adds a span to a call.
         """
         self.running = 0
-        self.streams = 0
+        self._open = {False: 0, True: 0}
+        """Numbers of streams, by whether they carry calls."""
         self.ended = CallCounts()
         self.idle = asyncio.Event()
         """Set once a drain has begun and no call or stream is running."""
@@ -96,6 +101,17 @@ class Calls:
         self._refusals = RefusalLog()
         self._parsing = ParsingQueue()
         self._log: structlog.typing.FilteringBoundLogger = structlog.get_logger("services").bind()
+        self._logs_calls = self._log.is_enabled_for(logging.DEBUG)
+
+    @property
+    def streams(self) -> int:
+        """Subscriptions, watches and streams of metrics that are open."""
+        return self._open[False]
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether any call or stream has not ended."""
+        return bool(self.running or any(self._open.values()))
 
     def unary(self, method: str, behavior: Behavior) -> UnaryCall:
         """Wraps a handler with one answer. The call raises `CallFailed`.
@@ -134,14 +150,43 @@ class Calls:
                 ended(CANCELLED, started_s)
                 raise
             except Exception as error:
-                raise await self._failure(method, context, error, started_s, request) from None
-            if guard is not None:
-                guard.answered(method, request, context, response)
-            ended(OK, started_s)
-            self._log.debug("call", method=method, duration_ms=_since_ms(started_s))
+                raise await self.failure(method, context, error, started_s, request) from None
+            self.succeeded(method, request, context, response, started_s)
             return response
 
         return self._trace(method, call) if limited and self._trace is not None else call
+
+    async def admit_together(self, counts: Mapping[str, int], context: Context) -> None:
+        """Admits so many calls of each method, which share a task; raises if not all may start.
+
+        Its caller goes on with `running_together`, and ends each by `succeeded` or `failure`.
+        """
+        clear_origin()
+        more = sum(counts.values()) - 1
+        self._admit(self.running + more, self.limits.max_concurrent_calls, "calls are in flight")
+        for method, count in counts.items():
+            if self._guard is not None:
+                await self._guard.admit(method, context, count)
+            take_school(method, context.invocation_metadata())
+
+    @contextmanager
+    def running_together(self, count: int) -> Iterator[None]:
+        self.running += count
+        try:
+            yield
+        finally:
+            self.running -= count
+            self._note_idle()
+
+    def succeeded(
+        self, method: str, request: object, context: Context, response: Any, started_s: float
+    ) -> None:
+        """Audits, counts and logs a call that has its answer."""
+        if self._guard is not None:
+            self._guard.answered(method, request, context, response)
+        self.ended[method].ended(OK, started_s)
+        if self._logs_calls:
+            self._log.debug("call", method=method, duration_ms=_since_ms(started_s))
 
     def stream(self, method: str, behavior: Behavior) -> StreamCall:
         """Wraps a handler with many answers. The call returns at their end, or raises `CallFailed`.
@@ -165,7 +210,7 @@ class Calls:
                     stream.caller = await guard.admit(method, context)
                     guard.answered(method, request, context)
                 take_school(method, context.invocation_metadata())
-                with self._counted(stream):
+                with self._counted(stream, of_calls=method == STREAM_OF_CALLS):
                     await self._pump(behavior(checked(request), context), noted, stream)
             except asyncio.CancelledError:
                 if stream.task is None or not (self._drain.started or stream.error):
@@ -174,12 +219,12 @@ class Calls:
                 stream.task.uncancel()
                 lost, sent = stream.error, stream.last_sent
                 cause = with_cursor(lost, sent) if lost else draining_error(sent)
-                raise await self._failure(method, context, cause, started_s) from None
+                raise await self.failure(method, context, cause, started_s) from None
             except errors.UnauthenticatedError as error:
                 cause = with_cursor(error, stream.last_sent)
-                raise await self._failure(method, context, cause, started_s) from None
+                raise await self.failure(method, context, cause, started_s) from None
             except Exception as error:
-                raise await self._failure(method, context, error, started_s, request) from None
+                raise await self.failure(method, context, error, started_s, request) from None
             self.ended[method].ended(OK, started_s)
             self._log.debug("stream", method=method, duration_ms=_since_ms(started_s))
 
@@ -194,11 +239,12 @@ class Calls:
                 await self._guard.identify(context.invocation_metadata())
         except errors.GaiaError as denied:
             error = denied
-        return await self._failure("unknown", context, error, time.monotonic())
+        return await self.failure("unknown", context, error, time.monotonic())
 
     async def _pump(self, answers: Any, send: Send, stream: OpenStream) -> None:
         """Sends the answers of a service."""
         write_timeout_s = self.limits.subscriber_write_timeout_ms / 1000
+        stream.owes_answers = getattr(answers, "owes_answers", stream.owes_answers)
         async with aclosing(answers):
             async for answer in answers:
                 stream.writing = True
@@ -214,6 +260,8 @@ class Calls:
                 finally:
                     stream.writing = False
                 stream.last_sent = answer
+                if stream.owes_answers():
+                    continue
                 if stream.error is not None:
                     raise stream.error
                 if self._drain.started:
@@ -231,23 +279,24 @@ class Calls:
             )
 
     @contextmanager
-    def _counted(self, stream: OpenStream) -> Iterator[None]:
-        self._admit(self.streams, self.limits.max_concurrent_streams, "streams are open")
-        self.streams += 1
+    def _counted(self, stream: OpenStream, *, of_calls: bool) -> Iterator[None]:
+        """Streams of calls have a limit of their own, so that devices leave room for boards."""
+        self._admit(self._open[of_calls], self.limits.max_concurrent_streams, "streams are open")
+        self._open[of_calls] += 1
         try:
             with self._drain.holding(stream):
                 yield
         finally:
-            self.streams -= 1
+            self._open[of_calls] -= 1
             self._note_idle()
 
     def _note_idle(self) -> None:
-        if self._drain.started and not self.running and not self.streams:
+        if self._drain.started and not self.is_busy:
             self.idle.set()
 
     # --- errors ------------------------------------------------------------------------------
 
-    async def _failure(
+    async def failure(
         self,
         method: str,
         context: Context,

@@ -10,7 +10,7 @@ one answer finish normally.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
@@ -29,6 +29,8 @@ class OpenStream:
     error: GaiaError | None = None
     """The reason why it ends before its client wants it to."""
     last_sent: object = None
+    owes_answers: Callable[[], bool] = bool
+    """Whether calls on it have begun and have no answer. It ends only after those."""
 
     def end(self, error: GaiaError) -> None:
         """Ends the stream with an error; one that is writing ends after its message."""
@@ -36,8 +38,8 @@ class OpenStream:
         self.cancel()
 
     def cancel(self) -> None:
-        """Cancels the stream unless it is writing."""
-        if not self.writing and self.task is not None:
+        """Cancels the stream unless it is writing or owes answers."""
+        if not self.writing and not self.owes_answers() and self.task is not None:
             self.task.cancel()
 
 

@@ -147,6 +147,7 @@ LEVELS: Mapping[str, int] = MappingProxyType(
         **dict.fromkeys(LEVEL_11_COMMANDS, 11),
         **dict.fromkeys(LEVEL_13_COMMANDS, SCHOOLS_LEVEL),
         **dict.fromkeys(LEVEL_14_COMMANDS, 14),
+        "merged_calls": MERGING_LEVEL,
     }
 )
 """Name of the command's body -> the level that the cluster must have."""
@@ -162,6 +163,16 @@ ANNOUNCED_EARLIER: frozenset[str] = frozenset(
 NUMBERED_BY_ENTRY = ("put_principal", "issue_credential", "appoint_operator")
 """Commands whose new record has the index of their entry as its number. Two in one entry would get
 the same, and with it each other's rights. So a leader gives each an entry of its own."""
+
+
+def tag_of(name: str) -> bytes:
+    """Returns the bytes before a body in a serialized command."""
+    command = command_pb2.Command()
+    getattr(command, name).SetInParent()
+    return command.SerializeToString()[:-1]
+
+
+CLAIM_TAG: Final = tag_of("claim_tasks")
 
 
 def required_level(name: str) -> int:

@@ -7,7 +7,7 @@ search for garbage would visit them all.
 from __future__ import annotations
 
 import struct
-from dataclasses import dataclass
+from typing import NamedTuple
 
 Scope = tuple[str, str]
 """(principal, client_id); each scope has its own request_ids."""
@@ -15,24 +15,26 @@ Scope = tuple[str, str]
 _HEAD = struct.Struct("<qqBB")
 
 
-@dataclass(frozen=True, slots=True)
-class RequestEntry:
+class RequestEntry(NamedTuple):
     """The first outcome of a request."""
 
     digest: bytes
-    index: int
+    log_index: int
     expire_ms: int
+    """0 while it belongs to a series."""
     outcome: bytes
     ingress_assigned: bool
 
-    def pack(self) -> bytes:
-        """Returns the bytes to keep."""
-        head = _HEAD.pack(self.index, self.expire_ms, self.ingress_assigned, len(self.digest))
-        return head + self.digest + self.outcome
+
+def pack(
+    digest: bytes, log_index: int, expire_ms: int, outcome: bytes, ingress_assigned: bool
+) -> bytes:
+    """Returns the bytes to keep of the fields of a `RequestEntry`."""
+    return _HEAD.pack(log_index, expire_ms, ingress_assigned, len(digest)) + digest + outcome
 
 
 def unpack(packed: bytes) -> RequestEntry:
-    """Returns the entry of `RequestEntry.pack`."""
+    """Returns the entry that `pack` has packed."""
     index, expire_ms, ingress_assigned, size_bytes = _HEAD.unpack_from(packed)
     begin = _HEAD.size
     end = begin + size_bytes

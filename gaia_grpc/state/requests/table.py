@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from typing import Protocol
 
 from gaia.access.v1 import access_pb2
@@ -16,7 +15,8 @@ from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import ALREADY_EXISTS, refused
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section, single_section
 from gaia_grpc.state.base.sweep import Sweep
-from gaia_grpc.state.requests.entries import RequestEntry, Scope, ScopeNumbers, unpack
+from gaia_grpc.state.requests.entries import RequestEntry, Scope, ScopeNumbers, pack, unpack
+from gaia_grpc.state.requests.series import Series, SeriesTable
 
 
 class Replay(Protocol):
@@ -37,7 +37,7 @@ class Replay(Protocol):
 
 
 class RequestTable:
-    """First final outcomes, kept for request.retention of work time.
+    """First final outcomes, kept for request.retention of work time, or until a receipt ends them.
 
     A full table rejects new requests and evicts none. An outcome is dropped by the first sweep
     after its time, so it may live a second longer.
@@ -51,7 +51,9 @@ class RequestTable:
         self._client_sweep = Sweep[str](context, "request.client_sweep", self._drop)
         self._ingress_sweep = Sweep[str](context, "request.ingress_sweep", self._drop)
         self._frozen = Frozen(self._entries, self._encode)
+        self.series = SeriesTable(context, self._drop, self._retain)
         self.parts: Sequence[Part] = (
+            self.series.part,
             records_section("request", self._frozen, self._load),
             single_section("request_sweeps", self._encode_sweeps, self._load_sweeps),
         )
@@ -90,19 +92,35 @@ class RequestTable:
             result = replay.from_stored(entry.outcome, command)
             self._change(key, entry, replay.to_stored(result))
             encoded = result.SerializeToString(deterministic=True)
-        mark = command_pb2.CommandResult(repeated_from_index=entry.index)
+        mark = command_pb2.CommandResult(repeated_from_index=entry.log_index)
         return encoded + mark.SerializeToString(deterministic=True)
 
     def keep(self, command: command_pb2.Command, outcome: bytes) -> None:
         """Stores the outcome of a first request."""
         ingress = command.ingress_assigned
-        name = "request.ingress_retention" if ingress else "request.retention"
-        expire_ms = self._context.work_ms + self._context.settings.milliseconds(name)
-        entry = RequestEntry(
-            command.request_digest, self._context.index, expire_ms, outcome, ingress
-        )
-        key = self._add(scope_of(command), command.request_id, entry)
+        expire_ms = self._expire_ms(ingress_assigned=ingress)
+        packed = pack(command.request_digest, self._context.index, expire_ms, outcome, ingress)
+        key = self._add(scope_of(command), command.request_id, packed)
         self._sweep(ingress_assigned=ingress).add(expire_ms, key)
+
+    def keep_in(
+        self, series: Series, number: int, command: command_pb2.Command, outcome: bytes
+    ) -> None:
+        """Stores the outcome of a numbered call until its series ends it."""
+        packed = pack(command.request_digest, self._context.index, 0, outcome, False)
+        series.outcomes[number] = self._add(series.scope, command.request_id, packed)
+
+    def _retain(self, key: str) -> None:
+        """Keeps an outcome that leaves its series as if its request came now."""
+        self._frozen.changing(key)
+        expire_ms = self._expire_ms(ingress_assigned=False)
+        # At the end, since a snapshot has the outcomes in the order of their sweep.
+        self._entries[key] = pack(*unpack(self._entries.pop(key))._replace(expire_ms=expire_ms))
+        self._client_sweep.add(expire_ms, key)
+
+    def _expire_ms(self, *, ingress_assigned: bool) -> int:
+        name = "request.ingress_retention" if ingress_assigned else "request.retention"
+        return self._context.work_ms + self._context.settings.milliseconds(name)
 
     def forget_student(self, student_id: str) -> int:
         """Removes a student's data from stored outcomes; returns how many changed.
@@ -126,15 +144,15 @@ class RequestTable:
                 changed += 1
         return changed
 
-    def _add(self, scope: Scope, request_id: str, entry: RequestEntry) -> str:
+    def _add(self, scope: Scope, request_id: str, packed: bytes) -> str:
         key = self._scopes.add_key(scope, request_id)
         self._frozen.changing(key)
-        self._entries[key] = entry.pack()
+        self._entries[key] = packed
         return key
 
     def _change(self, key: str, entry: RequestEntry, outcome: bytes) -> None:
         self._frozen.changing(key)
-        self._entries[key] = replace(entry, outcome=outcome).pack()
+        self._entries[key] = pack(*entry._replace(outcome=outcome))
 
     def _sweep(self, *, ingress_assigned: bool) -> Sweep[str]:
         return self._ingress_sweep if ingress_assigned else self._client_sweep
@@ -154,7 +172,7 @@ class RequestTable:
             client_id=client_id,
             request_id=request_id,
             digest=entry.digest,
-            index=entry.index,
+            index=entry.log_index,
             expire_ms=entry.expire_ms,
             outcome=entry.outcome,
             ingress_assigned=entry.ingress_assigned,
@@ -166,15 +184,18 @@ class RequestTable:
         known = self._scopes.find_key(scope, message.request_id)
         if known in self._entries:
             raise ValueError(f"the request {(*scope, message.request_id)} is there twice")
-        entry = RequestEntry(
+        packed = pack(
             message.digest,
             message.index,
             message.expire_ms,
             message.outcome,
             message.ingress_assigned,
         )
-        key = self._add(scope, message.request_id, entry)
-        # Records come in the order of their indexes, which is also the order of each queue.
+        key = self._add(scope, message.request_id, packed)
+        if not message.expire_ms:
+            self.series.adopt(scope, message.request_id, key)
+            return
+        # Records come in the order of each queue.
         sweep = self._sweep(ingress_assigned=message.ingress_assigned)
         sweep.restore(((message.expire_ms, key),))
 

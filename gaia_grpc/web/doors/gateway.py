@@ -51,6 +51,7 @@ PACKAGES: Final = (
 )  # fmt: skip
 LEFT_OUT: Final = {
     "/gaia.access.v1.AccessService/JoinPeer": "it is for machines that join, over gRPC",
+    "/gaia.batch.v1.BatchService/StreamCalls": "use RunBatch",
     "/gaia.metrics.v1.MetricsService/StreamMetrics": "use PublishMetrics",
 }
 PUBLISH: Final = "/gaia.metrics.v1.MetricsService/PublishMetrics"

@@ -22,7 +22,7 @@ def founded(level: int) -> Log:
 
 
 def test_each_served_command_has_a_level() -> None:
-    assert set(LEVELS) == {"bundle", *StateMachine()._commands}
+    assert set(LEVELS) == {"bundle", "merged_calls", *StateMachine()._commands}
     assert set(LEVELS.values()) <= set(range(FIRST_LEVEL, FEATURE_LEVEL + 1))
 
 

@@ -53,7 +53,8 @@ class BatchedCall(_message.Message):
     TIMEOUT_MS_FIELD_NUMBER: _builtins.int
     method: _builtins.str
     """Its full name: /gaia.task.v1.TaskService/ and EnqueueTask, ClaimTasks, CompleteTask, ExtendClaim
-    or FailTask, or /gaia.session.v1.SessionService/Heartbeat. A claim should not set `wait`.
+    or FailTask, /gaia.session.v1.SessionService/Heartbeat, or
+    /gaia.metrics.v1.MetricsService/PublishMetrics. A claim should not set `wait`.
     """
     request: _builtins.bytes
     """The serialized request."""
@@ -131,3 +132,153 @@ class BatchedResult(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___BatchedResult: _TypeAlias = BatchedResult  # noqa: Y015
+
+@_typing.final
+class StreamCallsRequest(_message.Message):
+    """StreamCallsRequest holds up to 1,000 calls, in five lists of equal length."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CALL_IDS_FIELD_NUMBER: _builtins.int
+    METHODS_FIELD_NUMBER: _builtins.int
+    REQUESTS_FIELD_NUMBER: _builtins.int
+    TIMEOUTS_MS_FIELD_NUMBER: _builtins.int
+    NUMBERS_FIELD_NUMBER: _builtins.int
+    RECEIPT_FIELD_NUMBER: _builtins.int
+    HURRY_FIELD_NUMBER: _builtins.int
+    hurry: _builtins.bool
+    """Asks the peer to log at once all metrics that were sent with `may_wait`."""
+    @_builtins.property
+    def call_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Ids of the client's choice, which the answers repeat."""
+
+    @_builtins.property
+    def methods(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Full names, as in `BatchedCall.method`."""
+
+    @_builtins.property
+    def requests(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """The serialized requests."""
+
+    @_builtins.property
+    def timeouts_ms(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Deadlines in milliseconds from now; 0 is the peer's default."""
+
+    @_builtins.property
+    def numbers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """For each call 0, or its number in the series of `receipt`. A numbered call has the request_id
+        `SERIES.NUMBER`, and its outcome is kept only until a receipt ends it. Repeat it without a number.
+        """
+
+    @_builtins.property
+    def receipt(self) -> Global___Receipt:
+        """Says which numbered calls the client is done with. Required if a call has a number."""
+
+    def __init__(
+        self,
+        *,
+        call_ids: _abc.Iterable[_builtins.int] | None = ...,
+        methods: _abc.Iterable[_builtins.str] | None = ...,
+        requests: _abc.Iterable[_builtins.bytes] | None = ...,
+        timeouts_ms: _abc.Iterable[_builtins.int] | None = ...,
+        numbers: _abc.Iterable[_builtins.int] | None = ...,
+        receipt: Global___Receipt | None = ...,
+        hurry: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["receipt", b"receipt"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["call_ids", b"call_ids", "hurry", b"hurry", "methods", b"methods", "numbers", b"numbers", "receipt", b"receipt", "requests", b"requests", "timeouts_ms", b"timeouts_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___StreamCallsRequest: _TypeAlias = StreamCallsRequest  # noqa: Y015
+
+@_typing.final
+class Receipt(_message.Message):
+    """Receipt ends the outcomes of numbered calls, so that peers need memory only for those in flight. A
+    late copy of an ended call is refused with REQUEST_ENDED.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SERIES_FIELD_NUMBER: _builtins.int
+    BELOW_FIELD_NUMBER: _builtins.int
+    KEPT_FIELD_NUMBER: _builtins.int
+    series: _builtins.str
+    """A random id, new with each start of the client, within which its calls are numbered from 1."""
+    below: _builtins.int
+    """No call with a lower number is waited for, or sent with its number again."""
+    @_builtins.property
+    def kept(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Those of them whose answer the client lacks; at most 10,000. Their outcomes are kept like any
+        other. List a number in each receipt until `received_below` is higher than it.
+        """
+
+    def __init__(
+        self,
+        *,
+        series: _builtins.str = ...,
+        below: _builtins.int = ...,
+        kept: _abc.Iterable[_builtins.int] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["below", b"below", "kept", b"kept", "series", b"series"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Receipt: _TypeAlias = Receipt  # noqa: Y015
+
+@_typing.final
+class StreamCallsResponse(_message.Message):
+    """StreamCallsResponse holds the answers of some calls."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CALL_IDS_FIELD_NUMBER: _builtins.int
+    RESPONSES_FIELD_NUMBER: _builtins.int
+    FAILED_CALL_IDS_FIELD_NUMBER: _builtins.int
+    FAILURES_FIELD_NUMBER: _builtins.int
+    LEADER_ADDRESS_FIELD_NUMBER: _builtins.int
+    RECEIVED_BELOW_FIELD_NUMBER: _builtins.int
+    SERIES_FIELD_NUMBER: _builtins.int
+    leader_address: _builtins.str
+    """Client address of the leader, as in the trailer `gaia-leader`; empty if none is known."""
+    received_below: _builtins.int
+    """The highest `below` of this stream's receipts that the cluster has stored."""
+    series: _builtins.str
+    """The series of that receipt."""
+    @_builtins.property
+    def call_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Ids of the calls that succeeded."""
+
+    @_builtins.property
+    def responses(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """Their serialized responses, in the same order."""
+
+    @_builtins.property
+    def failed_call_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Ids of the calls that failed."""
+
+    @_builtins.property
+    def failures(self) -> _containers.RepeatedCompositeFieldContainer[Global___BatchedResult]:
+        """Their errors, in the same order."""
+
+    def __init__(
+        self,
+        *,
+        call_ids: _abc.Iterable[_builtins.int] | None = ...,
+        responses: _abc.Iterable[_builtins.bytes] | None = ...,
+        failed_call_ids: _abc.Iterable[_builtins.int] | None = ...,
+        failures: _abc.Iterable[Global___BatchedResult] | None = ...,
+        leader_address: _builtins.str = ...,
+        received_below: _builtins.int = ...,
+        series: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["call_ids", b"call_ids", "failed_call_ids", b"failed_call_ids", "failures", b"failures", "leader_address", b"leader_address", "received_below", b"received_below", "responses", b"responses", "series", b"series"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___StreamCallsResponse: _TypeAlias = StreamCallsResponse  # noqa: Y015

@@ -26,8 +26,7 @@ if _version_not_supported:
 
 
 class BatchServiceStub(object):
-    """BatchService makes many small calls cost little. The Python SDK uses it by itself for calls that
-    are made at the same time.
+    """BatchService makes many small calls cost little. The Python SDK uses StreamCalls by itself.
     """
 
     def __init__(self, channel):
@@ -41,17 +40,32 @@ class BatchServiceStub(object):
                 request_serializer=gaia_dot_batch_dot_v1_dot_batch__pb2.RunBatchRequest.SerializeToString,
                 response_deserializer=gaia_dot_batch_dot_v1_dot_batch__pb2.RunBatchResponse.FromString,
                 _registered_method=True)
+        self.StreamCalls = channel.stream_stream(
+                '/gaia.batch.v1.BatchService/StreamCalls',
+                request_serializer=gaia_dot_batch_dot_v1_dot_batch__pb2.StreamCallsRequest.SerializeToString,
+                response_deserializer=gaia_dot_batch_dot_v1_dot_batch__pb2.StreamCallsResponse.FromString,
+                _registered_method=True)
 
 
 class BatchServiceServicer(object):
-    """BatchService makes many small calls cost little. The Python SDK uses it by itself for calls that
-    are made at the same time.
+    """BatchService makes many small calls cost little. The Python SDK uses StreamCalls by itself.
     """
 
     def RunBatch(self, request, context):
         """RunBatch performs calls that have nothing to do with each other, at the same time and in no
         order. Each has its own result, and one that fails changes nothing for the others. If the answer
         is lost, repeat each call as if it had been sent alone, with its request_id.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def StreamCalls(self, request_iterator, context):
+        """StreamCalls performs the calls that a RunBatch may hold, and answers each as soon as it is done.
+        Calls about tasks that come in one message are applied in their order, as one command. The peer
+        begins with a message without answers; below feature level 15 it says UNIMPLEMENTED instead. If
+        the stream ends with the reason DRAINING or the code UNAUTHENTICATED, calls without an answer
+        were not applied. After any other end, repeat each as if it had been sent alone.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -65,6 +79,11 @@ def add_BatchServiceServicer_to_server(servicer, server):
                     request_deserializer=gaia_dot_batch_dot_v1_dot_batch__pb2.RunBatchRequest.FromString,
                     response_serializer=gaia_dot_batch_dot_v1_dot_batch__pb2.RunBatchResponse.SerializeToString,
             ),
+            'StreamCalls': grpc.stream_stream_rpc_method_handler(
+                    servicer.StreamCalls,
+                    request_deserializer=gaia_dot_batch_dot_v1_dot_batch__pb2.StreamCallsRequest.FromString,
+                    response_serializer=gaia_dot_batch_dot_v1_dot_batch__pb2.StreamCallsResponse.SerializeToString,
+            ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
             'gaia.batch.v1.BatchService', rpc_method_handlers)
@@ -74,8 +93,7 @@ def add_BatchServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class BatchService(object):
-    """BatchService makes many small calls cost little. The Python SDK uses it by itself for calls that
-    are made at the same time.
+    """BatchService makes many small calls cost little. The Python SDK uses StreamCalls by itself.
     """
 
     @staticmethod
@@ -95,6 +113,33 @@ class BatchService(object):
             '/gaia.batch.v1.BatchService/RunBatch',
             gaia_dot_batch_dot_v1_dot_batch__pb2.RunBatchRequest.SerializeToString,
             gaia_dot_batch_dot_v1_dot_batch__pb2.RunBatchResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def StreamCalls(request_iterator,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.stream_stream(
+            request_iterator,
+            target,
+            '/gaia.batch.v1.BatchService/StreamCalls',
+            gaia_dot_batch_dot_v1_dot_batch__pb2.StreamCallsRequest.SerializeToString,
+            gaia_dot_batch_dot_v1_dot_batch__pb2.StreamCallsResponse.FromString,
             options,
             channel_credentials,
             insecure,

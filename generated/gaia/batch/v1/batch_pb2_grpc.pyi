@@ -27,9 +27,7 @@ GRPC_GENERATED_VERSION: str
 GRPC_VERSION: str
 
 class BatchServiceStub:
-    """BatchService makes many small calls cost little. The Python SDK uses it by itself for calls that
-    are made at the same time.
-    """
+    """BatchService makes many small calls cost little. The Python SDK uses StreamCalls by itself."""
 
     @_typing.overload
     def __new__(cls, channel: _grpc.Channel) -> _Self: ...
@@ -40,12 +38,17 @@ class BatchServiceStub:
     order. Each has its own result, and one that fails changes nothing for the others. If the answer
     is lost, repeat each call as if it had been sent alone, with its request_id.
     """
+    StreamCalls: _grpc.StreamStreamMultiCallable[_batch_pb2.StreamCallsRequest, _batch_pb2.StreamCallsResponse]
+    """StreamCalls performs the calls that a RunBatch may hold, and answers each as soon as it is done.
+    Calls about tasks that come in one message are applied in their order, as one command. The peer
+    begins with a message without answers; below feature level 15 it says UNIMPLEMENTED instead. If
+    the stream ends with the reason DRAINING or the code UNAUTHENTICATED, calls without an answer
+    were not applied. After any other end, repeat each as if it had been sent alone.
+    """
 
 @_typing.type_check_only
 class BatchServiceAsyncStub(BatchServiceStub):
-    """BatchService makes many small calls cost little. The Python SDK uses it by itself for calls that
-    are made at the same time.
-    """
+    """BatchService makes many small calls cost little. The Python SDK uses StreamCalls by itself."""
 
     def __init__(self, channel: _aio.Channel) -> None: ...
     RunBatch: _aio.UnaryUnaryMultiCallable[_batch_pb2.RunBatchRequest, _batch_pb2.RunBatchResponse]  # type: ignore[assignment]
@@ -53,11 +56,16 @@ class BatchServiceAsyncStub(BatchServiceStub):
     order. Each has its own result, and one that fails changes nothing for the others. If the answer
     is lost, repeat each call as if it had been sent alone, with its request_id.
     """
+    StreamCalls: _aio.StreamStreamMultiCallable[_batch_pb2.StreamCallsRequest, _batch_pb2.StreamCallsResponse]  # type: ignore[assignment]
+    """StreamCalls performs the calls that a RunBatch may hold, and answers each as soon as it is done.
+    Calls about tasks that come in one message are applied in their order, as one command. The peer
+    begins with a message without answers; below feature level 15 it says UNIMPLEMENTED instead. If
+    the stream ends with the reason DRAINING or the code UNAUTHENTICATED, calls without an answer
+    were not applied. After any other end, repeat each as if it had been sent alone.
+    """
 
 class BatchServiceServicer:
-    """BatchService makes many small calls cost little. The Python SDK uses it by itself for calls that
-    are made at the same time.
-    """
+    """BatchService makes many small calls cost little. The Python SDK uses StreamCalls by itself."""
 
     def RunBatch(
         self,
@@ -67,6 +75,18 @@ class BatchServiceServicer:
         """RunBatch performs calls that have nothing to do with each other, at the same time and in no
         order. Each has its own result, and one that fails changes nothing for the others. If the answer
         is lost, repeat each call as if it had been sent alone, with its request_id.
+        """
+
+    def StreamCalls(
+        self,
+        request_iterator: _MaybeAsyncIterator[_batch_pb2.StreamCallsRequest],
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_batch_pb2.StreamCallsResponse], _abc.AsyncIterator[_batch_pb2.StreamCallsResponse]]:
+        """StreamCalls performs the calls that a RunBatch may hold, and answers each as soon as it is done.
+        Calls about tasks that come in one message are applied in their order, as one command. The peer
+        begins with a message without answers; below feature level 15 it says UNIMPLEMENTED instead. If
+        the stream ends with the reason DRAINING or the code UNAUTHENTICATED, calls without an answer
+        were not applied. After any other end, repeat each as if it had been sent alone.
         """
 
 def add_BatchServiceServicer_to_server(servicer: BatchServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

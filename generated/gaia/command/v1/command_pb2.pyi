@@ -6,6 +6,7 @@ isort:skip_file
 from collections import abc as _abc
 from gaia.access.v1 import access_pb2 as _access_pb2
 from gaia.alert.v1 import alert_pb2 as _alert_pb2
+from gaia.batch.v1 import batch_pb2 as _batch_pb2
 from gaia.classroom.v1 import classroom_pb2 as _classroom_pb2
 from gaia.cluster.v1 import cluster_pb2 as _cluster_pb2
 from gaia.lock.v1 import lock_pb2 as _lock_pb2
@@ -108,6 +109,7 @@ class Command(_message.Message):
     BUNDLE_FIELD_NUMBER: _builtins.int
     CATCH_UP_FIELD_NUMBER: _builtins.int
     RENEW_CLUSTER_FIELD_NUMBER: _builtins.int
+    MERGED_CALLS_FIELD_NUMBER: _builtins.int
     REGISTER_SESSION_FIELD_NUMBER: _builtins.int
     RECORD_HEARTBEATS_FIELD_NUMBER: _builtins.int
     DEREGISTER_SESSION_FIELD_NUMBER: _builtins.int
@@ -205,6 +207,10 @@ class Command(_message.Message):
     @_builtins.property
     def renew_cluster(self) -> Global___Renewal:
         """Raises a cluster that was just restored from an older backup to feature level 14."""
+
+    @_builtins.property
+    def merged_calls(self) -> Global___MergedCalls:
+        """Performs several calls of one client."""
 
     @_builtins.property
     def register_session(self) -> Global___RegisterSession:
@@ -388,6 +394,7 @@ class Command(_message.Message):
         bundle: Global___Bundle | None = ...,
         catch_up: Global___CatchUp | None = ...,
         renew_cluster: Global___Renewal | None = ...,
+        merged_calls: Global___MergedCalls | None = ...,
         register_session: Global___RegisterSession | None = ...,
         record_heartbeats: Global___RecordHeartbeats | None = ...,
         deregister_session: Global___DeregisterSession | None = ...,
@@ -429,11 +436,11 @@ class Command(_message.Message):
         put_school: Global___PutSchool | None = ...,
         close_school: Global___CloseSchool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "snooze_alert", b"snooze_alert", "update_settings", b"update_settings"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "merged_calls", b"merged_calls", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "snooze_alert", b"snooze_alert", "update_settings", b"update_settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "credential", b"credential", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "snooze_alert", b"snooze_alert", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "credential", b"credential", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "merged_calls", b"merged_calls", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "snooze_alert", b"snooze_alert", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "put_school", "close_school"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "put_school", "close_school"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -698,6 +705,57 @@ class Bundle(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Bundle: _TypeAlias = Bundle  # noqa: Y015
+
+@_typing.final
+class MergedCalls(_message.Message):
+    """MergedCalls holds calls that one client made in the same moment, in four lists of equal length. Each
+    is applied and answered as if it were a command of its own, with the caller, client and school of
+    this one.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    BODIES_FIELD_NUMBER: _builtins.int
+    REQUEST_IDS_FIELD_NUMBER: _builtins.int
+    DIGESTS_FIELD_NUMBER: _builtins.int
+    NUMBERS_FIELD_NUMBER: _builtins.int
+    RECEIPT_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def bodies(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """The serialized Commands, each with only its body."""
+
+    @_builtins.property
+    def request_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Their `request_id`s; may be empty."""
+
+    @_builtins.property
+    def digests(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """Their `request_digest`s."""
+
+    @_builtins.property
+    def numbers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """For each 0, or its number in the series of `receipt`, which then makes its request_id."""
+
+    @_builtins.property
+    def receipt(self) -> _batch_pb2.Receipt:
+        """Ends outcomes before the calls are applied; may be absent."""
+
+    def __init__(
+        self,
+        *,
+        bodies: _abc.Iterable[_builtins.bytes] | None = ...,
+        request_ids: _abc.Iterable[_builtins.str] | None = ...,
+        digests: _abc.Iterable[_builtins.bytes] | None = ...,
+        numbers: _abc.Iterable[_builtins.int] | None = ...,
+        receipt: _batch_pb2.Receipt | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["receipt", b"receipt"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bodies", b"bodies", "digests", b"digests", "numbers", b"numbers", "receipt", b"receipt", "request_ids", b"request_ids"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___MergedCalls: _TypeAlias = MergedCalls  # noqa: Y015
 
 @_typing.final
 class RegisterSession(_message.Message):
@@ -2138,6 +2196,7 @@ class CommandResult(_message.Message):
     BUNDLE_FIELD_NUMBER: _builtins.int
     SCHOOL_FIELD_NUMBER: _builtins.int
     CLASSROOM_DATA_FIELD_NUMBER: _builtins.int
+    MERGED_FIELD_NUMBER: _builtins.int
     REPEATED_FROM_INDEX_FIELD_NUMBER: _builtins.int
     repeated_from_index: _builtins.int
     """Index of an earlier command with the same request_id, whose outcome this is; 0 if there is
@@ -2227,6 +2286,10 @@ class CommandResult(_message.Message):
     def classroom_data(self) -> _classroom_pb2.ClassroomData:
         """Counts of what was deleted together with classrooms."""
 
+    @_builtins.property
+    def merged(self) -> Global___MergedResults:
+        """Results of merged calls."""
+
     def __init__(
         self,
         *,
@@ -2251,13 +2314,14 @@ class CommandResult(_message.Message):
         bundle: Global___BundleResult | None = ...,
         school: _school_pb2.School | None = ...,
         classroom_data: _classroom_pb2.ClassroomData | None = ...,
+        merged: Global___MergedResults | None = ...,
         repeated_from_index: _builtins.int = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lock", b"lock", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lock", b"lock", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school", "classroom_data"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school", "classroom_data", "merged"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -2286,6 +2350,36 @@ class BundleResult(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___BundleResult: _TypeAlias = BundleResult  # noqa: Y015
+
+@_typing.final
+class MergedResults(_message.Message):
+    """MergedResults holds the results of merged calls."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RESULTS_FIELD_NUMBER: _builtins.int
+    RECEIVED_FIELD_NUMBER: _builtins.int
+    received: _builtins.bool
+    """Whether the receipt was stored."""
+    @_builtins.property
+    def results(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """The serialized CommandResults, in the order of the calls. Once they are as large as an answer may
+        be, the remaining calls are not applied and have none.
+        """
+
+    def __init__(
+        self,
+        *,
+        results: _abc.Iterable[_builtins.bytes] | None = ...,
+        received: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["received", b"received", "results", b"results"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___MergedResults: _TypeAlias = MergedResults  # noqa: Y015
 
 @_typing.final
 class Refusal(_message.Message):

@@ -64,6 +64,7 @@ class SnapshotRecord(_message.Message):
     REQUEST_FIELD_NUMBER: _builtins.int
     REQUEST_SWEEPS_FIELD_NUMBER: _builtins.int
     PIECE_FIELD_NUMBER: _builtins.int
+    SERIES_FIELD_NUMBER: _builtins.int
     SESSION_COUNTERS_FIELD_NUMBER: _builtins.int
     SESSION_FIELD_NUMBER: _builtins.int
     TASK_COUNTERS_FIELD_NUMBER: _builtins.int
@@ -122,6 +123,10 @@ class SnapshotRecord(_message.Message):
     @_builtins.property
     def piece(self) -> _command_pb2.AddPiece:
         """A piece of a large command that is not complete; absent if there is none."""
+
+    @_builtins.property
+    def series(self) -> Global___CallSeriesRecord:
+        """A series of numbered calls."""
 
     @_builtins.property
     def session_counters(self) -> Global___SessionCounters:
@@ -278,6 +283,7 @@ class SnapshotRecord(_message.Message):
         request: Global___RequestRecord | None = ...,
         request_sweeps: Global___RequestSweeps | None = ...,
         piece: _command_pb2.AddPiece | None = ...,
+        series: Global___CallSeriesRecord | None = ...,
         session_counters: Global___SessionCounters | None = ...,
         session: Global___SessionRecord | None = ...,
         task_counters: Global___TaskCounters | None = ...,
@@ -315,11 +321,11 @@ class SnapshotRecord(_message.Message):
         app_rate: _metrics_record_pb2.AppRateRecord | None = ...,
         alert_day: _metrics_record_pb2.AlertDayRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -518,7 +524,7 @@ class RequestRecord(_message.Message):
     index: _builtins.int
     """Index of the first command with this id."""
     expire_ms: _builtins.int
-    """When it is dropped."""
+    """When it is dropped; 0 while it belongs to a series."""
     outcome: _builtins.bytes
     """The kept part of the result."""
     ingress_assigned: _builtins.bool
@@ -542,6 +548,48 @@ class RequestRecord(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___RequestRecord: _TypeAlias = RequestRecord  # noqa: Y015
+
+@_typing.final
+class CallSeriesRecord(_message.Message):
+    """CallSeriesRecord is a series of numbered calls. Their outcomes are RequestRecords."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    CLIENT_ID_FIELD_NUMBER: _builtins.int
+    SERIES_FIELD_NUMBER: _builtins.int
+    BELOW_FIELD_NUMBER: _builtins.int
+    EXPIRE_MS_FIELD_NUMBER: _builtins.int
+    DUE_MS_FIELD_NUMBER: _builtins.int
+    principal: _builtins.str
+    """Authenticated caller."""
+    client_id: _builtins.str
+    """Client that asked."""
+    series: _builtins.str
+    """Id of the series."""
+    below: _builtins.int
+    """Calls with lower numbers have ended."""
+    expire_ms: _builtins.int
+    """When it is dropped, unless it is used again."""
+    due_ms: _builtins.int
+    """When its timer fires."""
+    def __init__(
+        self,
+        *,
+        principal: _builtins.str = ...,
+        client_id: _builtins.str = ...,
+        series: _builtins.str = ...,
+        below: _builtins.int = ...,
+        expire_ms: _builtins.int = ...,
+        due_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["below", b"below", "client_id", b"client_id", "due_ms", b"due_ms", "expire_ms", b"expire_ms", "principal", b"principal", "series", b"series"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CallSeriesRecord: _TypeAlias = CallSeriesRecord  # noqa: Y015
 
 @_typing.final
 class RequestSweeps(_message.Message):

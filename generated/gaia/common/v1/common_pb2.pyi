@@ -185,6 +185,8 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
     ERROR_REASON_NOT_YOUR_ROSTER: _ErrorReason.ValueType  # 62
     """PERMISSION_DENIED: a door may not change the roster, since an id in it lacks the door's prefixes."""
+    ERROR_REASON_REQUEST_ENDED: _ErrorReason.ValueType  # 63
+    """FAILED_PRECONDITION: this is a late copy of a numbered call whose client has had its answer."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the `google.rpc.ErrorInfo` with the domain
@@ -328,4 +330,6 @@ ERROR_REASON_CLASSROOM_CHANGED: ErrorReason.ValueType  # 61
 """FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
 ERROR_REASON_NOT_YOUR_ROSTER: ErrorReason.ValueType  # 62
 """PERMISSION_DENIED: a door may not change the roster, since an id in it lacks the door's prefixes."""
+ERROR_REASON_REQUEST_ENDED: ErrorReason.ValueType  # 63
+"""FAILED_PRECONDITION: this is a late copy of a numbered call whose client has had its answer."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015

@@ -237,6 +237,11 @@ class PublishMetricsRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     BATCHES_FIELD_NUMBER: _builtins.int
+    MAY_WAIT_FIELD_NUMBER: _builtins.int
+    may_wait: _builtins.bool
+    """Nobody is waiting for these metrics. A busy peer may then hold them for up to 50 ms, so that many
+    devices share a round of the log. Leave it unset for errors and requests for help.
+    """
     @_builtins.property
     def batches(self) -> _containers.RepeatedCompositeFieldContainer[Global___MetricBatch]:
         """The batches; 1 to 1,000."""
@@ -245,10 +250,11 @@ class PublishMetricsRequest(_message.Message):
         self,
         *,
         batches: _abc.Iterable[Global___MetricBatch] | None = ...,
+        may_wait: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["batches", b"batches"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["batches", b"batches", "may_wait", b"may_wait"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1,0 +1,332 @@
+"""One open StreamCalls to a peer, on which small calls travel, each with its own result.
+
+The calls of one moment go in one message. While two messages wait for answers, further calls
+gather, for a few milliseconds at most. To the rest of the SDK each is an attempt like any other.
+A call costs one future here; one timer watches the deadlines of all, and their peer's silence.
+
+No call waits for a stream: until the peer has greeted, calls go alone. So they do with an older
+peer, which never greets.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from typing import Any
+
+import grpc
+from gaia.batch.v1 import batch_pb2
+
+from gaia_grpc.client.calls._series import Series
+from gaia_grpc.client.peer import Peer
+from gaia_grpc.client.rpc_errors import DETAILS_KEY, LEADER_KEY, UNREACHABLE, to_gaia_error
+from gaia_grpc.client.silence import FIRST_LOOK_S, LONGEST_PAUSE_S, SLOW_LINE_BYTES_PER_S
+from gaia_grpc.errors import (
+    DrainingError,
+    OutcomeUnknownError,
+    UnauthenticatedError,
+    UnavailableError,
+)
+
+Metadata = tuple[tuple[str, str], ...]
+
+ON_THEIR_WAY = 2
+GATHER_S = 0.005
+SHARE_S = 0.020
+"""Longest wait of a call that may wait, while any other is on its way."""
+MOST_CALLS = 32
+"""Calls in a message. The peer works on one while this client prepares the next."""
+MOST_BYTES = 256 << 10
+IDLE_S = 30.0
+"""A stream without calls is closed after this time, or twice that. Heartbeats come more often."""
+REOPEN_S = 1.0
+OLDER_PEER_S = 60.0
+"""Time until a peer that has no streams of calls is asked again."""
+
+_STATUS_CODES = {code.value[0]: code for code in grpc.StatusCode}
+
+
+@dataclass(slots=True, eq=False)
+class StreamedCall:
+    """One attempt. Its future gets the serialized response, or the error that gRPC would raise."""
+
+    method: str
+    request: bytes
+    timeout_s: float
+    answer: asyncio.Future[bytes]
+    series: Series | None = None
+    number: int = 0
+    may_wait: bool = False
+    ends_s: float = 0.0
+    """Loop time of its deadline."""
+    look_s: float = math.inf
+    """Loop time from which its peer may be silent."""
+    message: list[int] | None = None
+    """Shared by the calls of a message: how many of them, that somebody waits for, are open."""
+
+
+class CallStream:
+    """The calls to one peer with one token. It opens when it is wanted a second time."""
+
+    def __init__(
+        self,
+        peer: Peer,
+        metadata: Metadata,
+        is_silent: Callable[[], Awaitable[bool]],
+        on_idle: Callable[[], None],
+    ) -> None:
+        """`is_silent` asks the peers. `on_idle` must call `close`."""
+        self.is_open = False
+        self.leader_address = ""
+        self.series: Series | None = None
+        """The series whose receipts the messages carry."""
+        self._peer = peer
+        self.metadata = metadata
+        self._is_silent = is_silent
+        self._on_idle = on_idle
+        self._loop = asyncio.get_running_loop()
+        self._gathered: list[StreamedCall] = []
+        self._is_pressing = False
+        """Whether a gathered call may not wait."""
+        self._must_hurry = False
+        self._sent: dict[int, StreamedCall] = {}
+        self._last_id = 0
+        self._on_their_way = 0
+        self._may_write = asyncio.Event()
+        self._gather_timer: asyncio.TimerHandle | None = None
+        self._watch_timer: asyncio.TimerHandle | None = None
+        self._watch_s = math.inf
+        self._look_pause_s = FIRST_LOOK_S
+        self._running: asyncio.Task[None] | None = None
+        self._looking: asyncio.Task[None] | None = None
+        self._open_from_s = 0.0
+        self._was_wanted = False
+        self._idle_timer = self._loop.call_later(IDLE_S, self._close_if_idle)
+
+    # --- life
+
+    def want(self) -> bool:
+        """Returns whether calls can travel on it now; if not, begins to open it."""
+        self._was_wanted = True
+        if self.is_open:
+            # gRPC knows of a lost connection before this loop does. A call that was never sent must
+            # not end with an unknown outcome.
+            ready = grpc.ChannelConnectivity.READY
+            return bool(self._gathered) or self._peer.channel.get_state() is ready
+        if self._running is None and self._loop.time() >= self._open_from_s:
+            self._running = self._loop.create_task(self._run())
+        return False
+
+    def close(self) -> list[asyncio.Task[None]]:
+        """Cancels the stream and its calls; returns the tasks that have yet to end."""
+        self.is_open = False
+        for timer in (self._idle_timer, self._gather_timer, self._watch_timer):
+            if timer is not None:
+                timer.cancel()
+        for call in (*self._gathered, *self._sent.values()):
+            call.answer.cancel()
+        tasks = [task for task in (self._running, self._looking) if task is not None]
+        for task in tasks:
+            task.cancel()
+        return tasks
+
+    def _close_if_idle(self) -> None:
+        if self._was_wanted or self._sent:
+            self._was_wanted = False
+            self._idle_timer = self._loop.call_later(IDLE_S, self._close_if_idle)
+        else:
+            self._on_idle()
+
+    async def _run(self) -> None:
+        rpc = self._peer.batches.StreamCalls(metadata=self.metadata)
+        writing = self._loop.create_task(self._write(rpc))
+        error = _rpc_error(grpc.StatusCode.UNAVAILABLE, "the stream of calls has ended")
+        try:
+            while isinstance(message := await rpc.read(), batch_pb2.StreamCallsResponse):
+                self.is_open = True
+                self._take_answers(message)
+        except grpc.aio.AioRpcError as ended:
+            error = ended
+        finally:
+            self.is_open = False
+            rpc.cancel()
+            writing.cancel()
+            self._end_calls(error)
+            await asyncio.wait((writing,))
+            is_older = error.code() is grpc.StatusCode.UNIMPLEMENTED
+            self._open_from_s = self._loop.time() + (OLDER_PEER_S if is_older else REOPEN_S)
+            self._running = None
+
+    def _end_calls(self, error: grpc.aio.AioRpcError) -> None:
+        """Fails all calls. Each gets an error of its own: a shared one collects all tracebacks."""
+        gathered, self._gathered = self._gathered, []
+        for call in gathered:
+            text = f"the stream to {self._peer.address} ended before the call was sent"
+            _fail(call, UnavailableError(text, reason=UNREACHABLE))
+        cause = to_gaia_error(error)
+        for call_id in list(self._sent):
+            if isinstance(cause, DrainingError | UnauthenticatedError):
+                details = error.initial_metadata(), error.trailing_metadata(), error.details()
+                _fail(self._take(call_id), grpc.aio.AioRpcError(error.code(), *details))
+            else:
+                text = f"the connection was lost: {cause.message}"
+                _fail(self._take(call_id), OutcomeUnknownError(text))
+
+    # --- requests
+
+    def start(self, call: StreamedCall) -> None:
+        """Sends the call with the others of this moment."""
+        now_s = self._loop.time()
+        call.ends_s = now_s + call.timeout_s
+        call.look_s = now_s + FIRST_LOOK_S + len(call.request) / SLOW_LINE_BYTES_PER_S
+        if call.ends_s < self._watch_s or call.look_s < self._watch_s:
+            self._watch_at(min(call.ends_s, call.look_s))
+        self._gathered.append(call)
+        if not call.may_wait and not self._is_pressing:
+            self._is_pressing = True
+            self._send_within(GATHER_S if self._on_their_way >= ON_THEIR_WAY else 0.0)
+        elif len(self._gathered) >= MOST_CALLS:
+            self._may_write.set()
+        elif len(self._gathered) == 1:
+            self._send_within(SHARE_S if self._sent else 0.0)
+
+    def hurry(self) -> None:
+        """Ends the wait of calls that may wait, here and at the peer."""
+        if any(call.may_wait for call in (*self._gathered, *self._sent.values())):
+            self._must_hurry = True
+            self._may_write.set()
+
+    def _send_within(self, wait_s: float) -> None:
+        if self._gather_timer is not None:
+            self._gather_timer.cancel()
+            self._gather_timer = None
+        if wait_s:
+            self._gather_timer = self._loop.call_later(wait_s, self._may_write.set)
+        else:
+            self._may_write.set()
+
+    async def _write(self, rpc: Any) -> None:
+        while True:
+            await self._may_write.wait()
+            self._send_within(0.0)
+            message = self._take_message()
+            if not self._gathered:
+                self._may_write.clear()
+            if message is not None:
+                try:
+                    await rpc.write(message)
+                except (grpc.aio.AioRpcError, asyncio.InvalidStateError):
+                    return  # the stream has ended, and reading tells why
+
+    def _take_message(self) -> batch_pb2.StreamCallsRequest | None:
+        calls: list[StreamedCall] = []
+        taken = size_bytes = 0
+        series = self.series
+        for call in self._gathered:
+            if len(calls) == MOST_CALLS or size_bytes >= MOST_BYTES:
+                break
+            if call.series is not None and call.series is not series:
+                if calls:
+                    break
+                series = self.series = call.series
+            taken += 1
+            if not call.answer.done():
+                calls.append(call)
+                size_bytes += len(call.request)
+        del self._gathered[:taken]
+        self._is_pressing &= bool(self._gathered)
+        hurry = self._must_hurry and not self._gathered
+        self._must_hurry &= not hurry
+        if not calls and not hurry:
+            return None
+        call_ids = range(self._last_id + 1, self._last_id + 1 + len(calls))
+        self._last_id += len(calls)
+        self._sent.update(zip(call_ids, calls, strict=True))
+        pressing = [call for call in calls if not call.may_wait]
+        shared = [len(pressing)]
+        for call in pressing:
+            call.message = shared
+        self._on_their_way += bool(pressing)
+        return batch_pb2.StreamCallsRequest(
+            call_ids=call_ids,
+            methods=[call.method for call in calls],
+            requests=[call.request for call in calls],
+            timeouts_ms=[max(round(call.timeout_s * 1000), 1) for call in calls],
+            numbers=[call.number for call in calls],
+            receipt=None if series is None else series.receipt(),
+            hurry=hurry,
+        )
+
+    # --- answers
+
+    def _take_answers(self, message: batch_pb2.StreamCallsResponse) -> None:
+        self.leader_address = message.leader_address
+        self._look_pause_s = FIRST_LOOK_S
+        if message.received_below and self.series and self.series.name == message.series:
+            self.series.received(message.received_below)
+        sent = self._sent
+        for call_id, response in zip(message.call_ids, message.responses, strict=True):
+            if call_id in sent:
+                call = self._take(call_id)
+                if not call.answer.done():
+                    call.answer.set_result(response)
+        for call_id, result in zip(message.failed_call_ids, message.failures, strict=True):
+            if call_id in sent:
+                code = _STATUS_CODES.get(result.code, grpc.StatusCode.UNKNOWN)
+                trailers = (DETAILS_KEY, result.status_details), (LEADER_KEY, self.leader_address)
+                _fail(self._take(call_id), _rpc_error(code, result.message, *trailers))
+
+    def _take(self, call_id: int) -> StreamedCall:
+        call = self._sent.pop(call_id)
+        if call.message is not None:
+            call.message[0] -= 1
+            if not call.message[0]:
+                self._on_their_way -= 1
+                if self._is_pressing:
+                    self._may_write.set()
+        return call
+
+    # --- deadlines and silence
+
+    def _watch_at(self, at_s: float) -> None:
+        if self._watch_timer is not None:
+            self._watch_timer.cancel()
+        self._watch_s = at_s
+        self._watch_timer = None if at_s == math.inf else self._loop.call_at(at_s, self._watch)
+
+    def _watch(self) -> None:
+        now_s = self._loop.time()
+        late = [self._take(key) for key, call in list(self._sent.items()) if call.ends_s <= now_s]
+        for call in (*late, *(each for each in self._gathered if each.ends_s <= now_s)):
+            _fail(call, _rpc_error(grpc.StatusCode.DEADLINE_EXCEEDED, "Deadline Exceeded"))
+        self._gathered = [call for call in self._gathered if not call.answer.done()]
+        calls = (*self._gathered, *self._sent.values())
+        if slow := [call for call in calls if call.look_s <= now_s]:
+            self._look_pause_s = min(2 * self._look_pause_s, LONGEST_PAUSE_S)
+            for call in slow:
+                call.look_s = now_s + self._look_pause_s
+            if self._looking is None:
+                self._looking = self._loop.create_task(self._look())
+        self._watch_at(min((min(call.ends_s, call.look_s) for call in calls), default=math.inf))
+
+    async def _look(self) -> None:
+        """Gives up all calls if the peer is silent. They are repeated at another one."""
+        try:
+            if await self._is_silent():
+                for call in (*self._gathered, *map(self._take, list(self._sent))):
+                    text = f"{self._peer.address} does not answer any more"
+                    _fail(call, OutcomeUnknownError(text))
+        finally:
+            self._looking = None
+
+
+def _rpc_error(code: grpc.StatusCode, text: str, *trailers: Any) -> grpc.aio.AioRpcError:
+    return grpc.aio.AioRpcError(code, grpc.aio.Metadata(), grpc.aio.Metadata(*trailers), text)
+
+
+def _fail(call: StreamedCall, error: Exception) -> None:
+    if not call.answer.done():
+        call.answer.set_exception(error)
+        call.answer.exception()  # nobody may be waiting any more, which is no mistake

@@ -1,0 +1,7 @@
+"""BatchService: many small calls in one call or on one stream.
+
+service.py   the RPCs
+single.py    performs one such call as if it had come alone
+stream.py    reads the calls of a stream, and collects their answers
+merging.py   performs calls of one moment as one command
+"""

@@ -1,0 +1,136 @@
+"""BatchService: performs the calls of a batch or a stream as if each had come alone."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator, Mapping
+from typing import Any
+
+from gaia.batch.v1 import batch_pb2
+
+from gaia_grpc.errors import FieldViolation, OutcomeUnknownError, UnimplementedError
+from gaia_grpc.services.access.rights import APP, WORKER
+from gaia_grpc.services.batches.merging import Mergeable, Merger
+from gaia_grpc.services.batches.single import CallContext, failed, perform
+from gaia_grpc.services.batches.stream import CallStream, Parts
+from gaia_grpc.services.ingress import Ingress
+from gaia_grpc.services.methods import Service, rpc
+from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
+from gaia_grpc.services.port.calls import Calls, UnaryCall
+from gaia_grpc.services.port.deadlines import Context
+from gaia_grpc.services.port.error_table import ERROR_TABLE, to_wire
+from gaia_grpc.services.port.validation import NOT_NEGATIVE, Items, Part, optional_id
+from gaia_grpc.state.base.commands import MERGING_LEVEL
+
+MAX_CALLS = 1_000
+MAX_KEPT = 10_000
+MAX_SERIES_CHARACTERS = 64
+CALLS = Items({"timeout_ms": NOT_NEGATIVE}, MAX_CALLS, 1)
+"""Each request in a batch is checked by its own service."""
+LINGER_S = 0.25
+"""So long the first result waits for the others."""
+RETRY = "As safe as each call in it; see their own rules."
+
+
+def _not_done() -> batch_pb2.BatchedResult:
+    error = OutcomeUnknownError(
+        "other calls of the batch are done and this one is not: repeat it with the same request_id",
+        retry_after_ms=50,
+    )
+    return failed(to_wire(error, ERROR_TABLE[OutcomeUnknownError]))
+
+
+NOT_DONE = _not_done()
+
+
+def _fit(results: Iterable[batch_pb2.BatchedResult]) -> Iterator[batch_pb2.BatchedResult]:
+    """Leaves out results that would make the answer too large.
+
+    Claimed tasks bring their payloads. Repeated with its `request_id`, a claim returns them again.
+    """
+    size_bytes = 0
+    for number, result in enumerate(results):
+        size_bytes += result.ByteSize()
+        yield result if not number or size_bytes <= MAX_ANSWER_SIZE_BYTES else NOT_DONE
+
+
+def _check_lists(request: batch_pb2.StreamCallsRequest) -> Iterator[FieldViolation]:
+    """The five lists have the same length, at most 1,000. No timeout or number is negative. Numbers
+    need a `receipt.series` of at most 64 characters, and `receipt.kept` has at most 10,000."""
+    count, receipt = len(request.call_ids), request.receipt
+    if count > MAX_CALLS:
+        yield FieldViolation("call_ids", f"has {count} items, at most {MAX_CALLS} are allowed")
+    for name in ("methods", "requests", "timeouts_ms", "numbers"):
+        if len(getattr(request, name)) != count:
+            yield FieldViolation(name, f"must have {count} items, as call_ids has")
+    for name in ("timeouts_ms", "numbers"):
+        if min(getattr(request, name), default=0) < 0:
+            yield FieldViolation(name, "has a negative item")
+    if not receipt.series and any(request.numbers):
+        yield FieldViolation("receipt.series", "is required if a call has a number")
+    if len(receipt.series) > MAX_SERIES_CHARACTERS:
+        yield FieldViolation("receipt.series", f"has over {MAX_SERIES_CHARACTERS} characters")
+    if len(receipt.kept) > MAX_KEPT:
+        yield FieldViolation("receipt.kept", f"has more than {MAX_KEPT} items")
+
+
+class BatchService(Service):
+    """See `protos/gaia/batch/v1/batch.proto`."""
+
+    contract = batch_pb2.DESCRIPTOR
+
+    def __init__(
+        self,
+        ingress: Ingress,
+        calls: Calls,
+        handlers: Mapping[str, UnaryCall],
+        mergeable: Mapping[str, Mergeable],
+        hurry: Callable[[], None],
+    ) -> None:
+        """`handlers` has the calls that may be in a batch: none waits, unless a claim asks to."""
+        super().__init__(ingress)
+        self._handlers = handlers
+        merger = Merger(ingress, calls, mergeable)
+        self._parts = Parts(
+            ingress.check, handlers, merger, hurry, calls.leader_address, self._start
+        )
+        self._tasks: set[asyncio.Task[Any]] = set()
+        """Calls go on when their batch is answered before them, or their stream ends."""
+
+    def _start(self, work: Coroutine[Any, Any, Any]) -> asyncio.Task[Any]:
+        task = asyncio.get_running_loop().create_task(work)
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
+        return task
+
+    @rpc(WORKER, rules={"calls": CALLS}, retry=RETRY)
+    async def RunBatch(
+        self, request: batch_pb2.RunBatchRequest, context: Context
+    ) -> batch_pb2.RunBatchResponse:
+        tasks = [self._start(self._run(call, context)) for call in request.calls]
+        _, slow = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        if slow:
+            _, slow = await asyncio.wait(slow, timeout=LINGER_S)
+        return batch_pb2.RunBatchResponse(
+            results=_fit(NOT_DONE if task in slow else task.result() for task in tasks)
+        )
+
+    async def _run(self, call: batch_pb2.BatchedCall, context: Context) -> batch_pb2.BatchedResult:
+        own = CallContext(context, call.timeout_ms)
+        result = await perform(self._handlers, call.method, call.request, own)
+        return batch_pb2.BatchedResult(response=result) if isinstance(result, bytes) else result
+
+    @rpc(
+        WORKER,
+        APP,
+        rules={"receipt": Part({"series": optional_id, "below": NOT_NEGATIVE})},
+        check=_check_lists,
+        checks_itself=True,
+        retry=RETRY,
+    )
+    def StreamCalls(
+        self, request_iterator: AsyncIterator[batch_pb2.StreamCallsRequest], context: Context
+    ) -> CallStream:
+        if not self.ingress.has_level(MERGING_LEVEL):
+            raise UnimplementedError("the cluster serves StreamCalls once every peer is upgraded")
+        return CallStream(request_iterator, context, self._parts)

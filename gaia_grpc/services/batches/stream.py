@@ -1,0 +1,150 @@
+"""One StreamCalls: starts the calls of each message, and sends their answers as they come."""
+
+from __future__ import annotations
+
+import asyncio
+from collections import deque
+from collections.abc import AsyncIterator, Callable, Coroutine, Mapping
+from dataclasses import dataclass
+from typing import Any, Self
+
+from gaia.batch.v1 import batch_pb2
+
+from gaia_grpc.services.batches.merging import MOST_CALLS, Merger, StreamedCall
+from gaia_grpc.services.batches.single import CallContext, Result, perform
+from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
+from gaia_grpc.services.port.calls import UnaryCall
+from gaia_grpc.services.port.deadlines import Context
+
+MAX_OWED = 1_000
+"""Calls of a stream whose answers are not sent. Beyond it, flow control stops the client."""
+
+
+@dataclass(frozen=True, slots=True)
+class Parts:
+    """All that the streams of a peer share."""
+
+    check: Callable[[batch_pb2.StreamCallsRequest], None]
+    handlers: Mapping[str, UnaryCall]
+    merger: Merger
+    hurry: Callable[[], None]
+    """Ends the wait of metrics that were sent with `may_wait`."""
+    leader_address: Callable[[], str]
+    start: Callable[[Coroutine[Any, Any, None]], object]
+    """Starts a task that may outlive its stream."""
+
+
+class CallStream:
+    """Yields the messages of the answers, until `aclose`."""
+
+    def __init__(
+        self, requests: AsyncIterator[batch_pb2.StreamCallsRequest], context: Context, parts: Parts
+    ) -> None:
+        self._context = CallContext(context)
+        self._parts = parts
+        self._owed = 0
+        self._answers: deque[tuple[int, Result]] = deque()
+        self._received: batch_pb2.Receipt | None = None
+        self._has_news = asyncio.Event()
+        self._has_room = asyncio.Event()
+        self._has_greeted = False
+        self._reading = asyncio.get_running_loop().create_task(self._read(requests))
+        self._reading.add_done_callback(lambda _: self._has_news.set())
+
+    def owes_answers(self) -> bool:
+        """Returns whether a call has been started whose answer is not on its way."""
+        return self._owed > 0
+
+    def __aiter__(self) -> Self:
+        return self
+
+    async def __anext__(self) -> batch_pb2.StreamCallsResponse:
+        while self._has_greeted and not self._answers:
+            if self._reading.done() and not self._owed:
+                self._reading.result()  # raises why the requests could not be read
+                raise StopAsyncIteration
+            self._has_news.clear()
+            await self._has_news.wait()
+        self._has_greeted = True
+        return self._take_answers()
+
+    async def aclose(self) -> None:
+        """Reads no more. Calls that have begun go on."""
+        self._reading.cancel()
+        await asyncio.gather(self._reading, return_exceptions=True)
+
+    def _take_answers(self) -> batch_pb2.StreamCallsResponse:
+        message = batch_pb2.StreamCallsResponse(leader_address=self._parts.leader_address())
+        if self._received is not None:
+            message.series, message.received_below = self._received.series, self._received.below
+            self._received = None
+        call_ids: list[int] = []
+        responses: list[bytes] = []
+        answers, size_bytes = self._answers, 0
+        while answers:
+            call_id, result = answers[0]
+            own_bytes = len(result) if isinstance(result, bytes) else result.ByteSize()
+            if size_bytes and size_bytes + own_bytes > MAX_ANSWER_SIZE_BYTES:
+                break
+            size_bytes += own_bytes
+            answers.popleft()
+            self._owed -= 1
+            if isinstance(result, bytes):
+                call_ids.append(call_id)
+                responses.append(result)
+            else:
+                message.failed_call_ids.append(call_id)
+                message.failures.append(result)
+        message.call_ids.extend(call_ids)
+        message.responses.extend(responses)
+        self._has_room.set()
+        return message
+
+    async def _read(self, requests: AsyncIterator[batch_pb2.StreamCallsRequest]) -> None:
+        async for message in requests:
+            self._parts.check(message)
+            self._start_calls(message)
+            if message.hurry:
+                # In turn after the calls before it, which have yet to reach their queue.
+                asyncio.get_running_loop().call_soon(self._parts.hurry)
+            while self._owed >= MAX_OWED:
+                self._has_room.clear()
+                await self._has_room.wait()
+
+    def _start_calls(self, message: batch_pb2.StreamCallsRequest) -> None:
+        """Merges neighbours that have the same timeout, and so keeps the order."""
+        merger = self._parts.merger
+        groups: list[list[StreamedCall]] = []
+        columns = message.call_ids, message.methods, message.requests, message.timeouts_ms
+        for call in map(StreamedCall, *columns, message.numbers):
+            self._owed += 1
+            if not merger.takes(call):
+                self.go_alone(call, CallContext(self._context, call.timeout_ms))
+            elif groups and len(last := groups[-1]) < MOST_CALLS and _fits(call, last):
+                last.append(call)
+            else:
+                groups.append([call])
+        receipt = message.receipt if message.receipt.series else None
+        for group in groups:
+            context = CallContext(self._context, group[0].timeout_ms)
+            self._parts.start(merger.perform(group, receipt, context, self))
+
+    # --- merging.Answers
+
+    def answer(self, call_id: int, result: Result) -> None:
+        self._answers.append((call_id, result))
+        self._has_news.set()
+
+    def go_alone(self, call: StreamedCall, context: Context) -> None:
+        self._parts.start(self._perform_alone(call, context))
+
+    def received(self, receipt: batch_pb2.Receipt) -> None:
+        self._received = receipt
+
+    async def _perform_alone(self, call: StreamedCall, context: Context) -> None:
+        result = await perform(self._parts.handlers, call.method, call.request, context)
+        self.answer(call.call_id, result)
+
+
+def _fits(call: StreamedCall, group: list[StreamedCall]) -> bool:
+    return call.timeout_ms == group[0].timeout_ms
