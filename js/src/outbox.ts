@@ -137,7 +137,7 @@ export class Outbox {
     this.stop();
     if (forget) {
       for (const batch of this.queue.values()) this.settle(batch);
-      if (this.store) await within(CLEAR_TIMEOUT_MS, this.store.clear());
+      await within(CLEAR_TIMEOUT_MS, this.clear()).catch(() => {});
     }
     this.store?.close();
   }
@@ -146,6 +146,12 @@ export class Outbox {
   warn(reason: string, message: string): void {
     if (!this.warned.has(reason)) console.warn(`GAIA: ${reason}: ${message}`);
     this.warned.add(reason);
+  }
+
+  private async clear(): Promise<void> {
+    // Only a pass says whose batches to delete, and the first one may not have come yet.
+    if (!this.store) this.use(await askForPass(this.passSource));
+    await this.store?.clear();
   }
 
   private sendNow(): void {

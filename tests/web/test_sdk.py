@@ -95,6 +95,7 @@ async def test_one_tag_on_another_site_brings_five_wrong_h5p_answers_to_the_boar
     async with visit(lesson.context.browser, f"{doors.web.origin}{board}#{token}") as kim:
         await expect(kim.page.locator(".next .first h2")).to_have_text(lesson.ana)
     assert await flush(page) == {"recorded": 5, "acknowledged": 5}
+    assert await lesson.counts(lesson.ana) == {"error": 5}
     assert "error" in "".join(sent)
     assert "secret" not in "".join(sent)
     headers = (await fetch(doors.web, board, method="GET")).headers
@@ -264,6 +265,18 @@ async def test_forget_empties_the_students_storage(lesson):
     assert not await page.evaluate("gaia.error()")
     assert await counters(page) == {"recorded": 2, "recovered": 1, "dropped": 3}
     await page.goto(lesson.serve(""))
+    assert (await stored(page), await page.evaluate("localStorage.length")) == ([], 0)
+
+
+async def test_forget_waits_for_the_first_pass(lesson):
+    await lesson.go_offline()
+    page = await lesson.open(lesson.ana)
+    await page.evaluate("gaia.error(); gaia.close({ timeoutMs: 0 })")
+    assert await page.evaluate("localStorage.length") or await stored(page)
+    forget = """(url) => Gaia.connect({
+        url: "", pass: () => fetch(url).then((response) => response.text()),
+    }).close({ forget: true })"""
+    await page.evaluate(forget, lesson.serve(await lesson.get_pass(lesson.ana), "text/plain"))
     assert (await stored(page), await page.evaluate("localStorage.length")) == ([], 0)
 
 
