@@ -14,6 +14,7 @@ from pathlib import Path
 from gaia.access.v1 import access_pb2
 
 from gaia_grpc.cli.options import run_async
+from gaia_grpc.cli.practice import practice_line
 from gaia_grpc.cli.web import MISSING_EXTRA, has_extra
 from gaia_grpc.common.credentials import VARIABLE, find_credentials
 from gaia_grpc.errors import FailedPreconditionError, GaiaError, StartupError
@@ -41,6 +42,7 @@ class LocalPages:
         self._cluster = cluster
         self._first_port = first_port
         self._port = 0
+        self._operator: Path | None = None
         self._process: subprocess.Popen[bytes] | None = None
         self.trouble = ""
         """Why there are no pages; empty while they run."""
@@ -51,6 +53,7 @@ class LocalPages:
         `operator` is the credentials file of a secure cluster that answers already. The process
         gets a file of its own instead.
         """
+        self._operator = operator
         try:
             if not has_extra():
                 raise StartupError(MISSING_EXTRA)
@@ -104,12 +107,10 @@ class LocalPages:
 
     def practice_lines(self) -> list[str]:
         """Returns the link to the practice page, if there are pages."""
-        from gaia_grpc.cli.practice import practice_line
-
         if self.check():
             return []
-        tokens = None if find_credentials(None) else load_tokens(self._secret_file)
-        return [practice_line(f"http://{HOST}:{self._port}", self._cluster, tokens)]
+        rights = self._operator or load_tokens(self._secret_file)
+        return [practice_line(f"http://{HOST}:{self._port}", rights)]
 
     def stop(self) -> None:
         """Ends the process, if needed by SIGKILL."""

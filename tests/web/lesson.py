@@ -15,6 +15,7 @@ from tests.support.patience import PATIENCE_S
 # A sleeping device: the wall clock moves on, and `performance.now` does not.
 CLOCK = "{ const now = Date.now; window.skewMs ??= 0; Date.now = () => now() + skewMs; }"
 STORED = """async () => {
+    if ((await indexedDB.databases()).length === 0) return [];
     const done = (request) => new Promise((resolve) => (request.onsuccess = resolve));
     const { result: database } = (await done(indexedDB.open("gaia"))).target;
     const read = database.transaction("batches").objectStore("batches").getAll();
@@ -134,7 +135,6 @@ async def counters(page):
 
 async def stored(page):
     """Returns the batches in IndexedDB."""
-    await until(lambda: page.evaluate("indexedDB.databases().then((all) => all.length)"))
     return await page.evaluate(STORED)
 
 
