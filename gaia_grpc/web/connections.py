@@ -15,6 +15,7 @@ from gaia_grpc.common import open_files
 
 MAX_CONNECTIONS: Final = 20_000
 MAX_HEAD_BYTES: Final = 64 << 10
+MAX_PIPELINED: Final = 100
 HEAD_TIMEOUT_S = 10.0
 KEEP_ALIVE_S: Final = 75
 """Longer than a student thinks, and than proxies keep an idle connection (60 s)."""
@@ -49,7 +50,10 @@ class BoundedHttp(HttpToolsProtocol):
         super().data_received(data)
         if self not in self.connections:
             return  # it has become a WebSocket
-        if self._head_bytes > MAX_HEAD_BYTES:
+        if len(self.pipeline) > MAX_PIPELINED:
+            self.pipeline.clear()
+            self.transport.abort()
+        elif self._head_bytes > MAX_HEAD_BYTES:
             self._refuse(431, "TOO_LARGE")
         elif self._overdue is None and self._is_between_requests():
             self._overdue = self.loop.call_later(HEAD_TIMEOUT_S, self._give_up)

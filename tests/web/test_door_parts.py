@@ -22,7 +22,7 @@ from gaia_grpc.errors import InvalidArgumentError, ResourceExhaustedError
 from gaia_grpc.services.port.error_table import ERROR_TABLE
 from gaia_grpc.web import connections
 from gaia_grpc.web.access import Tokens
-from gaia_grpc.web.doors import arrivals, entrance, exchange, holders, refusals
+from gaia_grpc.web.doors import arrivals, codecs, entrance, exchange, holders, refusals
 from gaia_grpc.web.doors.codecs import JsonCodec
 from gaia_grpc.web.doors.routes import Routes
 from gaia_grpc.web.server import _listen
@@ -89,6 +89,13 @@ async def test_an_endless_head_is_refused():
     async with serve() as (_, send):
         reader = await send(f"{HEAD}Cookie: ".ljust(connections.MAX_HEAD_BYTES + 1, "x"))
         assert await refusal(reader) == (431, "TOO_LARGE")
+
+
+async def test_a_connection_with_countless_waiting_requests_is_cut():
+    async with serve() as (_, send):
+        reader = await send("GET /api HTTP/1.1\r\n\r\n" * 1_000)
+        with suppress(ConnectionResetError):
+            assert (await reader.read()).count(b"HTTP/1.1") < 1_000
 
 
 async def test_connections_beyond_the_limit_are_refused(monkeypatch):
@@ -211,6 +218,23 @@ def test_a_secure_web_process_starts_without_a_usable_secret_file(tmp_path):
         ]
     assert keys[0] == keys[1] != keys[2]
     assert [each["event"] for each in logs] == ["no_secret_file"] * 3
+
+
+def test_a_binary_request_of_countless_values_is_refused_before_it_is_parsed(monkeypatch):
+    monkeypatch.setattr(codecs, "MAX_VALUES", 101)
+    kind, parse = metrics_pb2.PublishMetricsRequest, codecs.BinaryCodec().parse
+    metric = {"metric_type": "error", "value": 0.5, "event_time_ms": -1}
+    request = kind(batches=[{"metrics": [metric] * 50}])
+    assert parse(request.SerializeToString(), kind) == request
+    for data, reason in (
+        (request.SerializeToString() + b"\x0a\x00", "TOO_LARGE"),
+        (request.SerializeToString()[:-1], "BAD_MESSAGE"),
+        (b"\xff" * 300, "BAD_MESSAGE"),
+        (b"\x0b" * 300, "BAD_MESSAGE"),
+    ):
+        with pytest.raises(InvalidArgumentError) as refused:
+            parse(data, kind)
+        assert refused.value.instance_reason == reason
 
 
 # --- the short way of JSON

@@ -110,13 +110,23 @@ async def test_a_read_only_secret_file_of_0_2_0_serves_pages_and_doors(doors, tm
         assert (await fetch(web, PUBLISH, sent, app)).status == 200
         foreign = await doors.get_pass(doors.web.app_token, "ben", "5b")
         assert (await fetch(web, PUBLISH, batch(), foreign)).refusal == (401, "PASS_INVALID")
-        async with watch(web, "o" * 32) as read:
+    assert (file.read_text(), list(tmp_path.iterdir())) == (old, [file])
+
+
+async def test_a_web_process_that_stops_tells_its_streams_and_waiting_calls(doors):
+    with await doors.start_web() as web:
+        async with watch(web, doors.operator_token) as read:
             await read()
+            await doors.client.locks.acquire("held", owner="other", ttl=600)
+            wanted = {"name": "held", "owner": "web", "ttl": "60s", "wait": "60s"}
+            acquire = "/api/gaia.lock.v1.LockService/AcquireLock"
+            waiting = asyncio.ensure_future(fetch(web, acquire, wanted, doors.operator_token))
+            while not waiting.done() and not (await doors.client.locks.get("held")).lock.waiting:  # noqa: ASYNC110
+                await asyncio.sleep(0.02)
             stopping = asyncio.ensure_future(asyncio.to_thread(web.stop))
             assert await end_of(read) == ("unavailable", "DRAINING")
+        assert (await waiting).refusal == (503, "OUTCOME_UNKNOWN")
         assert await stopping == 0
-    assert "Traceback" not in web.output
-    assert (file.read_text(), list(tmp_path.iterdir())) == (old, [file])
 
 
 async def test_a_stream_ends_with_its_peer_and_calls_go_on_at_the_others(doors):

@@ -25,8 +25,12 @@ from gaia_grpc.web.doors.refusals import too_large
 
 MAX_DEPTH: Final = 20
 """No request is nested half as deep."""
-MAX_JSON_VALUES: Final = 400_000
-"""4 MiB of metrics have 260,000. Each takes up to 100 bytes of memory, however short its text."""
+MAX_VALUES: Final = 400_000
+"""4 MiB of metrics have 280,000. Each takes up to 160 bytes of memory, however short it is sent."""
+_VARINT: Final = 0
+_WITH_LENGTH: Final = 2
+_FIXED_BYTES: Final = {1: 8, 5: 4}
+"""The wire types of protobuf."""
 
 _PARSER: Final = ThreadPoolExecutor(1, thread_name_prefix="large-bodies")
 """Parses one large body at a time, while the loop serves the small ones."""
@@ -63,8 +67,10 @@ class BinaryCodec:
     def parse(self, data: bytes, kind: Any) -> Any:
         """Returns the message; raises `InvalidArgumentError`."""
         try:
+            if len(data) > 2 * MAX_VALUES:
+                _count_values(memoryview(data), kind.DESCRIPTOR, 0)
             return kind.FromString(data)
-        except DecodeError:
+        except (DecodeError, IndexError):
             text = f"the body is no {kind.DESCRIPTOR.full_name}"
             raise InvalidArgumentError(text, reason="BAD_MESSAGE") from None
 
@@ -101,8 +107,40 @@ class JsonCodec(BinaryCodec):
 
 def check_json_size(data: bytes) -> None:
     """Raises `HttpError` for JSON that would take too much memory."""
-    if len(data) > MAX_JSON_VALUES and sum(map(data.count, (b",", b"{", b"["))) > MAX_JSON_VALUES:
-        raise too_large(MAX_JSON_VALUES, "JSON values")
+    if len(data) > MAX_VALUES and sum(map(data.count, (b",", b"{", b"["))) > MAX_VALUES:
+        raise too_large(MAX_VALUES, "values")
+
+
+def _count_values(data: memoryview, described: Any, count: int) -> int:
+    """Adds the texts and messages in a binary message to `count`; raises if they are too many."""
+    place = 0
+    while place < len(data):
+        tag, place = _varint(data, place)
+        if tag & 7 == _VARINT:
+            place = _varint(data, place)[1]
+        elif tag & 7 in _FIXED_BYTES:
+            place += _FIXED_BYTES[tag & 7]
+        elif tag & 7 != _WITH_LENGTH or tag >= 1 << 32:
+            raise DecodeError
+        elif (count := count + 1) > MAX_VALUES:
+            raise too_large(MAX_VALUES, "values")
+        else:
+            length, place = _varint(data, place)
+            field = described.fields_by_number.get(tag >> 3)
+            if field is not None and field.message_type is not None:
+                count = _count_values(data[place : place + length], field.message_type, count)
+            place += length
+    return count
+
+
+def _varint(data: memoryview, place: int) -> tuple[int, int]:
+    """Returns the number at a place, and the place after it."""
+    number = 0
+    for size in range(10):
+        number |= (data[place + size] & 0x7F) << 7 * size
+        if data[place + size] < 0x80:
+            return number, place + size + 1
+    raise DecodeError
 
 
 # --- the short way

@@ -38,6 +38,7 @@ from gaia_grpc.web.doors.passes import Pass, Seal
 
 CALL_TIMEOUT_S: Final = 10.0
 KEPT_CALLERS: Final = 20_000
+KEPT_HEADER_CHARACTERS: Final = 1_024
 MAX_CREDENTIAL_CHARACTERS: Final = 4_096
 MAX_PASS_BODY_BYTES: Final = 1 << 20
 MAX_BATCHES: Final = 10_000
@@ -97,9 +98,8 @@ class Entrance:
         caller = self._callers.get(key)
         try:
             if caller is None:
-                caller = self._callers[key] = await self._identify(*key)
-                if len(self._callers) > KEPT_CALLERS:
-                    self._callers.popitem(last=False)
+                caller = await self._identify(*key)
+                self._remember(key, caller)
             if caller.pass_ is not None:
                 if time.time() >= caller.pass_.end_s:
                     raise UnauthenticatedError("the pass has ended", reason="PASS_EXPIRED")
@@ -123,6 +123,12 @@ class Entrance:
         """Counts a body, or what it unpacks to, against the limit of a pass."""
         if caller.pass_ is not None:
             self._holders.count_body(caller.pass_.holder, len(body))
+
+    def _remember(self, key: tuple[str, str, str], caller: Caller) -> None:
+        if sum(map(len, key)) <= KEPT_HEADER_CHARACTERS:
+            self._callers[key] = caller
+            if len(self._callers) > KEPT_CALLERS:
+                self._callers.popitem(last=False)
 
     async def _identify(self, authorization: str, school_id: str, client_id: str) -> Caller:
         user, token = _credential(authorization)

@@ -182,6 +182,10 @@ class Exchange:
         """Answers with an error."""
         code, status = code_and_status(error)
         headers = error_headers(error)
+        if status == 401:
+            headers.append(
+                ("www-authenticate", "Bearer")
+            )  # Basic would make browsers ask the child
         if self.header("content-type").startswith("application/grpc"):
             # Clients of gRPC-Web read no body of JSON.
             headers.append(("grpc-status", str(list(Code).index(code) + 1)))

@@ -42,7 +42,13 @@ from gaia_grpc.errors import (
 from gaia_grpc.web.doors.codecs import BinaryCodec, JsonCodec, Unparsed
 from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, Caller, Entrance
 from gaia_grpc.web.doors.exchange import MAX_BODY_BYTES, Exchange
-from gaia_grpc.web.doors.refusals import CallError, HttpError, UnrepeatableError, report_bug
+from gaia_grpc.web.doors.refusals import (
+    CallError,
+    HttpError,
+    UnrepeatableError,
+    report_bug,
+    stopped,
+)
 
 PREFIX: Final = "/api"
 PACKAGES: Final = (
@@ -104,6 +110,9 @@ class _Gzip(GzipCompression):
 class _Reasons:
     """An interceptor that puts the reason of each error into the headers."""
 
+    def __init__(self, closing: asyncio.Event) -> None:
+        self._closing = closing
+
     async def on_start(self, context: RequestContext[Any, Any]) -> None:
         return
 
@@ -114,6 +123,8 @@ class _Reasons:
             return
         # The library would send the text of any other exception.
         told = error if isinstance(error, ConnectError) else CallError(report_bug(error))
+        if told.code is Code.CANCELED and self._closing.is_set():
+            told = CallError(stopped())
         own = told.headers if isinstance(told, CallError) else [("gaia-reason", told.code.name)]
         began = _CALL.get()[1].answered
         (context.response_trailers if began else context.response_headers).update(own)
@@ -229,7 +240,7 @@ class Gateway:
         self._library = _Library(
             service=None,
             endpoints=lambda _: {path: rpc.endpoint() for path, rpc in self._rpcs.items()},
-            interceptors=[_Reasons()],
+            interceptors=[_Reasons(entrance.closing)],
             read_max_bytes=MAX_BODY_BYTES,
             compressions=[_Gzip(entrance)],
             codecs=CODECS.values(),

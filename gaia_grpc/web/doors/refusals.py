@@ -12,7 +12,6 @@ from typing import Final
 import structlog
 from connectrpc.code import Code
 from connectrpc.errors import ConnectError
-from google.protobuf.json_format import MessageToDict
 from google.protobuf.message import Message
 from google.rpc import error_details_pb2
 from protobuf.wkt import Any
@@ -66,6 +65,11 @@ def too_large(most: int, unit: str = "bytes, also when it is unpacked") -> HttpE
     return HttpError(413, "TOO_LARGE", text, Code.RESOURCE_EXHAUSTED)
 
 
+def stopped() -> GaiaError:
+    """Returns the error for a call that was still waiting when the process stopped."""
+    return errors.OutcomeUnknownError("the web server has stopped before the call ended")
+
+
 def report_bug(error: Exception) -> GaiaError:
     """Logs the kind and place of an error, but not its text, which may quote the request.
 
@@ -102,7 +106,6 @@ def error_json(error: GaiaError) -> bytes:
         {
             "type": detail.DESCRIPTOR.full_name,
             "value": base64.b64encode(detail.SerializeToString()).decode().rstrip("="),
-            "debug": MessageToDict(detail),
         }
         for detail in _details(error)
     ]

@@ -6,6 +6,7 @@ that it sends itself allows. No door redirects, since a preflight may not.
 
 from __future__ import annotations
 
+import asyncio
 import re
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Final
@@ -17,7 +18,7 @@ from gaia_grpc.web.doors.entrance import Entrance
 from gaia_grpc.web.doors.exchange import Exchange, Room, raw_headers
 from gaia_grpc.web.doors.gateway import Gateway
 from gaia_grpc.web.doors.issuing import PassDoor
-from gaia_grpc.web.doors.refusals import report_bug
+from gaia_grpc.web.doors.refusals import report_bug, stopped
 from gaia_grpc.web.doors.script import ScriptDoor
 from gaia_grpc.web.doors.xapi import XAPI_HEADERS, XapiDoor
 
@@ -52,6 +53,7 @@ class Routes:
         self._pages = pages
         self._page_headers = raw_headers(page_headers)
         self._room = Room()
+        self._closing = entrance.closing
         self._routes = {
             "api": Route(Gateway(entrance), SHARED),
             "passes": Route(PassDoor(entrance), (*PRIVATE, ("Cache-Control", "no-store"))),
@@ -72,6 +74,12 @@ class Routes:
                 await route.door(exchange)
         except GaiaError as error:
             await exchange.refuse(error)
+        except asyncio.CancelledError:
+            # uvicorn cancels what still waits when it stops, and would log each as a crash.
+            if not self._closing.is_set():
+                raise
+            if not exchange.answered:
+                await exchange.refuse(stopped())
         except Exception as error:
             bug = report_bug(error)
             if not exchange.answered:
