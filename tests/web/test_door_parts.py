@@ -22,7 +22,7 @@ from gaia_grpc.errors import InvalidArgumentError, ResourceExhaustedError
 from gaia_grpc.services.port.error_table import ERROR_TABLE
 from gaia_grpc.web import connections
 from gaia_grpc.web.access import Tokens
-from gaia_grpc.web.doors import arrivals, codecs, entrance, exchange, holders, refusals
+from gaia_grpc.web.doors import arrivals, codecs, entrance, exchange, gateway, holders, refusals
 from gaia_grpc.web.doors.codecs import JsonCodec
 from gaia_grpc.web.doors.routes import Routes
 from gaia_grpc.web.server import _listen
@@ -208,6 +208,17 @@ async def test_the_time_in_the_gateway_is_added_at_each_attempt(monkeypatch):
     assert seen == [[1_000, 0, 1_000], [1_250, 0, 1_000], [4_000, 0, 1_000]]
 
 
+@pytest.mark.parametrize(
+    ("pass_", "types", "may_wait"),
+    [("ana", ["keypress"], True), ("ana", ["keypress", "help"], False), (None, ["hint"], False)],
+)
+def test_only_the_ordinary_metrics_of_a_browser_may_wait(pass_, types, may_wait):
+    door = SimpleNamespace(publish=lambda caller, request, timeout_s: request)
+    batches = [{"metrics": [{"metric_type": each}]} for each in types]
+    request = metrics_pb2.PublishMetricsRequest(batches=batches)
+    assert gateway._publish(door, SimpleNamespace(pass_=pass_), request, 1).may_wait == may_wait
+
+
 def test_a_secure_web_process_starts_without_a_usable_secret_file(tmp_path):
     (tmp_path / "file").write_text("other content")
     with structlog.testing.capture_logs() as logs:
@@ -244,14 +255,18 @@ def json_of(described):
     """JSON with the fields of a message, whose values are right or nearly so."""
     numbers = st.integers(-(2**65), 2**65) | st.integers(0, 3)
     scalars = numbers | numbers.map(str) | st.floats(-1e30, 1e30) | st.none() | st.text(max_size=3)
+    scalars |= st.sampled_from([True, False, {}, []])
     fields = {}
     for field in described.fields:
         if field.message_type:
-            fields[field.json_name] = st.lists(json_of(field.message_type), max_size=2)
+            fields[field.json_name] = st.lists(json_of(field.message_type), max_size=2) | st.just(
+                ""
+            )
         elif field.enum_type:
             fields[field.json_name] = st.sampled_from([*field.enum_type.values_by_name, 1, 9, "X"])
         else:
             right = st.text(max_size=3) if field.type == field.TYPE_STRING else st.integers(0, 9)
+            right = st.booleans() if field.type == field.TYPE_BOOL else right
             fields[field.json_name] = st.one_of(
                 *[right.map(lambda x: x) for _ in range(6)], scalars
             )

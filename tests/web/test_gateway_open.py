@@ -117,8 +117,8 @@ async def test_a_web_process_that_stops_tells_its_streams_and_waiting_calls(door
     with await doors.start_web() as web:
         async with watch(web, doors.operator_token) as read:
             await read()
-            await doors.client.locks.acquire("held", owner="other", ttl=600)
-            wanted = {"name": "held", "owner": "web", "ttl": "60s", "wait": "60s"}
+            await doors.client.locks.acquire("held", owner="other", lease=600)
+            wanted = {"name": "held", "holder": "web", "wait": "60s"}
             acquire = "/api/gaia.lock.v1.LockService/AcquireLock"
             waiting = asyncio.ensure_future(fetch(web, acquire, wanted, doors.operator_token))
             while not waiting.done() and not (await doors.client.locks.get("held")).lock.waiting:  # noqa: ASYNC110

@@ -51,6 +51,8 @@ BATCH = '{"batches":[{"sourceId":"%s","sourceEpoch":1,"sequence":%d,"sentAtMs":%
 METRIC = '{"metricType":"%s","value":1,"eventTimeMs":%d}'
 WORK = ("keypress",) * 2
 STUCK = ("error",) * 5
+SEND_AGAIN = b""
+RETRY_S = 1.0
 _LENGTH = re.compile(rb"content-length: (\d+)", re.IGNORECASE)
 
 
@@ -78,19 +80,24 @@ class Browser(asyncio.Protocol):
         if not ended or self._answer is None or self._answer.done():
             return
         length = _LENGTH.search(head)
-        if len(body) >= int(length[1]) if length else body.endswith(b"\r\n0\r\n\r\n"):
+        if length is None or len(body) >= int(length[1]):
             self._received = b""
             if head.startswith(b"HTTP/1.1 200"):
                 self._answer.set_result(body)
+            elif head.startswith((b"HTTP/1.1 429", b"HTTP/1.1 503")):
+                self._answer.set_result(SEND_AGAIN)
             else:
                 self._answer.set_exception(GaiaError(f"a call was refused: {body!r}"))
 
-    def post(self, path: str, body: str) -> asyncio.Future[bytes]:
-        """Sends a request; returns the future of its answer's body."""
-        self._answer = asyncio.get_running_loop().create_future()
+    async def post(self, path: str, body: str) -> bytes:
+        """Returns the body of the answer. Like the SDK, it tries again if the server says so."""
         head = HEAD.format(path=path, token=self.token, length=len(body))
-        self.transport.write((head + body).encode())
-        return self._answer
+        while True:
+            self._answer = asyncio.get_running_loop().create_future()
+            self.transport.write((head + body).encode())
+            if (answer := await self._answer) != SEND_AGAIN:
+                return answer
+            await asyncio.sleep(RETRY_S)
 
     async def publish(self, metric_types: Sequence[str]) -> None:
         """Sends one batch, and waits until it is stored."""
@@ -98,7 +105,7 @@ class Browser(asyncio.Protocol):
         at_ms = now_ms()
         metrics = ",".join([METRIC % (each, at_ms) for each in metric_types])
         answer = await self.post(PUBLISH, BATCH % (self._source_id, self._sequence, at_ms, metrics))
-        # The web process repeats a call whose answer is late.
+        # A repeated call may find its batch stored.
         if b"BATCH_STATUS_ACCEPTED" not in answer and b"BATCH_STATUS_DUPLICATE" not in answer:
             raise GaiaError(f"a batch was not stored: {answer!r}")
 

@@ -178,7 +178,22 @@ def _to_dict(message: Message) -> dict[str, Any]:
 
 
 def _rename(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    return {_REQUEST_NAMES[name]: value for name, value in pairs}
+    """Returns an object with protobuf's names. Raises `KeyError` for an unusual name or type."""
+    return {_REQUEST_NAMES[name, type(value)]: value for name, value in pairs}
+
+
+def _usual_types(field: Any) -> tuple[type, ...]:
+    """Returns the JSON types for which a message's constructor is as strict as the long way."""
+    if field.is_repeated:
+        return (list,) if field.message_type is not None else ()
+    usual: dict[int, tuple[type, ...]] = {
+        FieldDescriptor.TYPE_STRING: (str,),
+        FieldDescriptor.TYPE_ENUM: (str,),
+        FieldDescriptor.TYPE_INT64: (int,),
+        FieldDescriptor.TYPE_DOUBLE: (int, float),
+        FieldDescriptor.TYPE_BOOL: (bool,),
+    }
+    return usual.get(field.type, ())
 
 
 _ANSWER_FIELDS: Final = {
@@ -186,7 +201,9 @@ _ANSWER_FIELDS: Final = {
     for field in _fields(PublishMetricsResponse.DESCRIPTOR)
 }
 _REQUEST_NAMES: Final = {
-    field.json_name: field.name for field in _fields(PublishMetricsRequest.DESCRIPTOR)
+    (field.json_name, kind): field.name
+    for field in _fields(PublishMetricsRequest.DESCRIPTOR)
+    for kind in _usual_types(field)
 }
 _ENCODE: Final = json.JSONEncoder(separators=(",", ":")).encode
 # `int` refuses NaN and Infinity, which are no JSON.

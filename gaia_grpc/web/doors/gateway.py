@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import asyncio
 import importlib
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import AsyncIterator, Awaitable, Iterator
 from contextvars import ContextVar
 from functools import partial
 from typing import Any, Final
@@ -24,11 +24,12 @@ from connectrpc.errors import ConnectError
 from connectrpc.method import IdempotencyLevel, MethodInfo, StreamType
 from connectrpc.request import RequestContext
 from connectrpc.server import ConnectASGIApplication, Endpoint
-from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest
+from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest, PublishMetricsResponse
 from google.protobuf.descriptor import MethodDescriptor
 from google.protobuf.message_factory import GetMessageClass
 from starlette.types import Message
 
+from gaia_grpc.client.buffer import URGENT_TYPES
 from gaia_grpc.client.connection import REQUEST_ID, Connection
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.rpc_errors import to_gaia_error
@@ -40,7 +41,7 @@ from gaia_grpc.errors import (
     UnavailableError,
 )
 from gaia_grpc.web.doors.codecs import BinaryCodec, JsonCodec, Unparsed
-from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, Caller, Entrance
+from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, MAX_BATCHES, Caller, Entrance
 from gaia_grpc.web.doors.exchange import MAX_BODY_BYTES, Exchange
 from gaia_grpc.web.doors.refusals import (
     CallError,
@@ -178,7 +179,7 @@ class _Rpc:
         named = getattr(request, REQUEST_ID, True) or getattr(request, "idempotency_key", "")
         try:
             if self._path == PUBLISH:
-                return await self._entrance.publish(caller, request, timeout_s)
+                return await _publish(self._entrance, caller, request, timeout_s)
             each_s = caller.connection.attempt_timeout + wait_s
             return await caller.connection.call(
                 self._stub, request, timeout=timeout_s, attempt_timeout=each_s
@@ -274,7 +275,7 @@ class Gateway:
             if metrics:
                 self._entrance.note_refusal(caller, error)
             raise
-        answer = await self._entrance.publish(caller, request)
+        answer = await _publish(self._entrance, caller, request, CALL_TIMEOUT_S)
         await exchange.answer(200, codec.encode(answer), content_type)
 
     async def _hand_over(
@@ -295,6 +296,16 @@ class Gateway:
             partial(_receive, unread, exchange),
             partial(_send, exchange),
         )
+
+
+def _publish(
+    entrance: Entrance, caller: Caller, request: PublishMetricsRequest, timeout_s: float
+) -> Awaitable[PublishMetricsResponse]:
+    """Publishes. Nobody waits for a browser's ordinary metrics, so many may share a command."""
+    if caller.pass_ is not None and len(request.batches) <= MAX_BATCHES:
+        types = (metric.metric_type for batch in request.batches for metric in batch.metrics)
+        request.may_wait = URGENT_TYPES.isdisjoint(types)
+    return entrance.publish(caller, request, timeout_s)
 
 
 async def _receive(unread: list[Message], exchange: Exchange) -> Message:

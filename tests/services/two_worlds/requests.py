@@ -21,12 +21,15 @@ VALUES = {
     "kind": ["help", "referral"],
     "metric_type": ["error", "correct", "help"],
     "source_id": ["t1", "t2", "t3"],
+    "event_id": ["e1", "e2", "e3"],
     "source_epoch": [1],
     "sequence": range(1, 1_000),
     "duration": [{"seconds": 30}],
     "lease": [{"seconds": 30}],
 }
 """Values of fields that no record has, or has in another sense."""
+IDENTITIES = (("event_id",), ("source_id", "source_epoch", "sequence"))
+"""A batch has one or the other."""
 NUMBERS = ("_token", "incarnation")
 SYNONYMS = {"claimed_by": "session_id", "depends_on": "task_id"}
 LEFT_OUT = ("page_token", "request_id", "cluster_id", "wait", "omissions", "idempotency_key")
@@ -103,6 +106,9 @@ class Requests:
                 part = getattr(message, field.name)
                 if is_list or isinstance(part, Message):
                     self._fill(part.add() if is_list else part, about, stray)
+        if message.DESCRIPTOR.name == "MetricBatch":
+            for name in draw.choice(IDENTITIES):
+                message.ClearField(name)
 
     def _value(self, field, about, is_list):
         draw = self._draw
