@@ -454,7 +454,7 @@ async def cancel(tasks: Iterable[asyncio.Future[Any] | None]) -> None:
     pending = {task for task in tasks if task is not None}
     for task in pending:
         task.cancel()
-    if pending:
+    if not all(task.done() for task in pending):
         await asyncio.wait(pending)
     for task in pending:
         discard_outcome(task)

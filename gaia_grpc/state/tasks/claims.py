@@ -123,12 +123,11 @@ class TaskClaims:
     def to_stored(self, result: command_pb2.CommandResult) -> bytes:
         """Keeps ids and tokens only: the payloads are in the tasks."""
         slim = result
-        if result.claim.tasks:
+        if tasks := result.claim.tasks:
             slim = command_pb2.CommandResult()
-            slim.claim.tasks.extend(
-                task_pb2.Task(task_id=task.task_id, claim_token=task.claim_token)
-                for task in result.claim.tasks
-            )
+            add = slim.claim.tasks.add
+            for task in tasks:
+                add(task_id=task.task_id, claim_token=task.claim_token)
         return slim.SerializeToString(deterministic=True)
 
     def from_stored(
@@ -188,5 +187,8 @@ class TaskClaims:
         return [self._store.granted(task) for task in tasks]
 
     def _result(self, tasks: Iterable[Task], waiter_id: int = 0) -> command_pb2.CommandResult:
-        claim = command_pb2.ClaimResult(tasks=self._granted(tasks), waiter_id=waiter_id)
-        return command_pb2.CommandResult(claim=claim)
+        result = command_pb2.CommandResult()
+        claim = result.claim
+        claim.waiter_id = waiter_id  # also 0 makes it a claim
+        claim.tasks.extend(map(self._store.granted, tasks))
+        return result

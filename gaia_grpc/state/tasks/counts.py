@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
+from operator import itemgetter
+
 from gaia_grpc.state.tasks.record import FINISHED_STATES, OPEN_STATES, State, Task
+
+
+_FINISHED, _OPEN = itemgetter(*FINISHED_STATES), itemgetter(*OPEN_STATES)
 
 
 class TaskCounts:
@@ -19,7 +24,12 @@ class TaskCounts:
     @property
     def finished(self) -> int:
         """The number of finished tasks that are retained."""
-        return sum(self._all[state] for state in FINISHED_STATES)
+        return sum(_FINISHED(self._all))
+
+    @property
+    def open(self) -> int:
+        """The number of tasks that are not finished."""
+        return sum(_OPEN(self._all))
 
     def enter(self, task: Task, state: State) -> None:
         """Counts a task that comes into a state."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from sys import intern
@@ -71,10 +70,10 @@ class TaskEnqueue:
         for task, existed in zip(tasks, existing, strict=True):
             if not existed:
                 self._assignment.offer(task)
-        results = command_pb2.TaskResults(
-            tasks=[self._store.message(task) for task in tasks], existing=existing
-        )
-        return command_pb2.CommandResult(tasks=results)
+        result = command_pb2.CommandResult()
+        result.tasks.tasks.extend(map(self._store.message, tasks))
+        result.tasks.existing.extend(existing)
+        return result
 
     def check_room(self, new: int) -> None:
         """Raises `Refused` if the queue has no room for `new` more tasks."""
@@ -90,7 +89,7 @@ class TaskEnqueue:
             raise refusal.invalid("tasks", "no tasks")
         planned: list[Planned] = []
         first_with: dict[Key, int] = {}
-        dependents: Counter[int] = Counter()
+        dependents: dict[int, int] = {}
         new = named = 0
         for position, spec in enumerate(specs):
             field = f"tasks[{position}]"
@@ -169,7 +168,7 @@ class TaskEnqueue:
     # --- dependencies
 
     def _resolve_dependencies(
-        self, planned: Sequence[Planned], dependents: Counter[int], field: str
+        self, planned: Sequence[Planned], dependents: dict[int, int], field: str
     ) -> tuple[Target, ...]:
         """Returns the dependencies of the last task in `planned`, each once.
 
@@ -191,8 +190,7 @@ class TaskEnqueue:
             targets[mark] = target
             if isinstance(target, Task) and target.state == COMPLETED:
                 continue
-            dependents[mark] += 1
-            count = dependents[mark]
+            count = dependents[mark] = dependents.get(mark, 0) + 1
             if isinstance(target, Task):
                 count += self._store.extras.dependent_count(target.number)
             if count > most:

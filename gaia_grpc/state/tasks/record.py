@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import Final, TypeAlias
 
 from gaia.command.v1 import snapshot_pb2
@@ -89,6 +90,26 @@ def task_number_of(task_id: str) -> int:
 def state_name(state: State) -> str:
     """Returns the name without its prefix, like `PENDING`."""
     return task_pb2.TaskState.Name(state).removeprefix("TASK_STATE_")
+
+
+@lru_cache(maxsize=256)
+def _kind(task_type: str, affinity: str, priority: int, state: State, max_retries: int) -> bytes:
+    """Returns a serialized Task with the fields that many tasks have in common."""
+    return task_pb2.Task(
+        task_type=task_type,
+        affinity=affinity,
+        priority=priority,
+        state=state,
+        max_retries=max_retries,
+    ).SerializeToString()
+
+
+@lru_cache(maxsize=256)
+def _time(name: str, time_ms: int) -> bytes:
+    """Returns a serialized Task with only this time."""
+    message = task_pb2.Task()
+    getattr(message, name).CopyFrom(timestamp(time_ms))
+    return message.SerializeToString()
 
 
 class Task:
@@ -189,25 +210,27 @@ class Task:
         self, paused_ms: int, *, payload: bool = False, result: bool = False, history_most: int = 0
     ) -> task_pb2.Task:
         """Returns the task as callers see it; `payload` includes the checkpoint."""
-        message = task_pb2.Task(
-            task_id=self.task_id,
-            task_type=self.task_type,
-            affinity=self.affinity,
-            priority=self.priority,
-            state=self.state,
-            retry_count=self.retry_count,
-            max_retries=self.max_retries,
-            claim_token=self.claim_token,
-            available_time=timestamp(self.available_ms),
-            create_time=timestamp(self.create_ms),
-            update_time=timestamp(self.update_ms),
-            last_error=self.last_error,
+        # Parsing shared bytes takes half the time of setting their fields.
+        encoded = (
+            _kind(self.task_type, self.affinity, self.priority, self.state, self.max_retries)
+            + _time("available_time", self.available_ms)
+            + _time("create_time", self.create_ms)
+            + _time("update_time", self.update_ms)
         )
+        if self.state == CLAIMED:
+            encoded += _time("claim_expire_time", self.claim_expire_ms + paused_ms)
+        message = task_pb2.Task.FromString(encoded)
+        message.task_id = task_id_of(self.number)
+        if self.claim_token:
+            message.claim_token = self.claim_token
+        if self.retry_count:
+            message.retry_count = self.retry_count
+        if self.last_error:
+            message.last_error = self.last_error
         if self.key is not None:
             message.idempotency_key = self.key[1]
         if self.state == CLAIMED:
             message.claimed_by = self.session_id
-            message.claim_expire_time.CopyFrom(timestamp(self.claim_expire_ms + paused_ms))
         if self.progress_micro:
             message.progress = self.progress_micro / 1_000_000
         if payload:

@@ -114,7 +114,7 @@ class TaskStore:
 
     def open_count(self) -> int:
         """Returns how many tasks are not finished."""
-        return sum(self.counts[state] for state in OPEN_STATES)
+        return self.counts.open
 
     def after(self, number: int) -> Iterator[Task]:
         """Yields the tasks with higher numbers, ascending."""

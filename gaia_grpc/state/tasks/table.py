@@ -117,11 +117,13 @@ class TaskTable:
 
     def complete(self, body: command_pb2.CompleteTasks) -> command_pb2.CommandResult:
         """Completes each task on its own, so that one refusal does not affect the others."""
-        outcomes = []
+        result = command_pb2.CommandResult()
+        result.completions.SetInParent()
+        add, completions = result.completions.outcomes.add, body.completions
         holder: Session | None = None
         # Clients only read the refusals of a batch, and whole tasks are a third of its cost.
-        whole = len(body.completions) == 1 or not self._store.has_rules
-        for completion in body.completions:
+        whole = len(completions) == 1 or not self._store.has_rules
+        for completion in completions:
             try:
                 task = self._store.existing(completion.task_id)
                 token = completion.claim_token
@@ -131,13 +133,12 @@ class TaskTable:
                     self._check_claim(task, token, body.session_id)
                     holder = self._endings.complete(task, completion.result)
                 shown = self._store.message(task) if whole else task_pb2.Task(task_id=task.task_id)
-                outcomes.append(command_pb2.CompletionResult(task=shown))
+                add().task.CopyFrom(shown)
             except Refused as error:
-                outcomes.append(command_pb2.CompletionResult(refusal=error.refusal))
+                add(refusal=error.refusal)
         # Once for all tasks: else each of a thousand completions would look at all waits.
         self._endings.follow_up(holder)
-        results = command_pb2.CompletionResults(outcomes=outcomes)
-        return command_pb2.CommandResult(completions=results)
+        return result
 
     def fail(self, body: command_pb2.FailTask) -> command_pb2.CommandResult:
         """Ends the attempt; repeating it with the same token changes nothing."""
