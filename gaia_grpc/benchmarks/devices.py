@@ -7,91 +7,135 @@ import time
 from collections.abc import Sequence
 from contextlib import AsyncExitStack
 
+from gaia.alert.v1 import alert_pb2
+
 from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, quantile
+from gaia_grpc.benchmarks.figures import Figure, cpu_seconds
 from gaia_grpc.client import Client, MetricsBuffer
 from gaia_grpc.common.open_files import raise_limit
 
-SIZES = ((300, 2), (1_000, 20))
-"""Devices, and the metrics in each one's batch."""
+WARM_UP_BATCHES = 4
 BATCHES = 10
 """Batches of each device, one a second."""
+FLUSH_SHARE = 0.9
+"""Of the interval: the SDK's timer sends each batch before the next one begins."""
+ALERTS = 200
 CLASS_SIZE = 30
-NEVER_S = 3_600.0
+WAIT_S = 120.0
+HOW = "3 peers, fsync; each device has a connection and sends one batch a second, all in 1 process"
 
 
 async def devices(bed: Bed) -> list[Figure]:
-    """Measures whether the devices keep pace, and what a batch costs the busiest peer."""
+    """Measures what a batch costs the busiest peer, and whether a thousand devices keep pace."""
     raise_limit()
-    figures = []
-    for count, metrics in SIZES:
-        async with AsyncExitStack() as stack:
-            name = bed.name("device")
-            buffers = [
-                await _connect(stack, bed, name, number) for number in range(bed.scaled(count))
-            ]
-            figures += await _measure(bed, buffers, metrics)
-    return figures
+    async with AsyncExitStack() as stack:
+        figures = await _measure_cost(bed, await _connect(stack, bed, 300, 2), 2)
+    async with AsyncExitStack() as stack:
+        return figures + await _measure_pace(bed, await _connect(stack, bed, 1_000, 20), 20)
 
 
-async def _connect(stack: AsyncExitStack, bed: Bed, name: str, number: int) -> MetricsBuffer:
-    """Returns the buffer of a new client, which has found the leader by its first batch."""
-    client = await stack.enter_async_context(Client.connect(bed.cluster.addresses, timeout=30.0))
-    buffer = client.metrics.buffer(
-        student_id=f"{name}.{number}",
-        app_name="math",
-        classroom_id=f"{name}.{number // CLASS_SIZE}",
-        flush_interval=NEVER_S,
-    )
-    buffer.record("keypress")
-    await buffer.flush()
-    return buffer
+async def _connect(
+    stack: AsyncExitStack, bed: Bed, count: int, metrics: int
+) -> dict[str, MetricsBuffer]:
+    """Returns the buffers of new clients by student. They have sent for a while."""
+    name = bed.name("device")
+    buffers = {}
+    for number in range(bed.scaled(count)):
+        client = Client.connect(bed.cluster.addresses, timeout=30.0)
+        await stack.enter_async_context(client)
+        buffers[f"{name}.{number}"] = client.metrics.buffer(
+            student_id=f"{name}.{number}",
+            app_name="math",
+            classroom_id=f"{name}.{number // CLASS_SIZE}",
+            flush_interval=FLUSH_SHARE * bed.seconds(1.0),
+        )
+    await _work(bed, list(buffers.values()), metrics, WARM_UP_BATCHES)
+    return buffers
 
 
-async def _measure(bed: Bed, buffers: Sequence[MetricsBuffer], metrics: int) -> list[Figure]:
-    interval_s = bed.seconds(1.0)
-    delays_s: list[float] = []
+async def _work(bed: Bed, buffers: Sequence[MetricsBuffer], metrics: int, batches: int) -> int:
+    """Records by a fixed plan, so a slow cluster can't lower the load; returns the batches."""
+    interval_s, begin_s = bed.seconds(1.0), time.perf_counter()
+    count = len(buffers) * (2 if bed.quick else batches)
+    for number in range(count):
+        due_s = begin_s + interval_s * number / len(buffers)
+        if (early_s := due_s - time.perf_counter()) > 0:
+            await asyncio.sleep(early_s)
+        for _ in range(metrics):
+            buffers[number % len(buffers)].record("keypress")
+    return count
+
+
+async def _measure_cost(bed: Bed, buffers: dict[str, MetricsBuffer], metrics: int) -> list[Figure]:
     before_s = [cpu_seconds(pid) for pid in bed.pids]
     client_s = time.process_time()
-    begin_s = time.perf_counter()
-
-    async def send(buffer: MetricsBuffer, first_s: float) -> None:
-        for number in range(2 if bed.quick else BATCHES):
-            # Counted from the plan, so that a slow cluster does not lower the load unnoticed.
-            due_s = first_s + number * interval_s
-            await asyncio.sleep(due_s - time.perf_counter())
-            for _ in range(metrics):
-                buffer.record("keypress")
-            await buffer.flush()
-            delays_s.append(time.perf_counter() - due_s)
-
-    async with asyncio.TaskGroup() as group:
-        for number, buffer in enumerate(buffers):
-            group.create_task(send(buffer, begin_s + interval_s * number / len(buffers)))
-    took_s = time.perf_counter() - begin_s
+    batches = await _work(bed, list(buffers.values()), metrics, BATCHES)
     client_s = time.process_time() - client_s
     used_s = [cpu_seconds(pid) - before for pid, before in zip(bed.pids, before_s, strict=True)]
-    batches = len(delays_s)
-    named = f"{len(buffers):,} devices with {metrics} metrics a second each"
-    how = "3 peers, fsync; a connection and one batch a second for each device, in 1 process"
     return [
         Figure(
-            f"from a batch's due time to its acknowledgement, p99, {named}",
-            quantile(delays_s, 99) * 1e3,
-            "ms",
-            f"{how}; {batches * metrics / took_s:,.0f} metrics a second were acknowledged",
-            first=100.0,
-            samples=batches,
-            p50=quantile(delays_s, 50) * 1e3,
-        ),
-        Figure(
-            f"CPU of the busiest peer for a batch, {named}",
+            f"CPU of the busiest peer for a batch, {_named(buffers, metrics)}",
             max(used_s) / batches * 1e3,
             "ms",
-            how,
+            HOW,
+            first=0.55,
             samples=batches,
             operations=batches,
             peer_cpu_us=sum(used_s) / batches * 1e6,
             client_cpu_us=client_s / batches * 1e6,
+        )
+    ]
+
+
+async def _measure_pace(bed: Bed, buffers: dict[str, MetricsBuffer], metrics: int) -> list[Figure]:
+    def acknowledged() -> int:
+        return sum(buffer.counters.acknowledged for buffer in buffers.values())
+
+    before, begin_s = acknowledged(), time.perf_counter()
+    async with asyncio.timeout(WAIT_S), asyncio.TaskGroup() as group:
+        alerts = group.create_task(_get_stuck(bed, buffers))
+        batches = await _work(bed, list(buffers.values()), metrics, BATCHES)
+        rate = (acknowledged() - before) / (time.perf_counter() - begin_s)
+    named = _named(buffers, metrics)
+    return [
+        Figure(
+            f"metrics a second that were acknowledged, {named}",
+            rate,
+            "/s",
+            HOW,
+            # A batch more or less is under way at the start than at the end.
+            first=0.99 * len(buffers) * metrics,
+            higher_is_better=True,
+            samples=batches,
+        ),
+        Figure.of_durations(
+            f"from errors in a device to the alert, p99, {named}", alerts.result(), HOW, guide=100.0
         ),
     ]
+
+
+async def _get_stuck(bed: Bed, buffers: dict[str, MetricsBuffer]) -> list[float]:
+    """Lets some students make five errors; returns the times from the plan to their alerts."""
+    students = list(buffers)[:: len(buffers) // bed.scaled(ALERTS)]
+    due_s: dict[str, float] = {}
+    delays_s: list[float] = []
+
+    async def err() -> None:
+        begin_s, pause_s = time.perf_counter(), bed.seconds(BATCHES) / len(students)
+        for number, student_id in enumerate(students):
+            due_s[student_id] = begin_s + number * pause_s
+            await asyncio.sleep(due_s[student_id] - time.perf_counter())
+            buffers[student_id].record("error", 5)
+
+    async with bed.client.alerts.listen() as events, asyncio.TaskGroup() as group:
+        group.create_task(err())
+        async for event in events:
+            if event.change == alert_pb2.ALERT_CHANGE_OPENED and event.alert.student_id in due_s:
+                delays_s.append(time.perf_counter() - due_s.pop(event.alert.student_id))
+                if len(delays_s) == len(students):
+                    break
+    return delays_s
+
+
+def _named(buffers: dict[str, MetricsBuffer], metrics: int) -> str:
+    return f"{len(buffers):,} devices with {metrics} metrics a second each"

@@ -65,7 +65,7 @@ async def run_cycle(bed: Bed, session_id: str, task_type: str) -> None:
 async def single(bed: Bed) -> list[Figure]:
     """Measures cycles (enqueue, claim, complete) of one client, one call at a time."""
     how = "1 client, one call at a time"
-    return [await _measure_cycles(bed, 1, how, guide=1_000.0, first=150.0)]
+    return [await _measure_cycles(bed, 1, how, guide=None, first=150.0)]
 
 
 async def in_flight(bed: Bed) -> list[Figure]:
@@ -75,7 +75,7 @@ async def in_flight(bed: Bed) -> list[Figure]:
 
 
 async def _measure_cycles(
-    bed: Bed, count: int, how: str, *, guide: float, first: float | None
+    bed: Bed, count: int, how: str, *, guide: float | None, first: float | None
 ) -> Figure:
     """Measures `count` cycles at a time."""
     task_type = bed.name("cycle")

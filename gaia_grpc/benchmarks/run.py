@@ -35,7 +35,7 @@ from gaia_grpc.benchmarks import (
 from gaia_grpc.benchmarks.bed import Bed, make_bed
 from gaia_grpc.benchmarks.echo import measure_echo
 from gaia_grpc.benchmarks.figures import Figure, Report
-from gaia_grpc.benchmarks.others.compare import compare
+from gaia_grpc.benchmarks.others.compare import JETSTREAM, SYSTEMS, compare
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
 from gaia_grpc.benchmarks.web import browsers, pages
 from gaia_grpc.errors import ConfigError, GaiaError
@@ -87,6 +87,7 @@ FRESH_CASES: Mapping[str, Case] = {
 SECURE_CASES = ("browsers",)
 ECHO = "echo"
 OTHERS = "peers"
+ONE_OTHER = "jetstream"
 ONLY_WHEN_NAMED = (
     "million",
     "devices",
@@ -96,6 +97,7 @@ ONLY_WHEN_NAMED = (
     "monitoring",
     "steady",
     OTHERS,
+    ONE_OTHER,
 )
 """Cases that take minutes and run only if `--only` names them."""
 PROFILE = "profile"
@@ -108,7 +110,7 @@ async def run_benchmarks(
 
     Raises `ConfigError` for an unknown name.
     """
-    known = [*CASES, *FRESH_CASES, PROFILE, ECHO, OTHERS]
+    known = [*CASES, *FRESH_CASES, PROFILE, ECHO, OTHERS, ONE_OTHER]
     unknown = [name for name in only if name not in known]
     if unknown:
         raise ConfigError(f"--only: no case {unknown[0]}; there are {', '.join(known)}")
@@ -134,8 +136,9 @@ async def run_benchmarks(
     if ECHO in chosen:
         tell(ECHO)
         report.figures += await _measure_ceilings(quick)
-    if OTHERS in chosen:
-        figures, report.left_out = await compare(quick=quick, tell=tell)
+    if OTHERS in chosen or ONE_OTHER in chosen:
+        systems = SYSTEMS if OTHERS in chosen else {JETSTREAM: SYSTEMS[JETSTREAM]}
+        figures, report.left_out = await compare(systems, quick=quick, tell=tell)
         report.figures += figures
     report.seconds = time.perf_counter() - begin_s
     return report

@@ -143,8 +143,8 @@ def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_pat
     only = ["--only", "worker", "--only", "devices"]
     assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
-    # 80 tasks; then 6 and 20 devices with two batches each, in two figures
-    assert [figure["samples"] for figure in figures] == [80, 12, 12, 40, 40]
+    # 80 tasks; then 6 and 20 devices with two batches each, and 4 alerts
+    assert [figure["samples"] for figure in figures] == [80, 12, 40, 4]
 
 
 @pytest.mark.benchmark

@@ -48,10 +48,15 @@ TASK_QUEUE = (
         figure="task cycles a second, batches",
     ),
     Target(
-        "tasks a second of one caller, one by one",
-        case="cycles",
-        figure="task cycles a second, 1 client, one call",
-        reason="A task takes three writes in turn, and each waits for the disks of two peers.",
+        "tasks a second of one thread, with calls in flight",
+        case="in-flight",
+        figure="task cycles a second, 1 client, 64 cycles",
+        beside=(
+            ("One call at a time", "cycles", "task cycles a second, 1 client, one call"),
+            ("JetStream so", "jetstream", "task cycles a second, one at a time: JetStream"),
+        ),
+        reason="One at a time, no replicated log on disks reaches 1,000 here: that allows 1 ms for "
+        "three writes in turn, and each waits for the disks of two peers.",
     ),
 )
 

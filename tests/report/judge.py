@@ -98,13 +98,19 @@ def judge_figure(target: Target, measured: Measured) -> Line:
         return Line(target.text, shown_by, "-", wanted(target), Verdict.NOT_SHOWN, note)
     figure = found[0]
     p99 = "p99 " if "p99" in figure["name"] else ""
+    beside = [
+        f"{words}: {number(each['value'], each['unit'])}."
+        for words, _, name in target.beside
+        for each in measured.figures
+        if each["name"].startswith(name)
+    ]
     limited = Target(
         target.text,
         limit=figure["guide"],
         bound=target.bound,
         unit=figure["unit"],
         at_least=figure["higher_is_better"],
-        reason=target.reason,
+        reason=" ".join([*beside, target.reason]).strip(),
     )
     return compare(limited, shown_by, figure["value"], p99)
 

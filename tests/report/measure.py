@@ -78,7 +78,8 @@ def measure(targets: Iterable[Target], folder: Path, *, runs: int, quick: bool) 
                 ["-m", "pytest", "-q", f"--junitxml={results}", "-o", "junit_family=xunit1", *tests]
             )
             read_tests(results, found.tests)
-    if cases := sorted({target.case for target in targets if target.case}):
+    beside = {case for target in targets for _, case, _ in target.beside}
+    if cases := sorted({target.case for target in targets if target.case} | beside):
         (folder / "bench.json").unlink(missing_ok=True)
         only = [word for case in cases for word in ("--only", case)]
         run(["-m", "gaia_grpc", "bench", "--out", str(folder), *only, *["--quick"] * quick])

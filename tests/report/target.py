@@ -18,6 +18,8 @@ class Target:
     """A case of `make bench`."""
     figure: str = ""
     """Begin of the name of one of its figures."""
+    beside: tuple[tuple[str, str, str], ...] = ()
+    """Figures that are told with it, without a limit: words, case, and begin of the name."""
     command: str = ""
     """It must end with 0. If there is a limit, the last number that it prints is the value."""
     limit: float | None = None

@@ -46,6 +46,8 @@ def test_each_target_names_a_proof_that_exists() -> None:
         (Target("x", ("test_a",), "pens", limit=50), Verdict.NOT_SHOWN, "-", "no value"),
         (Target("x", case="queue", figure="claim"), Verdict.MISSED, "p99 5.6 ms", "12% more"),
         (Target("x", case="queue", figure="enqueue"), Verdict.NOT_SHOWN, "-", "0 figures"),
+        (Target("x", case="queue", figure="claim", beside=(("Alone", "queue", "claim"),)),
+         Verdict.MISSED, "p99 5.6 ms", "wanted. Alone: 5.6 ms."),
         (Target("x", command="true"), Verdict.MET, "passed in 3 s", ""),
         (Target("x", command="false"), Verdict.MISSED, "-", "ended with 1"),
         (Target("x", command="rm"), Verdict.NOT_SHOWN, "-", "did not run"),

@@ -6,7 +6,6 @@ from operator import itemgetter
 
 from gaia_grpc.state.tasks.record import FINISHED_STATES, OPEN_STATES, State, Task
 
-
 _FINISHED, _OPEN = itemgetter(*FINISHED_STATES), itemgetter(*OPEN_STATES)
 
 
