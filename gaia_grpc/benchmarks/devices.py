@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import time
 from collections.abc import Sequence
 from contextlib import AsyncExitStack
@@ -49,6 +50,9 @@ async def _connect(
             classroom_id=f"{name}.{number // CLASS_SIZE}",
             flush_interval=FLUSH_SHARE * bed.seconds(1.0),
         )
+    # No real device has the objects of a thousand clients to search for garbage.
+    gc.freeze()
+    stack.callback(gc.unfreeze)
     await _work(bed, list(buffers.values()), metrics, WARM_UP_BATCHES)
     return buffers
 

@@ -62,11 +62,13 @@ class Carrier:
         key = peer, peer.signed(metadata)
         stream = self._streams.get(key)
         if stream is None:
-            if len(self._streams) < MOST_STREAMS:
-                self._streams[key] = CallStream(
-                    *key, partial(is_silent, peers, peer), partial(self._close_stream, key)
-                )
-            return None  # many programs make only one such call
+            if len(self._streams) >= MOST_STREAMS:
+                return None
+            stream = self._streams[key] = CallStream(
+                *key, partial(is_silent, peers, peer), partial(self._close_stream, key)
+            )
+            if not may_wait(request):
+                return None  # many programs make only one such call, but no device does
         return stream if peers.may_call(peer) and stream.want() else None
 
     def series_of(self, stream: CallStream) -> Series:

@@ -36,6 +36,9 @@ ON_THEIR_WAY = 2
 GATHER_S = 0.005
 SHARE_S = 0.020
 """Longest wait of a call that may wait, while any other is on its way."""
+PATIENT_LOOK_S = 3.0
+"""Such a call looks for silence later. A look costs the peers as much as several batches, so the
+looks of a thousand devices would turn a short delay into a lasting overload."""
 MOST_CALLS = 32
 """Calls in a message. The peer works on one while this client prepares the next."""
 MOST_BYTES = 256 << 10
@@ -180,7 +183,8 @@ class CallStream:
         """Sends the call with the others of this moment."""
         now_s = self._loop.time()
         call.ends_s = now_s + call.timeout_s
-        call.look_s = now_s + FIRST_LOOK_S + len(call.request) / SLOW_LINE_BYTES_PER_S
+        patience_s = PATIENT_LOOK_S if call.may_wait else FIRST_LOOK_S
+        call.look_s = now_s + patience_s + len(call.request) / SLOW_LINE_BYTES_PER_S
         if call.ends_s < self._watch_s or call.look_s < self._watch_s:
             self._watch_at(min(call.ends_s, call.look_s))
         self._gathered.append(call)
@@ -194,7 +198,11 @@ class CallStream:
 
     def hurry(self) -> None:
         """Ends the wait of calls that may wait, here and at the peer."""
-        if any(call.may_wait for call in (*self._gathered, *self._sent.values())):
+        if calls := [call for call in (*self._gathered, *self._sent.values()) if call.may_wait]:
+            look_s = self._loop.time() + FIRST_LOOK_S
+            for call in calls:
+                call.look_s = min(call.look_s, look_s)
+            self._watch_at(min(self._watch_s, look_s))
             self._must_hurry = True
             self._may_write.set()
 
