@@ -12,7 +12,7 @@ from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base.snapshot_codec import SnapshotEncoder
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.restore import SnapshotDecoder
-from tests.state.harness import Log
+from tests.state.harness import Log, command
 
 Entries = Sequence[tuple[int, bytes]]
 
@@ -43,6 +43,7 @@ QUERIES: tuple[dict[str, Any], ...] = (
     {"list_classrooms": {"page_size": 1_000, "teacher_id": "t1"}},
     *({"lock_wait": {"waiter_id": number, "name": "a"}} for number in range(1, 40)),
 )
+DIGEST = b"d" * 32
 
 
 def rest_of(encoder: SnapshotEncoder, max_records: int = 1_000) -> bytes:
@@ -137,6 +138,47 @@ def timers(machine: StateMachine) -> list[tuple[int, str, int | str]]:
     return machine._context.timers.live()
 
 
+def merged_calls(
+    calls: Sequence[tuple[dict[str, Any], int | str]], receipt: Any = None
+) -> dict[str, Any]:
+    """Returns the fields of MergedCalls. Each call has its body, and a number or a request_id."""
+    return {
+        "bodies": [command(**body).SerializeToString() for body, _ in calls],
+        "request_ids": [name if isinstance(name, str) else "" for _, name in calls],
+        "digests": [DIGEST] * len(calls),
+        "numbers": [name if isinstance(name, int) else 0 for _, name in calls],
+        "receipt": receipt,
+    }
+
+
+def small_call(log: Log, source: random.Random, session_id: str) -> dict[str, Any]:
+    """Returns the body of a call that may be merged."""
+    claimed = log.ask(list_tasks={"state": 3}).list_tasks.tasks
+    choice = source.randrange(7 if claimed else 4)
+    if choice < 2:
+        key = source.choice(["", f"k{source.randrange(9)}"])
+        task = {"task_type": "grade", "affinity": "general", "idempotency_key": key}
+        return {"enqueue_tasks": {"tasks": [task]}}
+    if choice < 4:
+        return {"claim_tasks": {"session_id": session_id, "max_tasks": source.randrange(1, 3)}}
+    held = log.held(source.choice(claimed))
+    if choice == 4:
+        return {"complete_tasks": {"session_id": held.pop("session_id"), "completions": [held]}}
+    if choice == 5:
+        return {"fail_task": {**held, "error": "boom"}}
+    return {"extend_claim": {**held, "checkpoint": source.randbytes(2)}}
+
+
+def _merge_some(log: Log, source: random.Random, step: int) -> None:
+    """Applies numbered calls, of which some are late copies."""
+    session_id = f"s-{source.randrange(1, 6):012d}"
+    numbers = source.sample(range(max(step - 30, 1), step + 9), 3)
+    calls = [(small_call(log, source, session_id), number) for number in numbers]
+    below = max(step - 20, 1)
+    receipt = {"series": source.choice("ab"), "below": below, "kept": range(1, below, 3)}
+    log.do(merged_calls=merged_calls(calls, receipt), client_id="c1")
+
+
 def busy_log(seed: int, steps: int = 400) -> Log:
     """Builds a log with all features of sessions and tasks, and small limits that it reaches."""
     source = random.Random(seed)
@@ -156,7 +198,10 @@ def busy_log(seed: int, steps: int = 400) -> Log:
         log.register(f"w{number}", ("math", "art", "general")[number % 3], 2)
     sent: list[dict[str, Any]] = []
     waits: list[dict[str, Any]] = []
+    merging = random.Random(f"merging {seed}")
     for step in range(steps):
+        if merging.random() < 0.05:
+            _merge_some(log, merging, step)
         name, body = _step(log, source)
         if sent and source.random() < 0.1:
             log.apply_fields(**source.choice(sent[-3:] + waits[-2:]))
