@@ -94,6 +94,7 @@ class Connection:
         self.metadata: tuple[tuple[str, str], ...] = ((CLIENT_KEY, self.client_id),)
         self._peers: PeerSet | None = None
         self._loop: Loop | None = None
+        self._is_closing = False
         self._closed = False
         self._owner: Connection | None = None
         """The connection whose channels this one uses."""
@@ -136,6 +137,9 @@ class Connection:
 
     def start_chore(self, work: Coroutine[Any, Any, None]) -> None:
         """Runs work that no caller waits for. `close` gives it a moment to end."""
+        if (self._owner or self)._is_closing:
+            work.close()  # closing has cancelled a call, and nothing can be sent any more
+            return
         task = asyncio.get_running_loop().create_task(work)
         self._chores.add(task)
         task.add_done_callback(self._chores.discard)
@@ -143,6 +147,7 @@ class Connection:
     async def _end_chores(self) -> None:
         if self._chores:
             await asyncio.wait(self._chores, timeout=CHORES_S)
+        self._is_closing = True
         for chore in self._chores:
             chore.cancel()
         if self._chores:

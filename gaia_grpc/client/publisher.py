@@ -78,17 +78,19 @@ class MetricsPublisher:
 
     def submit(self, source: Source, batch: SealedBatch) -> None:
         """Numbers the batch and queues it. Never waits."""
-        source.add(batch)
         if not batch.may_wait:
             self.hurry(source)
+        source.add(batch)
         self._continue(source)
 
     def hurry(self, source: Source) -> None:
         """Lets no batch of the source wait for those of other devices, nor a call before it."""
-        if source.queue:
-            source.queue[0].may_wait = False  # which is enough for their call
-            if self._waiting_calls:
-                self._connection.hurry()
+        for batch in reversed(source.queue):
+            if not batch.may_wait:
+                break  # those before it were hurried with it
+            batch.may_wait = False
+        if self._waiting_calls:
+            self._connection.hurry()
 
     def withdraw(self, source: Source, owner: Owner) -> None:
         """Drops the batches of `owner`. Those in a running call may still arrive."""

@@ -164,10 +164,7 @@ class CallStream:
 
     def _end_calls(self, error: grpc.aio.AioRpcError) -> None:
         """Fails all calls. Each gets an error of its own: a shared one collects all tracebacks."""
-        gathered, self._gathered = self._gathered, []
-        for call in gathered:
-            text = f"the stream to {self._peer.address} ended before the call was sent"
-            _fail(call, UnavailableError(text, reason=UNREACHABLE))
+        self._give_up_gathered(math.inf, "has ended")
         cause = to_gaia_error(error)
         for call_id in list(self._sent):
             if isinstance(cause, DrainingError | UnauthenticatedError):
@@ -176,6 +173,14 @@ class CallStream:
             else:
                 text = f"the connection was lost: {cause.message}"
                 _fail(self._take(call_id), OutcomeUnknownError(text))
+
+    def _give_up_gathered(self, until_s: float, why: str) -> None:
+        """Fails the unsent calls whose deadline is up to this time. They were not applied."""
+        for call in self._gathered:
+            if call.ends_s <= until_s:
+                text = f"the call was not sent: the stream to {self._peer.address} {why}"
+                _fail(call, UnavailableError(text, reason=UNREACHABLE))
+        self._gathered = [call for call in self._gathered if not call.answer.done()]
 
     # --- requests
 
@@ -307,9 +312,9 @@ class CallStream:
     def _watch(self) -> None:
         now_s = self._loop.time()
         late = [self._take(key) for key, call in list(self._sent.items()) if call.ends_s <= now_s]
-        for call in (*late, *(each for each in self._gathered if each.ends_s <= now_s)):
+        for call in late:
             _fail(call, _rpc_error(grpc.StatusCode.DEADLINE_EXCEEDED, "Deadline Exceeded"))
-        self._gathered = [call for call in self._gathered if not call.answer.done()]
+        self._give_up_gathered(now_s, "is busy")
         calls = (*self._gathered, *self._sent.values())
         if slow := [call for call in calls if call.look_s <= now_s]:
             self._look_pause_s = min(2 * self._look_pause_s, LONGEST_PAUSE_S)
@@ -323,7 +328,8 @@ class CallStream:
         """Gives up all calls if the peer is silent. They are repeated at another one."""
         try:
             if await self._is_silent():
-                for call in (*self._gathered, *map(self._take, list(self._sent))):
+                self._give_up_gathered(math.inf, "gets no answers")
+                for call in map(self._take, list(self._sent)):
                     text = f"{self._peer.address} does not answer any more"
                     _fail(call, OutcomeUnknownError(text))
         finally:

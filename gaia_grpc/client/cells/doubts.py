@@ -26,25 +26,29 @@ class Doubts:
         """Returns the cell that must get the change; empty if any may."""
         return self._cells.get(key, "")
 
-    def bind(self, keys: Sequence[Hashable], cell_id: str) -> list[Hashable]:
-        """Binds changes to a cell until `settle`; returns those that were not bound before."""
+    def bind(self, keys: Sequence[Hashable], cell_id: str) -> None:
+        """Binds changes to a cell until `settle`, unless they are bound already."""
         new = [key for key in keys if key not in self._cells]
         self._cells.update(dict.fromkeys(new, cell_id))
         while len(self._cells) > MOST_DOUBTS:
             self._cells.popitem(last=False)
-        return new
 
     @contextmanager
     def sending(self, keys: Sequence[Hashable], cell_id: str) -> Iterator[None]:
-        """Binds changes to a cell until `settle`, unless the block's error says "not applied"."""
-        new = self.bind(keys, cell_id)
+        """Binds changes to a cell until `settle`, unless the block's error says "not applied".
+
+        The block may add to `keys`, and then binds those itself.
+        """
+        earlier = {key for key in keys if key in self._cells}
+        self.bind(keys, cell_id)
         try:
             yield
         except WrongCellError:
             self.settle(keys)  # a cell looks for a repetition before it looks at the school
             raise
         except (UnavailableError, OverloadedError):
-            self.settle(new)  # this says nothing about earlier calls
+            # This says nothing about earlier calls.
+            self.settle(key for key in keys if key not in earlier)
             raise
 
     def settle(self, keys: Iterable[Hashable]) -> None:

@@ -9,15 +9,12 @@ and gets the error, the audit record and the counts that it would get anyway.
 from __future__ import annotations
 
 import time
-from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NamedTuple, Protocol
 
 from gaia.batch.v1 import batch_pb2
 from gaia.command.v1 import command_pb2
-from google.protobuf.message import DecodeError
 
-from gaia_grpc.errors import GaiaError
 from gaia_grpc.services.access.caller import mark
 from gaia_grpc.services.batches.single import Result, failed
 from gaia_grpc.services.ingress import Ingress, Outcome, client_of, digest_of, outcome_of, propose
@@ -90,20 +87,22 @@ class Merger:
     ) -> None:
         """Answers each call, or hands it back."""
         started_s = time.monotonic()
-        try:
-            await self._calls.admit_together(Counter([call.method for call in calls]), context)
-            client_id = client_of(context)
-        except GaiaError:
-            for call in calls:
-                answers.go_alone(call, context)
-            return
+        series = "" if receipt is None else receipt.series
         waiting: list[_Ready] = []
         for call in calls:
-            ready = self._prepare(call)
+            ready = self._prepare(call, series)
             if ready is None:
                 answers.go_alone(call, context)
             else:
                 waiting.append(ready)
+        try:
+            # Only now, or a call that goes alone would count twice against the limits.
+            client_id = client_of(context)
+            await self._calls.admit_together([ready.call.method for ready in waiting], context)
+        except Exception:
+            for ready in waiting:
+                answers.go_alone(ready.call, context)
+            return
         with self._calls.running_together(len(waiting)):
             while waiting:
                 try:
@@ -122,23 +121,24 @@ class Merger:
                         await self._fail(ready, error, context, started_s, answers)
                 del waiting[: len(merged.results)]
 
-    def _prepare(self, call: StreamedCall) -> _Ready | None:
+    def _prepare(self, call: StreamedCall, series: str) -> _Ready | None:
         """Returns None if the call must go alone."""
         parse, steps = self._methods[call.method]
         try:
             request = parse(call.request)
             self._ingress.check(request)
             change = steps.change(request)
-        except (DecodeError, GaiaError):
+        except Exception:  # also a bug: alone, the call gets its error and a line in the log
             return None
         if change is None or not (change.request_id or change.idempotent):
             return None
         body = change.body.SerializeToString(deterministic=True)
         if not change.request_id:
             return _Ready(call, request, body, "", b"", 0)
-        request_id = "" if call.number else change.request_id
         digest = digest_of(body, change.digest_body)
-        return _Ready(call, request, body, request_id, digest, call.number)
+        if call.number and change.request_id == f"{series}.{call.number}":
+            return _Ready(call, request, body, "", digest, call.number)
+        return _Ready(call, request, body, change.request_id, digest, 0)
 
     async def _propose(
         self,

@@ -156,18 +156,20 @@ class Calls:
 
         return self._trace(method, call) if limited and self._trace is not None else call
 
-    async def admit_together(self, counts: Mapping[str, int], context: Context) -> None:
-        """Admits so many calls of each method, which share a task; raises if not all may start.
+    async def admit_together(self, methods: list[str], context: Context) -> None:
+        """Admits calls of these methods, which share a task; raises if not all may start.
 
         Its caller goes on with `running_together`, and ends each by `succeeded` or `failure`.
         """
         clear_origin()
-        more = sum(counts.values()) - 1
+        more = len(methods) - 1
         self._admit(self.running + more, self.limits.max_concurrent_calls, "calls are in flight")
-        for method, count in counts.items():
-            if self._guard is not None:
-                await self._guard.admit(method, context, count)
+        for place, method in enumerate(distinct := dict.fromkeys(methods), 1):
             take_school(method, context.invocation_metadata())
+            if self._guard is not None:
+                # All are counted with the last method, so that none is if the group is refused.
+                count = len(methods) if place == len(distinct) else 0
+                await self._guard.admit(method, context, count)
 
     @contextmanager
     def running_together(self, count: int) -> Iterator[None]:

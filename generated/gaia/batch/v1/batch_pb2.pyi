@@ -166,8 +166,9 @@ class StreamCallsRequest(_message.Message):
 
     @_builtins.property
     def numbers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
-        """For each call 0, or its number in the series of `receipt`. A numbered call has the request_id
-        `SERIES.NUMBER`, and its outcome is kept only until a receipt ends it. Repeat it without a number.
+        """For each call 0, or its number in the series of `receipt`. The number counts only if the call's
+        request_id is `SERIES.NUMBER`. Its outcome is then kept only until a receipt ends it. Repeat such
+        a call without a number.
         """
 
     @_builtins.property

@@ -1,0 +1,130 @@
+"""Batches that only the timer has sealed share rounds of the log; nothing else waits for them."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import AsyncIterator
+from typing import Any
+
+import pytest
+
+from gaia_grpc.client import Client
+from gaia_grpc.client.buffer import MetricsBuffer
+from gaia_grpc.client.calls import _stream
+from gaia_grpc.services.metrics import publishing
+from tests.support.patience import PATIENCE_S
+from tests.support.served_peer import ServedPeer, eventually, serve_peer
+from tests.support.streamed_calls import streaming
+
+LONG_S = 10 * PATIENCE_S
+
+
+class Device:
+    """An app whose flush interval passes by hand."""
+
+    def __init__(self, client: Client, student_id: str) -> None:
+        self._now_ms = 1_700_000_000_000
+        self.buffer: MetricsBuffer = client.metrics.buffer(
+            student_id=student_id,
+            app_name="math",
+            source_id=student_id,
+            flush_interval=LONG_S,
+            clock=lambda: self._now_ms,
+        )
+
+    def send_by_timer(self) -> None:
+        self.buffer.record("keypress", 1)
+        self._now_ms += round(LONG_S * 1000)
+        self.buffer.tick()
+
+
+@pytest.fixture
+async def served(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[ServedPeer]:
+    monkeypatch.setattr(_stream, "SHARE_S", LONG_S)
+    async with serve_peer() as peer:
+        yield peer
+
+
+def rounds(peer: ServedPeer) -> list[list[str]]:
+    """Returns the students of each command."""
+    commands = [each.publish_metrics for each in peer.node.commands]
+    return [[batch.student_id for batch in each.batches] for each in commands]
+
+
+def begin_a_round(peer: ServedPeer) -> None:
+    """As after a command, but until the end of the test."""
+    peer.port.services._publisher._share_until_s = time.monotonic() + LONG_S
+
+
+async def waiting(peer: ServedPeer, count: int) -> None:
+    await eventually(lambda: len(peer.port.services._publisher._queue) == count)
+
+
+async def test_a_lone_batch_does_not_wait(
+    served: ServedPeer, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    publisher = served.port.services._publisher
+    submit, timers = publisher.submit, []
+
+    def submit_and_look(*arguments: Any, may_wait: bool) -> Any:
+        submission = submit(*arguments, may_wait=may_wait)
+        timers.append((may_wait, publisher._sharing))
+        return submission
+
+    monkeypatch.setattr(publisher, "submit", submit_and_look)
+    async with streaming(served) as client:
+        Device(client, "ana").send_by_timer()
+        await eventually(lambda: rounds(served) == [["ana"]])
+    assert timers == [(True, None)]
+
+
+async def test_batches_of_several_devices_share_a_round_that_ends_by_itself(
+    served: ServedPeer,
+) -> None:
+    publisher = served.port.services._publisher
+    async with streaming(served) as one, streaming(served) as other:
+        begin_a_round(served)
+        Device(one, "ana").send_by_timer()
+        await waiting(served, 1)
+        timer, publisher._sharing = publisher._sharing, None
+        timer.cancel()
+        publisher._share_until_s = time.monotonic() + publishing.SHARE_S
+        Device(other, "ben").send_by_timer()
+        await eventually(lambda: rounds(served) == [["ana", "ben"]])
+
+
+async def test_an_urgent_metric_takes_waiting_batches_along(served: ServedPeer) -> None:
+    async with streaming(served) as one, streaming(served) as other:
+        begin_a_round(served)
+        Device(one, "ana").send_by_timer()
+        await waiting(served, 1)
+        Device(other, "ben").buffer.record("help", 1)
+        await eventually(lambda: rounds(served) == [["ana", "ben"]])
+
+
+@pytest.mark.parametrize("behind", [0, 1])
+@pytest.mark.parametrize("by", ["urgent metric", "flush"])
+async def test_nothing_urgent_waits_behind_a_call_that_may_wait(
+    served: ServedPeer, monkeypatch: pytest.MonkeyPatch, by: str, behind: int
+) -> None:
+    publisher = served.port.services._publisher
+    submit = publisher.submit
+
+    def submit_in_a_round(*arguments: Any, **options: Any) -> Any:
+        begin_a_round(served)
+        return submit(*arguments, **options)
+
+    monkeypatch.setattr(publisher, "submit", submit_in_a_round)
+    async with streaming(served) as client:
+        device = Device(client, "ana")
+        device.send_by_timer()
+        await waiting(served, 1)
+        for _ in range(behind):
+            device.send_by_timer()
+        if by == "flush":
+            await device.buffer.flush()
+        else:
+            device.buffer.record("error", 1)
+        await eventually(lambda: sum(map(len, rounds(served))) == 1 + behind + (by != "flush"))
+        calls = served.port.calls.ended["/gaia.metrics.v1.MetricsService/PublishMetrics"]
+        assert calls.by_code.keys() <= {"OK"}, "no call had to run out of time"
