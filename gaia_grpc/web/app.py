@@ -8,9 +8,11 @@ from __future__ import annotations
 import base64
 import hashlib
 import mimetypes
+import os
 import re
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
 
 from starlette.applications import Starlette
 from starlette.requests import Request
@@ -19,6 +21,7 @@ from starlette.routing import Mount, Route, WebSocketRoute
 from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp
 from starlette.websockets import WebSocket
+from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
 from gaia_grpc.web.doors.routes import Routes
 from gaia_grpc.web.site import Site
@@ -59,7 +62,10 @@ def create_app(site: Site) -> ASGIApp:
             Mount("/static", StaticFiles(directory=STATIC)),
         ]
     )
-    return Routes(site.entrance, pages, security_headers(site.also))
+    # Behind a proxy a page's redirect needs the scheme. The doors save the time for that.
+    proxies = os.environ.get("FORWARDED_ALLOW_IPS", "127.0.0.1,::1")
+    behind_proxy: Any = ProxyHeadersMiddleware(pages, proxies)  # type: ignore[arg-type]
+    return Routes(site.entrance, behind_proxy, security_headers(site.also))
 
 
 def security_headers(also: Sequence[str]) -> list[tuple[str, str]]:

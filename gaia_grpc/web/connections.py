@@ -12,6 +12,7 @@ from typing import Final
 from uvicorn.protocols.http.httptools_impl import STATUS_LINE, HttpToolsProtocol
 
 from gaia_grpc.common import open_files
+from gaia_grpc.web.doors.exchange import WHOLE
 
 MAX_CONNECTIONS: Final = 20_000
 MAX_HEAD_BYTES: Final = 64 << 10
@@ -68,6 +69,7 @@ class BoundedHttp(HttpToolsProtocol):
 
     def on_message_complete(self) -> None:
         self._head_bytes = 0
+        self.scope["state"][WHOLE] = True
         super().on_message_complete()
 
     def _is_between_requests(self) -> bool:

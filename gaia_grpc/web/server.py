@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import signal
 import socket
 from collections.abc import Callable, Iterator
@@ -21,6 +22,8 @@ from gaia_grpc.web.connections import KEEP_ALIVE_S, BoundedHttp
 from gaia_grpc.web.site import open_site
 
 MAX_MESSAGE_BYTES = 65_536
+GC_THRESHOLDS = (20_000, 2, 4)
+"""Python's first threshold, 700 new objects, is less than a few calls in flight hold."""
 STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
 
 
@@ -56,6 +59,7 @@ async def serve(config: WebConfig, tokens: Tokens | None, announce: Callable[[st
                     timeout_keep_alive=KEEP_ALIVE_S,
                     ws="websockets-sansio",
                     ws_max_size=MAX_MESSAGE_BYTES,
+                    proxy_headers=False,  # `create_app` has them for the pages
                     server_header=False,
                     log_config=None,
                     access_log=False,
@@ -66,6 +70,8 @@ async def serve(config: WebConfig, tokens: Tokens | None, announce: Callable[[st
             )
             host, port = split_address(config.listen)
             port = listener.getsockname()[1]
+            gc.freeze()  # so full collections skip the code and the contracts
+            gc.set_threshold(*GC_THRESHOLDS)
             announce(f"[{host}]:{port}" if ":" in host else f"{host}:{port}")
             serving = asyncio.create_task(server.serve(sockets=[listener]))
             stopping = asyncio.create_task(stop.wait())

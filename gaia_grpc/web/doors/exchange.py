@@ -29,6 +29,8 @@ ROOM_BYTES: Final = 32 << 20
 BODY_TIMEOUT_S = 10.0
 SLOWEST_BYTES_PER_S: Final = 32 << 10
 """Each byte that arrives lengthens the time for a body at this rate."""
+WHOLE: Final = "whole"
+"""Key in the state of a request whose body has arrived, so that reading it needs no timer."""
 JSON: Final = "application/json"
 
 RawHeaders = Sequence[tuple[bytes, bytes]]
@@ -106,25 +108,30 @@ class Exchange:
         return self.unpack(data) if encoding == b"gzip" and data else data
 
     async def _read(self) -> bytes:
-        data = bytearray()
+        if WHOLE in self.scope["state"]:
+            return await self._gather(None)
         try:
             async with asyncio.timeout(BODY_TIMEOUT_S) as limit:
-                while True:
-                    message = await self.receive()
-                    if message["type"] != "http.request":
-                        raise HttpError(400, "INCOMPLETE", "the body ends early", Code.CANCELED)
-                    data += message["body"]
-                    if len(data) > self.most_bytes:
-                        raise too_large(self.most_bytes)
-                    self._hold(len(data))
-                    if not message.get("more_body"):
-                        return bytes(data)
-                    earned_s = len(message["body"]) / SLOWEST_BYTES_PER_S
-                    limit.reschedule((limit.when() or 0) + earned_s)
+                return await self._gather(limit)
         except TimeoutError:
             self._route_headers = [*self._route_headers, (b"connection", b"close")]
             text = "the body arrives too slowly"
             raise HttpError(408, "TOO_SLOW", text, Code.DEADLINE_EXCEEDED) from None
+
+    async def _gather(self, limit: asyncio.Timeout | None) -> bytes:
+        data = bytearray()
+        while True:
+            message = await self.receive()
+            if message["type"] != "http.request":
+                raise HttpError(400, "INCOMPLETE", "the body ends early", Code.CANCELED)
+            data += message["body"]
+            if len(data) > self.most_bytes:
+                raise too_large(self.most_bytes)
+            self._hold(len(data))
+            if not message.get("more_body"):
+                return bytes(data)
+            if limit is not None:
+                limit.reschedule((limit.when() or 0) + len(message["body"]) / SLOWEST_BYTES_PER_S)
 
     def unpack(self, data: bytes) -> bytes:
         """Returns the content of gzip data of this request; raises like `body`."""
