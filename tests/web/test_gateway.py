@@ -177,7 +177,11 @@ async def test_buf_curl_calls_and_reads_a_stream(doors, protocol, tmp_path):
 async def test_without_a_token_no_rpc_runs_as_the_web_process(doors, authorization):
     headers = {} if authorization is None else {"Authorization": authorization}
     # An unknown token makes the peer ask its leader, which it does only so often.
-    paths = list(METHODS)[:3] if authorization == "Bearer x" else METHODS
+    paths = (
+        [PUBLISH.removeprefix("/api"), f"{TASKS}GetTask"]
+        if authorization == "Bearer x"
+        else METHODS
+    )
     for path in paths:
         answer = await fetch(doors.web, f"/api{path}", {}, headers=headers)
         assert answer.status == 401, path
