@@ -124,7 +124,7 @@ class LimitsConfig:
     max_page_size: int = 1_000
     default_page_size: int = 100
     max_concurrent_streams: int = 5_000
-    """Streams that one peer serves at once (subscriptions and watches)."""
+    """Streams that one peer serves at once (subscriptions and watches), and as many of calls."""
     max_concurrent_calls: int = 4_000
     """Limit for unary calls at once; beyond it OVERLOADED with a retry time."""
     subscriber_write_timeout_ms: int = 5_000
