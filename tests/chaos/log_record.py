@@ -166,6 +166,9 @@ def command_identities(command: command_pb2.Command) -> list[Identity]:
     if command.request_id and not command.ingress_assigned:
         return [("request", command.request_id)]
     match command.WhichOneof("body"):
+        case "merged_calls":
+            calls = map(command_pb2.Command.FromString, command.merged_calls.bodies)
+            return [identity for call in calls for identity in command_identities(call)]
         case "extend_claim":
             extend = command.extend_claim
             return [("extend", extend.task_id, extend.claim_token, extend.checkpoint.decode())]

@@ -37,6 +37,7 @@ from tests.chaos.history import History
 from tests.chaos.log_record import LogRecord
 from tests.chaos.nemesis import Injected, Nemesis, Plan, draw_plan, possible_faults
 from tests.chaos.queue_checks import check_durable, check_intervals, check_once, check_tokens
+from tests.chaos.sdk_callers import SdkCallers, check_merged
 from tests.chaos.stream_faults import STREAM_FAULTS
 from tests.chaos.streams import Listener, Source
 from tests.chaos.witness import (
@@ -270,7 +271,8 @@ class Run:
             workers += [
                 kind(f"{name}{number}", make_caller, self._stopping) for number in range(count)
             ]
-        return workers
+        addresses = self.cluster.client_addresses.values()
+        return [*workers, SdkCallers(make_caller, self._stopping, addresses, self.history)]
 
     def _keep_log(self, node_id: str) -> None:
         disk = self.cluster.disks.get(node_id)
@@ -356,6 +358,7 @@ class Run:
             check_once(history, tasks),
             check_intervals(tasks),
             check_tokens(history),
+            check_merged(history, record),
             check_streams([one.received for one in listeners], final.events, final.operational),
             check_metrics(history.of("publish_metrics"), final.students),
             check_availability(

@@ -189,6 +189,8 @@ def check_answers(history: History, replayed: Replay) -> Check:
     for call in history:
         if not call.is_ok or call.index not in replayed.results or call.argument.get("waits"):
             continue
+        if identity_of(call) is None:  # the SDK keeps its own ids to itself
+            continue
         expected = _replayed_answer(call, _result_of(call, replayed.results[call.index]))
         if expected is None:
             continue
