@@ -42,6 +42,8 @@ looks of a thousand devices would turn a short delay into a lasting overload."""
 MOST_CALLS = 32
 """Calls in a message. The peer works on one while this client prepares the next."""
 MOST_BYTES = 256 << 10
+WATCH_PAUSE_S = 0.025
+"""Least time between two looks at all calls, of which thousands may fall due in a row."""
 IDLE_S = 30.0
 """A stream without calls is closed after this time, or twice that. Heartbeats come more often."""
 REOPEN_S = 1.0
@@ -322,7 +324,8 @@ class CallStream:
                 call.look_s = now_s + self._look_pause_s
             if self._looking is None:
                 self._looking = self._loop.create_task(self._look())
-        self._watch_at(min((min(call.ends_s, call.look_s) for call in calls), default=math.inf))
+        due_s = min((min(call.ends_s, call.look_s) for call in calls), default=math.inf)
+        self._watch_at(max(due_s, now_s + WATCH_PAUSE_S))
 
     async def _look(self) -> None:
         """Gives up all calls if the peer is silent. They are repeated at another one."""
