@@ -246,8 +246,9 @@ async def test_a_school_client_keeps_only_true_doubts_about_the_sdks_ids(
             assert list(cells.values()) == ["north"] * doubts
 
 
+@pytest.mark.parametrize("concurrency", [1, 3])
 async def test_a_worker_with_a_backlog_claims_with_its_completions(
-    served: ServedPeer, client: Client
+    served: ServedPeer, client: Client, concurrency: int
 ) -> None:
     await asyncio.gather(*(client.tasks.enqueue("grade") for _ in range(30)))
     running = most = 0
@@ -261,11 +262,12 @@ async def test_a_worker_with_a_backlog_claims_with_its_completions(
         running -= 1
         return b""
 
-    async with Worker(client, name="w", handler=handler, concurrency=3) as worker:
+    async with Worker(client, name="w", handler=handler, concurrency=concurrency) as worker:
         await eventually(lambda: worker.counters.completed == 30)
-    shared = [names for names in map(names_in, merged_of(served)) if "complete_tasks" in names]
-    assert sum("claim_tasks" in names for names in shared) >= 5
-    assert most == 3
+    assert most == concurrency
+    if concurrency == 1:  # with more, it depends on timing which completions find a claim waiting
+        commands = [names_in(each) for each in merged_of(served)]
+        assert commands.count(["complete_tasks", "claim_tasks"]) == 30
 
 
 async def test_a_worker_repeats_a_claim_with_an_unknown_outcome_by_its_id(
