@@ -16,7 +16,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvalidArgumentError
 
 FIRST_LEVEL = 1
-FEATURE_LEVEL = 16
+FEATURE_LEVEL = 17
 """The highest level that this version understands. What each one brings:
 
     2  locks
@@ -36,6 +36,7 @@ FEATURE_LEVEL = 16
        rosters and deleted classrooms, rights that follow the classroom of each record
    15  calls of one moment in one command, outcomes that end when their client has them
    16  apps for all classrooms, the role of doors, batches of metrics that are named by an event
+   17  records of lessons, seats, and teachers who sign in
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -82,6 +83,8 @@ MERGING_LEVEL: Final = 15
 
 DOORS_LEVEL: Final = 16
 """Apps may serve all classrooms, doors are a role, and batches may have an `event_id`."""
+TERM_LEVEL: Final = 17
+"""Lessons leave records, classrooms have seats, and doors sign teachers in."""
 
 # A command gets the next level when it is first implemented. Below that level, apply must answer as
 # older versions did: UNIMPLEMENTED if the contract had the command at level 1 already.
