@@ -97,7 +97,7 @@ class TaskHandler:
         except Exception as error:
             raise TypeError(f"the handler's codec can't encode its result: {error}") from error
 
-    @property
+    @cached_property
     def is_async(self) -> bool:
         """Whether the handler runs on the loop; a plain function gets a thread of its own."""
         return inspect.iscoroutinefunction(self.function)

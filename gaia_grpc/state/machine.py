@@ -340,12 +340,12 @@ class StateMachine:
             client_id=command.client_id, credential=command.credential, school_id=command.school_id
         ).SerializeToString()
         results: list[bytes] = []
-        size_bytes = 0
+        size_bytes, prefix = 0, f"{merged.receipt.series}."
         columns = merged.bodies, merged.request_ids, merged.digests, merged.numbers
         for body, request_id, digest, number in zip(*columns, strict=True):
             call, name = _decode(index, body + origin)
             if request_id or number:
-                call.request_id = f"{merged.receipt.series}.{number}" if number else request_id
+                call.request_id = f"{prefix}{number}" if number else request_id
                 call.request_digest = digest
             results.append(self._run(name, call, series if number else None, number))
             size_bytes += len(results[-1])
@@ -369,12 +369,12 @@ class StateMachine:
         handler = self._commands.get(name)
         replay = self._replays.get(name)
         try:
-            if command.request_id:
+            if request_id := command.request_id:
                 repeated = self._requests.find(command, replay)
                 if repeated is not None:
                     return repeated
                 if series is not None and number < series.below:
-                    raise _ended(command.request_id)
+                    raise _ended(request_id)
             self._context.school_id = self._schools.check(command.school_id, name)
             if handler is None:
                 raise unimplemented(name)
@@ -393,7 +393,7 @@ class StateMachine:
             result = command_pb2.CommandResult(refusal=error.refusal)
             transient = error.transient
         encoded = result.SerializeToString(deterministic=True)
-        if command.request_id and not transient:
+        if request_id and not transient:
             outcome = replay.to_stored(result) if replay else encoded
             if series is None:
                 self._requests.keep(command, outcome)
@@ -414,5 +414,6 @@ def _decode(index: int, data: bytes) -> tuple[command_pb2.Command, str]:
     except DecodeError as error:
         raise InvariantError(f"entry {index} holds no command") from error
     name = command.WhichOneof("body")
-    invariant(name is not None, f"entry {index} holds no command that this version knows")
-    return command, str(name)
+    if name is None:
+        raise InvariantError(f"entry {index} holds no command that this version knows")
+    return command, name

@@ -39,8 +39,8 @@ SHARE_S = 0.020
 PATIENT_LOOK_S = 3.0
 """Such a call looks for silence later. A look costs the peers as much as several batches, so the
 looks of a thousand devices would turn a short delay into a lasting overload."""
-MOST_CALLS = 32
-"""Calls in a message. The peer works on one while this client prepares the next."""
+MOST_CALLS = 64
+"""Calls in a message: as many as a peer merges into one command."""
 MOST_BYTES = 256 << 10
 WATCH_PAUSE_S = 0.025
 """Least time between two looks at all calls, of which thousands may fall due in a row."""

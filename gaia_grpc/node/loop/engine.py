@@ -112,6 +112,8 @@ class Engine(Turns):
         self._reads = ReadQueue(peer_uuid, boot, config.max_pending_reads)
         self._gathering_reads = Gathering(self._reads.has_round_under_way, self.wake)
         self._after_write: deque[tuple[int, tuple[Envelope, ...], SnapshotMeta | None]] = deque()
+        self._may_apply = False
+        """Whether the next turn applies entries even while a write is under way."""
 
     # --- life ---
 
@@ -271,6 +273,7 @@ class Engine(Turns):
     def _turn(self) -> None:
         self.stats.turns += 1
         self._drain_inbox()
+        may_apply, self._may_apply = self._may_apply or self._tick_due, False
         if self._tick_due:
             self._tick_due = False
             self.core.tick()
@@ -282,7 +285,11 @@ class Engine(Turns):
         self._admit()
         if self.core.has_effects:
             self._carry_out(self.core.take_effects())
-        more = self.applier.run()
+        # A follower answers before it applies: applying keeps the thread of its log waiting. It
+        # applies after each answer and at each tick, so a slow disk delays nothing for long.
+        is_writing = bool(self._after_write) and self.core.role is RoleName.FOLLOWER
+        more = (may_apply or not is_writing) and self.applier.run()
+        self._may_apply = more
         self._outbox.send_urgent(self.applier.urgent_index)
         if self.time.start_if_ready():
             self._events.on_role_change(self._role_now())
@@ -399,6 +406,7 @@ class Engine(Turns):
         try:
             self.disk.persisted(write_number)
             self.core.persisted(write_number)
+            self._may_apply = True
             while self._after_write and self._after_write[0][0] <= write_number:
                 _, messages, install = self._after_write.popleft()
                 for envelope in messages:

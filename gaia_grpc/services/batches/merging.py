@@ -22,8 +22,8 @@ from gaia_grpc.services.methods import Steps
 from gaia_grpc.services.port.calls import Calls
 from gaia_grpc.services.port.deadlines import Context, log_timeout_s
 
-MOST_CALLS = 32
-"""Applying them takes about 1 ms, in which the loop does nothing else."""
+MOST_CALLS = 64
+"""Applying them takes about 2 ms, in which the loop does nothing else."""
 LARGE_BYTES = 16 << 10
 """A larger request goes alone: the call itself is a small part of its cost."""
 

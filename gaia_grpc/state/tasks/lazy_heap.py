@@ -40,10 +40,13 @@ class LazyHeap:
         heapq.heappush(self._keys if self._seen is None else self._moved, key)
         self.live += 1
 
-    def leave(self, is_live: Callable[[int], bool]) -> None:
+    def leave(self, is_live: Callable[[int], bool], key: int | None = None) -> None:
         """Removes a member. `is_live` must already return False for its key."""
         self.live -= 1
         keys = self._keys
+        if self._seen is None and len(keys) == self.live + 1 and keys[0] == key:
+            heapq.heappop(keys)  # the usual case: the first leaves, and no key is stale
+            return
         for _ in range(TOPS_PER_LEAVE):
             if not keys or is_live(keys[0]):
                 break

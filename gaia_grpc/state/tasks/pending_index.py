@@ -58,9 +58,10 @@ class PendingIndex:
         self._since[second] -= 1
         if not self._since[second]:
             del self._since[second]
+        key, is_live = order_key(task), self._is_live
         for place in _places(task):
             heap = self._heaps[place]
-            heap.leave(self._is_live)
+            heap.leave(is_live, key)
             if heap.live == 0:
                 del self._heaps[place]
 

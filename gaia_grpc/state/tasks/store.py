@@ -186,7 +186,8 @@ class TaskStore:
 
     def make_pending(self, task: Task) -> None:
         """Adds the task to the index, at the place of its age."""
-        self._move(task, PENDING)
+        if task.state != PENDING:  # a new task is so already
+            self._move(task, PENDING)
         task.available_ms = self._context.now_ms
         if task.epoch < 0:
             task.epoch = self.age.epoch()
