@@ -16,6 +16,7 @@ from gaia.metrics.v1.metrics_pb2_grpc import MetricsServiceStub
 from gaia.session.v1.session_pb2_grpc import SessionServiceStub
 from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
+from gaia_grpc.client.calls.groups import CallGroups
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.common.credentials import Credentials
 
@@ -66,6 +67,7 @@ class Peer:
         self.sessions: SessionServiceAsyncStub = SessionServiceStub(calls)
         self.tasks: TaskServiceAsyncStub = TaskServiceStub(calls)
         self.batches: BatchServiceAsyncStub = BatchServiceStub(calls)
+        self.groups = CallGroups(BatchServiceStub(calls))
         self._calls = calls
 
     def signed(self, metadata: tuple[tuple[str, str], ...]) -> tuple[tuple[str, str], ...]:

@@ -66,12 +66,12 @@ MAX_ABANDONED = 32
 class ClaimCall:
     """One call for tasks. It is repeated unchanged, so a lost answer does not lose its tasks."""
 
+    request_id: str
+    """Empty until an attempt had an unknown outcome."""
     session: session_pb2.Session
     max_tasks: int
     task_types: tuple[str, ...]
-    wait_s: float
-    request_id: str = ""
-    """Empty until an attempt had an unknown outcome."""
+    wait_s: float = CLAIM_WAIT_S
 
 
 class Worker:
@@ -369,7 +369,7 @@ class Worker:
             call = self._open_claim
             if call is None or call.session is not session:
                 wait_s = 0.0 if self._has_backlog else self._claim_wait
-                call = ClaimCall(session, free, self._wanted_types(), wait_s)
+                call = ClaimCall("", session, free, self._wanted_types(), wait_s)
             failures = await self._claim(call, failures)
             if failures:
                 await asyncio.sleep(backoff_s(failures, self._draw))

@@ -1,5 +1,6 @@
 """Parts of calls: their arguments, their way and their responses.
 
+groups.py       names of version 0.2.0
 pages.py        one list over many RPCs
 _answers.py     right and wrong answers among the metrics that an app records
 _arguments.py   durations, and errors that name an argument of a wrong type

@@ -9,10 +9,10 @@ from functools import partial
 from typing import Any
 
 from gaia.metrics.v1 import metrics_pb2
-from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 from google.protobuf.message import Message
 
+from gaia_grpc.client.calls import groups
 from gaia_grpc.client.calls._series import Series
 from gaia_grpc.client.calls._stream import CallStream, Metadata, StreamedCall
 from gaia_grpc.client.channels import PeerSet
@@ -28,16 +28,8 @@ MOST_SERIES = 1_000
 TRACING = "opentelemetry.instrumentation.grpc"
 """This module gives each gRPC call a span, so a program that has it wants calls of their own."""
 
-_TASKS = "/gaia.task.v1.TaskService/"
 METHODS: Mapping[type[Message], tuple[str, type[Message]]] = {
-    task_pb2.EnqueueTaskRequest: (f"{_TASKS}EnqueueTask", task_pb2.EnqueueTaskResponse),
-    task_pb2.ClaimTasksRequest: (f"{_TASKS}ClaimTasks", task_pb2.ClaimTasksResponse),
-    task_pb2.CompleteTaskRequest: (f"{_TASKS}CompleteTask", task_pb2.CompleteTaskResponse),
-    task_pb2.ExtendClaimRequest: (f"{_TASKS}ExtendClaim", task_pb2.ExtendClaimResponse),
-    task_pb2.FailTaskRequest: (f"{_TASKS}FailTask", task_pb2.FailTaskResponse),
-    session_pb2.HeartbeatRequest: (
-        "/gaia.session.v1.SessionService/Heartbeat", session_pb2.HeartbeatResponse
-    ),
+    **groups.METHODS,
     metrics_pb2.PublishMetricsRequest: (
         "/gaia.metrics.v1.MetricsService/PublishMetrics", metrics_pb2.PublishMetricsResponse
     ),

@@ -2,6 +2,8 @@
 
 They share all that does not depend on the request: a task, a timer, the look at their token, and
 the way to the log. Each keeps its own request_id, digest and outcome, so it may be repeated alone.
+Metrics have a queue that makes their commands, so their calls share only the rest.
+
 A call that is unusual in any way is handed back before it has had an effect. It goes alone then,
 and gets the error, the audit record and the counts that it would get anyway.
 """
@@ -9,7 +11,7 @@ and gets the error, the audit record and the counts that it would get anyway.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from typing import Any, NamedTuple, Protocol
 
 from gaia.batch.v1 import batch_pb2
@@ -33,6 +35,13 @@ class Mergeable(NamedTuple):
 
     parse: Callable[[bytes], Any]
     steps: Steps
+
+
+class Shared(NamedTuple):
+    """An RPC whose handler takes several calls; see the option `together` of a declaration."""
+
+    parse: Callable[[bytes], Any]
+    handler: Callable[[Sequence[Any], Context], AsyncIterator[tuple[int, Any]]]
 
 
 class StreamedCall(NamedTuple):
@@ -69,14 +78,23 @@ class _Ready(NamedTuple):
 class Merger:
     """Merges calls for all streams of a peer."""
 
-    def __init__(self, ingress: Ingress, calls: Calls, methods: Mapping[str, Mergeable]) -> None:
+    def __init__(
+        self, ingress: Ingress, calls: Calls, methods: Mapping[str, Mergeable | Shared]
+    ) -> None:
         self._ingress = ingress
         self._calls = calls
-        self._methods = methods
+        self._methods = {
+            path: each for path, each in methods.items() if isinstance(each, Mergeable)
+        }
+        self._shared = {path: each for path, each in methods.items() if isinstance(each, Shared)}
 
-    def takes(self, call: StreamedCall) -> bool:
-        """Returns whether the call may be merged, as far as its method and size tell."""
-        return call.method in self._methods and len(call.request) <= LARGE_BYTES
+    def kind_of(self, call: StreamedCall) -> tuple[str, int] | None:
+        """Returns what calls must have in common to go together; None if this one goes alone."""
+        if len(call.request) > LARGE_BYTES:
+            return None
+        if call.method in self._methods:
+            return "", call.timeout_ms
+        return (call.method, call.timeout_ms) if call.method in self._shared else None
 
     async def perform(
         self,
@@ -85,7 +103,10 @@ class Merger:
         context: Context,
         answers: Answers,
     ) -> None:
-        """Answers each call, or hands it back."""
+        """Answers each call, or hands it back. All are of one kind."""
+        if calls[0].method in self._shared:
+            await self._share(calls, context, answers)
+            return
         started_s = time.monotonic()
         series = "" if receipt is None else receipt.series
         waiting: list[_Ready] = []
@@ -120,6 +141,28 @@ class Merger:
                     except Exception as error:
                         await self._fail(ready, error, context, started_s, answers)
                 del waiting[: len(merged.results)]
+
+    async def _share(
+        self, calls: Sequence[StreamedCall], context: Context, answers: Answers
+    ) -> None:
+        started_s, method = time.monotonic(), calls[0].method
+        parse, handler = self._shared[method]
+        try:
+            requests = [parse(call.request) for call in calls]
+            await self._calls.admit_together([method] * len(calls), context)
+        except Exception:
+            for call in calls:
+                answers.go_alone(call, context)
+            return
+        with self._calls.running_together(len(calls)):
+            async for place, outcome in handler(requests, context):
+                call_id, request = calls[place].call_id, requests[place]
+                if isinstance(outcome, Exception):
+                    error = await self._calls.failure(method, context, outcome, started_s, request)
+                    answers.answer(call_id, failed(error.wire))
+                else:
+                    self._calls.succeeded(method, request, context, outcome, started_s)
+                    answers.answer(call_id, outcome.SerializeToString())
 
     def _prepare(self, call: StreamedCall, series: str) -> _Ready | None:
         """Returns None if the call must go alone."""

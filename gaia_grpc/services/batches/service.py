@@ -10,7 +10,7 @@ from gaia.batch.v1 import batch_pb2
 
 from gaia_grpc.errors import FieldViolation, OutcomeUnknownError, UnimplementedError
 from gaia_grpc.services.access.rights import APP, WORKER
-from gaia_grpc.services.batches.merging import Mergeable, Merger
+from gaia_grpc.services.batches.merging import Mergeable, Merger, Shared
 from gaia_grpc.services.batches.single import CallContext, failed, perform
 from gaia_grpc.services.batches.stream import CallStream, Parts
 from gaia_grpc.services.ingress import Ingress
@@ -84,7 +84,7 @@ class BatchService(Service):
         ingress: Ingress,
         calls: Calls,
         handlers: Mapping[str, UnaryCall],
-        mergeable: Mapping[str, Mergeable],
+        mergeable: Mapping[str, Mergeable | Shared],
         hurry: Callable[[], None],
     ) -> None:
         """`handlers` has the calls that may be in a batch: none waits, unless a claim asks to."""

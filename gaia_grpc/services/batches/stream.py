@@ -112,18 +112,21 @@ class CallStream:
                 await self._has_room.wait()
 
     def _start_calls(self, message: batch_pb2.StreamCallsRequest) -> None:
-        """Merges neighbours that have the same timeout, and so keeps the order."""
+        """Merges neighbours of one kind, and so keeps the order."""
         merger = self._parts.merger
         groups: list[list[StreamedCall]] = []
+        last_kind = None
         columns = message.call_ids, message.methods, message.requests, message.timeouts_ms
         for call in map(StreamedCall, *columns, message.numbers):
             self._owed += 1
-            if not merger.takes(call):
+            kind = merger.kind_of(call)
+            if kind is None:
                 self.go_alone(call, CallContext(self._context, call.timeout_ms))
-            elif groups and len(last := groups[-1]) < MOST_CALLS and _fits(call, last):
-                last.append(call)
+            elif kind == last_kind and len(groups[-1]) < MOST_CALLS:
+                groups[-1].append(call)
             else:
                 groups.append([call])
+                last_kind = kind
         receipt = message.receipt if message.receipt.series else None
         for group in groups:
             context = CallContext(self._context, group[0].timeout_ms)
@@ -144,7 +147,3 @@ class CallStream:
     async def _perform_alone(self, call: StreamedCall, context: Context) -> None:
         result = await perform(self._parts.handlers, call.method, call.request, context)
         self.answer(call.call_id, result)
-
-
-def _fits(call: StreamedCall, group: list[StreamedCall]) -> bool:
-    return call.timeout_ms == group[0].timeout_ms

@@ -81,6 +81,8 @@ class Submission:
 
     async def wait(self) -> Published:
         """Returns the results; raises if the outcome is unknown or nothing was stored."""
+        if self.future.done():
+            return self.future.result()
         try:
             async with asyncio.timeout(max(self.deadline_s - time.monotonic(), 0.001)):
                 return await self.future
@@ -187,10 +189,8 @@ class Publisher:
         self._share_until_s = 0.0
         self._sharing: asyncio.TimerHandle | None = None
 
-    async def publish(
-        self, request: metrics_pb2.PublishMetricsRequest, timeout_s: float
-    ) -> Published:
-        """Returns once all batches are committed; raises `OverloadedError` at once without room.
+    def publish(self, request: metrics_pb2.PublishMetricsRequest, timeout_s: float) -> Submission:
+        """Queues the batches of a call; raises `OverloadedError` if there is no room.
 
         Batches are idempotent, so a retry is safe.
         """
@@ -198,7 +198,7 @@ class Publisher:
         metrics = sum([len(batch.metrics) for batch in request.batches])
         hold = self.gate.admit(sender_of(request.batches[0]), metrics, request.ByteSize())
         may_wait = request.may_wait and timeout_s > 10 * SHARE_S
-        return await self.submit(request.batches, hold, deadline_s, may_wait=may_wait).wait()
+        return self.submit(request.batches, hold, deadline_s, may_wait=may_wait)
 
     def submit(
         self,

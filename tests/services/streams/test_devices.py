@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import time
+from collections import Counter
 from collections.abc import AsyncIterator
 from typing import Any
 
+import grpc
 import pytest
+from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import Client
 from gaia_grpc.client.buffer import MetricsBuffer
@@ -14,7 +17,7 @@ from gaia_grpc.client.calls import _stream
 from gaia_grpc.services.metrics import publishing
 from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import ServedPeer, eventually, serve_peer
-from tests.support.streamed_calls import streaming
+from tests.support.streamed_calls import exchange, raw_stream, streaming
 
 LONG_S = 10 * PATIENCE_S
 
@@ -128,3 +131,27 @@ async def test_nothing_urgent_waits_behind_a_call_that_may_wait(
         await eventually(lambda: sum(map(len, rounds(served))) == 1 + behind + (by != "flush"))
         calls = served.port.calls.ended["/gaia.metrics.v1.MetricsService/PublishMetrics"]
         assert calls.by_code.keys() <= {"OK"}, "no call had to run out of time"
+
+
+async def test_calls_of_one_message_share_a_command_and_fail_alone(served: ServedPeer) -> None:
+    def call(student_id: str, value: float = 1.0) -> metrics_pb2.PublishMetricsRequest:
+        batch = metrics_pb2.MetricBatch(
+            source_id=f"of-{student_id}",
+            source_epoch=1,
+            sequence=1,
+            student_id=student_id,
+            app_name="math",
+            metrics=[metrics_pb2.Metric(metric_type="keypress", value=value)],
+        )
+        return metrics_pb2.PublishMetricsRequest(batches=[batch])
+
+    stream = await raw_stream(served)
+    answers = await exchange(stream, call("ana"), call(""), call("ana", 2.0), call("ben"))
+    codes = ["OK", "INVALID_ARGUMENT", "ALREADY_EXISTS", "OK"]
+    assert [each.code for each in answers] == [grpc.StatusCode[name].value[0] for name in codes]
+    [result] = metrics_pb2.PublishMetricsResponse.FromString(answers[3].response).results
+    assert (result.source_id, result.accepted_count) == ("of-ben", 1)
+    assert rounds(served) == [["ana", "ana", "ben"]]
+    counts = served.port.calls.ended["/gaia.metrics.v1.MetricsService/PublishMetrics"]
+    assert counts.by_code == Counter(codes)
+    stream.cancel()
