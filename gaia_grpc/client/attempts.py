@@ -195,7 +195,7 @@ class Attempt:
             await self.claim.verify()
         if self.claim.lost.is_set():
             return
-        work = asyncio.ensure_future(self._run_handler(self._handler))
+        work = asyncio.create_task(self._run_handler(self._handler))
         self._work = self.claim.victim = work
         self._counters.busy += 1
         try:
@@ -210,12 +210,14 @@ class Attempt:
         if self.claim.lost.is_set():
             work.add_done_callback(discard_outcome)
             return
-        report = asyncio.ensure_future(self._report_end(work))
-        self.claim.victim = report
+        self.claim.victim = asyncio.current_task()
         try:
-            await asyncio.wait({report})
+            await self._report_end(work)
+        except asyncio.CancelledError:
+            if not self.claim.lost.is_set():
+                raise
         finally:
-            await cancel({report})
+            self.claim.victim = None
 
     async def _supervise(self, work: asyncio.Future[Any], handler: TaskHandler) -> None:
         """Keeps the claim until the handler or the claim ends; fails a run that takes too long."""
@@ -445,8 +447,25 @@ def discard_outcome(future: asyncio.Future[Any]) -> None:
 
 async def any_ends(futures: set[asyncio.Future[Any]], timeout_s: float | None) -> bool:
     """Waits for the first of the futures; returns whether one ended in time."""
-    done, _ = await asyncio.wait(futures, timeout=timeout_s, return_when=asyncio.FIRST_COMPLETED)
-    return bool(done)
+    # Every task passes here, and `asyncio.wait` costs twice as much.
+    loop = asyncio.get_running_loop()
+    woken: asyncio.Future[None] = loop.create_future()
+
+    def wake(_: object = None) -> None:
+        if not woken.done():
+            woken.set_result(None)
+
+    timer = None if timeout_s is None else loop.call_later(timeout_s, wake)
+    for future in futures:
+        future.add_done_callback(wake)
+    try:
+        await woken
+    finally:
+        if timer is not None:
+            timer.cancel()
+        for future in futures:
+            future.remove_done_callback(wake)
+    return any(future.done() for future in futures)
 
 
 async def cancel(tasks: Iterable[asyncio.Future[Any] | None]) -> None:
