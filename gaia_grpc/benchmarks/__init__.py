@@ -12,7 +12,7 @@ coordination.py     registering a session; applying an entry on every peer
 stream.py           metrics in large calls, aggregates, and a teacher's live view
 ingest.py           metrics in small calls, in streams and through the SDK
 devices.py          metrics from devices with a connection each
-windows.py          metrics of up to 100,000 students; memory of a full school
+windows.py          metrics of up to 100,000 students; memory of a full school and of a term
 alerts.py           alerts: delay, deliveries, slow subscribers, detection
 mixed.py            tasks, metrics and alerts at the same time
 scenarios.py        five classes that send at a fixed rate

@@ -76,6 +76,7 @@ FRESH_CASES: Mapping[str, Case] = {
     "million": depth.million,
     "keys": windows.keys,
     "school": windows.school,
+    "term": windows.term,
     "devices": devices.devices,
     "browsers": browsers.browsers,
     "load": scenarios.load,
@@ -90,6 +91,7 @@ OTHERS = "peers"
 ONE_OTHER = "jetstream"
 ONLY_WHEN_NAMED = (
     "million",
+    "term",
     "devices",
     "browsers",
     "load",

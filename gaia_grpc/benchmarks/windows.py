@@ -1,4 +1,4 @@
-"""Cases about many students: the cost of a metric, and the memory of a full school."""
+"""Cases about many students: the cost of a metric, the memory of a full school and term."""
 
 from __future__ import annotations
 
@@ -7,8 +7,9 @@ import time
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure, resident_bytes
+from gaia_grpc.benchmarks.figures import Figure, quantile, resident_bytes
 from gaia_grpc.benchmarks.ingest import TYPES, Feed, measure
+from gaia_grpc.errors import invariant
 
 STUDENT_COUNTS = (10, 1_000, 100_000)
 KEYS_BATCH = 10
@@ -21,6 +22,12 @@ SCHOOL_RATE = 20
 SCHOOL_SECONDS = 300
 STEP_SECONDS = 15
 """Seconds of one student in one app that one batch holds: 100 metrics."""
+HOUR_MS = 3_600_000
+CLASS_SIZE, LESSONS_A_DAY, TERM_DAYS = 25, 6, 120
+LESSONS_A_BATCH = 16
+LESSON = (("correct", 31, 0), ("error", 9, 1_320_000), ("hint", 3, 2_640_000))
+"""Type, value and milliseconds after the start: a record as large as that of a real lesson."""
+READS = 5
 
 
 async def keys(bed: Bed) -> list[Figure]:
@@ -113,3 +120,81 @@ def _school_batch(
             for place in range(count)
         ],
     )
+
+
+async def term(bed: Bed) -> list[Figure]:
+    """Measures the records of a term's lessons: their memory, and the time to read one class."""
+    classes, days = (2, 3) if bed.quick else (SCHOOL_STUDENTS // CLASS_SIZE, TERM_DAYS)
+    await bed.client.cluster.update_settings({"lesson.silence": "30m", "lesson.retention": "121d"})
+    before = await _memory_without_log(bed)
+    now_ms = time.time_ns() // 1_000_000
+    starts_ms = [
+        now_ms - (day + 1) * 24 * HOUR_MS + 2 * lesson * HOUR_MS
+        for day in range(days)
+        for lesson in range(LESSONS_A_DAY)
+    ]
+    await _send_term(bed, 0, starts_ms)
+    alone_s = await _read_term(bed, len(starts_ms), totals_only=True)
+    for number in range(1, classes):
+        await _send_term(bed, number, starts_ms)
+    grown = await _memory_without_log(bed) - before
+    weeks_s = await _read_term(bed, len(starts_ms), totals_only=True)
+    whole_s = await _read_term(bed, len(starts_ms), totals_only=False)
+    how = (
+        f"3 peers, {classes} classes of {CLASS_SIZE} with ids of 36 characters, {LESSONS_A_DAY} "
+        f"lessons a day for {days} days, sent as late metrics and so without alerts"
+    )
+    rows = classes * CLASS_SIZE * len(starts_ms)
+    memory = f"{how}; growth of a peer, without the log entries that it keeps"
+    return [
+        Figure("memory of a term's lessons", grown / 2**20, "MB", memory, guide=60, samples=rows),
+        Figure("a class's term in totals", weeks_s * 1e3, "ms", how, guide=1_000, samples=READS),
+        Figure("a class's term with each student", whole_s * 1e3, "ms", how, samples=READS),
+        Figure(
+            "a class's term among all classes, compared with alone",
+            weeks_s / alone_s,
+            "times",
+            how,
+            samples=READS,
+        ),
+    ]
+
+
+async def _memory_without_log(bed: Bed) -> int:
+    return resident_bytes(bed.pids[0]) - await bed.kept_log_bytes(bed.cluster.node_ids[0])
+
+
+async def _send_term(bed: Bed, number: int, starts_ms: list[int]) -> None:
+    for place in range(0, len(starts_ms), LESSONS_A_BATCH):
+        metrics = [
+            metrics_pb2.Metric(metric_type=kind, value=value, event_time_ms=start_ms + after_ms)
+            for start_ms in starts_ms[place : place + LESSONS_A_BATCH]
+            for kind, value, after_ms in LESSON
+        ]
+        batches = [
+            metrics_pb2.MetricBatch(
+                source_id=f"term.{number}.{student}",
+                source_epoch=1,
+                sequence=place + 1,
+                sent_at_ms=time.time_ns() // 1_000_000,
+                classroom_id=f"term.{number}",
+                student_id=f"{number:018d}{student:018d}",
+                app_name="math",
+                metrics=metrics,
+            )
+            for student in range(CLASS_SIZE)
+        ]
+        request = metrics_pb2.PublishMetricsRequest(batches=batches)
+        await bed.client.call(lambda peer: peer.metrics.PublishMetrics, request)
+
+
+async def _read_term(bed: Bed, lessons: int, *, totals_only: bool) -> float:
+    """Returns the median seconds for all lessons of the first class."""
+    durations = []
+    for _ in range(READS):
+        begin_s = time.perf_counter()
+        found = [each async for each in bed.client.lessons.list("term.0", totals_only=totals_only)]
+        durations.append(time.perf_counter() - begin_s)
+        rows = sum(each.totals.students for each in found)
+        invariant(rows == lessons * CLASS_SIZE, f"the term has {rows} records")
+    return quantile(durations, 50)

@@ -23,6 +23,7 @@ COMMANDS = {
     "peers": ("peers", "Members of the cluster."),
     "locks": ("locks", "Locks and their holders."),
     "classrooms": ("schools.classrooms", "Teachers and students of a classroom."),
+    "lessons": ("schools.lessons", "What each student did in each lesson."),
     "schools": ("schools.commands", "Schools and their cells."),
     "access": ("access", "People and programs that may use a secure cluster."),
     "audit": ("audit", "Show the audit log: who read or changed what, oldest first."),
@@ -34,7 +35,17 @@ COMMANDS = {
     "bench": ("bench", "Measure speed and memory, and write a report."),
 }
 """The module of each command, and its line in the help, which repeats the command's own."""
-WITH_SCHOOL = ("status", "sessions", "tasks", "metrics", "alerts", "locks", "classrooms", "call")
+WITH_SCHOOL = (
+    "status",
+    "sessions",
+    "tasks",
+    "metrics",
+    "alerts",
+    "locks",
+    "classrooms",
+    "lessons",
+    "call",
+)
 
 
 def make_program(first_word: str | None = None) -> Any:

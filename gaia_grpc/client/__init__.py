@@ -43,7 +43,7 @@ from gaia_grpc.client.attempts import WorkerCounters
 from gaia_grpc.client.blocking import BlockingClient, connect_blocking
 from gaia_grpc.client.buffer import MetricsBuffer
 from gaia_grpc.client.cells.api import SchoolsApi
-from gaia_grpc.client.classrooms import ClassroomsApi
+from gaia_grpc.client.classrooms import ClassroomsApi, LessonsApi
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import BYTES, JSON, Codec
 from gaia_grpc.client.connection import Connection
@@ -97,6 +97,7 @@ __all__ = [
     "Fail",
     "HeldLock",
     "Job",
+    "LessonsApi",
     "LocksApi",
     "MathApp",
     "MetricsApi",

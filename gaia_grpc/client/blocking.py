@@ -29,7 +29,7 @@ from gaia_grpc.client.blocking_handles import (
 )
 from gaia_grpc.client.calls._arguments import Seconds
 from gaia_grpc.client.cells.api import SchoolsApi
-from gaia_grpc.client.classrooms import ClassroomsApi
+from gaia_grpc.client.classrooms import ClassroomsApi, LessonsApi
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.counters import MetricsCounters
@@ -166,6 +166,14 @@ class BlockingLocks(Facade[LocksApi]):
     list = listing(LocksApi.list)
 
 
+class BlockingLessons(Facade[LessonsApi]):
+    """See `LessonsApi`."""
+
+    list = listing(LessonsApi.list)
+    latest = blocking(LessonsApi.latest)
+    end = blocking(LessonsApi.end)
+
+
 class BlockingClassrooms(Facade[ClassroomsApi]):
     """See `ClassroomsApi`."""
 
@@ -261,6 +269,7 @@ class BlockingClient(Closing[Client]):
         self.alerts = BlockingAlerts(portal, inner.alerts)
         self.locks = BlockingLocks(portal, inner.locks)
         self.classrooms = BlockingClassrooms(portal, inner.classrooms)
+        self.lessons = BlockingLessons(portal, inner.lessons)
         self.schools = BlockingSchools(portal, inner.schools)
         self.cluster = BlockingCluster(portal, inner.cluster)
 

@@ -1,10 +1,11 @@
-"""ClassroomService: typed calls."""
+"""ClassroomService and LessonService: typed calls."""
 
 from __future__ import annotations
 
 from collections.abc import AsyncIterator, Sequence
 
 from gaia.classroom.v1 import classroom_pb2
+from gaia.lesson.v1 import lesson_pb2
 
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.calls.pages import pages
@@ -137,5 +138,66 @@ class ClassroomsApi:
         return await self._connection.call(
             lambda peer: peer.classrooms.DeleteStudentData,
             classroom_pb2.DeleteStudentDataRequest(student_id=student_id, request_id=request_id),
+            timeout=timeout,
+        )
+
+
+@checked_api
+class LessonsApi:
+    """Calls of LessonService: what each student did in each lesson."""
+
+    def __init__(self, connection: Connection) -> None:
+        self._connection = connection
+
+    def list(
+        self,
+        classroom_id: str = "",
+        *,
+        student_id: str = "",
+        start_ms: int = 0,
+        end_ms: int = 0,
+        totals_only: bool = False,
+        page_size: int = 1_000,
+        consistency: Consistency = LINEARIZABLE,
+    ) -> AsyncIterator[lesson_pb2.Lesson]:
+        """Yields the lessons of a classroom, of a student, or of both, newest first.
+
+        With `start_ms` or `end_ms` it yields those that overlap this time. `totals_only` leaves out
+        the students.
+        """
+        request = lesson_pb2.ListLessonsRequest(
+            classroom_id=classroom_id,
+            student_id=student_id,
+            start_ms=start_ms,
+            end_ms=end_ms,
+            totals_only=totals_only,
+            page_size=page_size,
+            consistency=consistency,
+        )
+        return pages(self._connection, lambda peer: peer.lessons.ListLessons, request, "lessons")
+
+    async def latest(
+        self,
+        classroom_id: str,
+        *,
+        consistency: Consistency = LINEARIZABLE,
+        timeout: Seconds | None = None,
+    ) -> lesson_pb2.ListLessonsResponse:
+        """Reads the running or last lesson of a classroom, if any, and the retention."""
+        return await self._connection.call(
+            lambda peer: peer.lessons.ListLessons,
+            lesson_pb2.ListLessonsRequest(
+                classroom_id=classroom_id, page_size=1, consistency=consistency
+            ),
+            timeout=timeout,
+        )
+
+    async def end(
+        self, classroom_id: str, *, request_id: str = "", timeout: Seconds | None = None
+    ) -> lesson_pb2.EndLessonResponse:
+        """Ends the running lesson of a classroom and closes its open alerts."""
+        return await self._connection.call(
+            lambda peer: peer.lessons.EndLesson,
+            lesson_pb2.EndLessonRequest(classroom_id=classroom_id, request_id=request_id),
             timeout=timeout,
         )

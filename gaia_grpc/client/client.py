@@ -15,7 +15,7 @@ from gaia_grpc.client.calls._arguments import (
     to_seconds,
 )
 from gaia_grpc.client.cells.api import SchoolsApi
-from gaia_grpc.client.classrooms import ClassroomsApi
+from gaia_grpc.client.classrooms import ClassroomsApi, LessonsApi
 from gaia_grpc.client.clock import Clock
 from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
 from gaia_grpc.client.locks import LocksApi
@@ -45,6 +45,7 @@ class Client:
         self.metrics = MetricsApi(connection, clock)
         self.alerts = AlertsApi(connection)
         self.classrooms = ClassroomsApi(connection)
+        self.lessons = LessonsApi(connection)
         self.schools = SchoolsApi(connection)
         self.cluster = ClusterApi(connection)
 

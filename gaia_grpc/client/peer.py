@@ -11,6 +11,7 @@ from gaia.alert.v1.alert_pb2_grpc import AlertServiceStub
 from gaia.batch.v1.batch_pb2_grpc import BatchServiceStub
 from gaia.classroom.v1.classroom_pb2_grpc import ClassroomServiceStub
 from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceStub
+from gaia.lesson.v1.lesson_pb2_grpc import LessonServiceStub
 from gaia.lock.v1.lock_pb2_grpc import LockServiceStub
 from gaia.metrics.v1.metrics_pb2_grpc import MetricsServiceStub
 from gaia.session.v1.session_pb2_grpc import SessionServiceStub
@@ -26,6 +27,7 @@ if TYPE_CHECKING:  # the asyncio views of the stubs exist only as types
     from gaia.batch.v1.batch_pb2_grpc import BatchServiceAsyncStub
     from gaia.classroom.v1.classroom_pb2_grpc import ClassroomServiceAsyncStub
     from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceAsyncStub
+    from gaia.lesson.v1.lesson_pb2_grpc import LessonServiceAsyncStub
     from gaia.lock.v1.lock_pb2_grpc import LockServiceAsyncStub
     from gaia.metrics.v1.metrics_pb2_grpc import MetricsServiceAsyncStub
     from gaia.school.v1.school_pb2_grpc import SchoolServiceAsyncStub
@@ -61,6 +63,7 @@ class Peer:
         self.access: AccessServiceAsyncStub = AccessServiceStub(calls)
         self.alerts: AlertServiceAsyncStub = AlertServiceStub(calls)
         self.classrooms: ClassroomServiceAsyncStub = ClassroomServiceStub(calls)
+        self.lessons: LessonServiceAsyncStub = LessonServiceStub(calls)
         self.cluster: ClusterServiceAsyncStub = ClusterServiceStub(calls)
         self.locks: LockServiceAsyncStub = LockServiceStub(calls)
         self.metrics: MetricsServiceAsyncStub = MetricsServiceStub(calls)

@@ -53,6 +53,8 @@ class Classroom:
         """`model` has the weights."""
         self._name = app_name
         self._model = AppModel(Settings(), model)
+        # As long as the peers keep a usual error rate (state/lessons/usual.py).
+        self._forget_after_ms = Settings().milliseconds("lesson.retention")
         self.rates = AppRates(Context())
 
     def walk(self, student: str, log: Log) -> Iterator[Look]:
@@ -67,6 +69,8 @@ class Classroom:
             touched = []
             while place < len(metrics) and metrics[place].at_ms <= at_ms:
                 each = metrics[place]
+                if place and each.at_ms - metrics[place - 1].at_ms >= self._forget_after_ms:
+                    window.level = None
                 cut_ms = at_ms - 2 * WINDOW_MS
                 window.add(each.metric_type, [each.at_ms], _value(each.value), cut_ms)
                 touched.append((each.metric_type, each.at_ms, each.at_ms))

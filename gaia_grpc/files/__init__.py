@@ -10,6 +10,7 @@
     times.py        reads times in the forms of people, programs and spreadsheets
     objects.py      reads lists of JSON objects
     xapi.py         what an xAPI statement means, in an export or in a request
+    spreadsheets.py writes CSV in which text stays text
     cells.py        reads the file with the addresses of all cells
     sorting.py      sorts more than fits into memory
 

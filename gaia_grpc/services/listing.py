@@ -30,6 +30,7 @@ RECORDS_PER_READ: Mapping[str, tuple[str, int]] = {
     # Computes quantiles.
     "list_aggregates": ("aggregates", 20),
     # Unpacks records and sums up metrics that are not packed yet.
+    "list_lessons": ("lessons", 20),
     "get_history": ("windows", 20),
     "list_detector_inputs": ("windows", 20),
 }

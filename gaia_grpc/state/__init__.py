@@ -17,6 +17,7 @@
     metrics/          batches of metrics, each counted once
     windows/          rolling windows of each student's live metrics
     history/          past windows, packed
+    lessons/          records of lessons, kept for a term
     detector/         finds struggling students and proposes a severity
     models/           coefficients of the detector's models
     alerts/           alerts: episodes.py decides their severity, notification.py who is told

@@ -56,7 +56,7 @@ class ClusterTable:
         if not body.cluster_id:
             raise refusal.invalid("cluster_id", "cluster_id is empty")
         level = max(body.feature_level, FIRST_LEVEL)
-        first = context.settings.raised(FIRST_LEVEL, level)
+        first = context.settings.raised(FIRST_LEVEL, level, is_new=True)
         context.settings = _change(first, body.settings, "settings", version=0, level=level)
         context.cluster_id = body.cluster_id
         context.feature_level = level

@@ -15,6 +15,7 @@ from gaia_grpc.state.cluster import ClusterTable
 from gaia_grpc.state.counts import CountTable
 from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.history.table import HistoryTable
+from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.locks.table import LockTable
 from gaia_grpc.state.metrics.table import MetricsTable
 from gaia_grpc.state.requests.pieces import PieceTable
@@ -54,18 +55,19 @@ def build_tables(context: Context, requests: RequestTable) -> Tables:
     classrooms = ClassroomTable(context, schools)
     alerts = AlertsTable(context, timelines, classrooms, rates)
     histories = Histories(context, timelines)
-    metrics = MetricsTable(context, timelines, alerts, histories, schools)
+    lessons = LessonTable(context, alerts, classrooms)
+    metrics = MetricsTable(context, timelines, alerts, histories, schools, lessons)
     history = HistoryTable(context, timelines, histories)
     locks = LockTable(context)
     access = AccessTable(context, sessions)
     student_data = StudentDataTable(
-        context, requests, metrics, histories, alerts, classrooms, access
+        context, requests, metrics, histories, alerts, classrooms, access, lessons
     )
     pieces = PieceTable()
     catching_up = CatchingUp(
         context,
         postponers=(access.postpone_ends, tasks.postpone_scheduled),
-        erasers=(metrics.evict_idle, alerts.retention.erase_expired),
+        erasers=(metrics.evict_idle, alerts.retention.erase_expired, lessons.erase_expired),
         end_lesson=alerts.end_lesson,
     )
     cluster = ClusterTable(context, rates, catching_up)
@@ -79,7 +81,8 @@ def build_tables(context: Context, requests: RequestTable) -> Tables:
             alerts,
             locks,
             classrooms,
-            ImportTable(metrics, histories, alerts, classrooms, access),
+            lessons,
+            ImportTable(metrics, histories, alerts, classrooms, access, lessons),
             student_data,
             pieces,
             access,

@@ -7,6 +7,7 @@ from gaia.access.v1 import access_pb2
 from gaia.alert.v1 import alert_pb2
 from gaia.classroom.v1 import classroom_pb2
 from gaia.cluster.v1 import cluster_pb2
+from gaia.lesson.v1 import lesson_pb2
 from gaia.lock.v1 import lock_pb2
 from gaia.metrics.v1 import metrics_pb2
 from gaia.school.v1 import school_pb2
@@ -37,6 +38,7 @@ def test_the_public_names_are_pinned() -> None:
         "Job",
         "LINEARIZABLE",
         "LOCAL",
+        "LessonsApi",
         "LocksApi",
         "MathApp",
         "MetricsApi",
@@ -73,6 +75,7 @@ def test_the_public_names_are_pinned() -> None:
         ("cluster", cluster_pb2.DESCRIPTOR),
         ("locks", lock_pb2.DESCRIPTOR),
         ("metrics", metrics_pb2.DESCRIPTOR),
+        ("lessons", lesson_pb2.DESCRIPTOR),
         ("schools", school_pb2.DESCRIPTOR),
         ("sessions", session_pb2.DESCRIPTOR),
         ("tasks", task_pb2.DESCRIPTOR),

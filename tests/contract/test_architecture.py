@@ -203,7 +203,7 @@ def sleeping_test(path: Path, tree: ast.Module) -> Iterator[tuple[int, str]]:
             yield call.lineno, f"{name}() in a test: wait for an event or advance the clock"
 
 
-MOST_IN_A_FOLDER = {"client": 42, "cli": 40, "state": 20}
+MOST_IN_A_FOLDER = {"client": 42, "cli": 40, "state": 21}
 """Files and folders side by side; 25 anywhere else."""
 
 

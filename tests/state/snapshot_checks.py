@@ -37,6 +37,8 @@ QUERIES: tuple[dict[str, Any], ...] = (
     {"alert_events": {"limit": 1_000, "filter": {"kind": 2}}},
     {"list_alerts": {"filter": {"teacher_id": "t1"}}},
     {"list_interventions": {"page_size": 1_000}},
+    *({"list_lessons": {"classroom_id": room}} for room in ("room-1", "room-2")),
+    {"list_lessons": {"student_id": "s1"}},
     {"list_locks": {"page_size": 1_000}},
     {"list_schools": {"page_size": 1_000}},
     {"list_classrooms": {"page_size": 1_000}},

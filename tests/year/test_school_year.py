@@ -74,7 +74,8 @@ class Year:
     """Runs the days, checks what must hold on each, and keeps the largest sizes of each month."""
 
     def __init__(self, root, monkeypatch):
-        settings = (("alert.retention", f"{PLAN.retention_days}d"),)
+        kept = f"{PLAN.retention_days}d"
+        settings = (("alert.retention", kept), ("lesson.retention", kept))
         self.peers = Peers(root, FIRST_MONDAY_MS, settings, monkeypatch)
         self.school = School(self.peers, Random(SEED))
         self.months = [Counter() for _ in range(PLAN.months)]

@@ -7,5 +7,6 @@ overview.py        `gaia status --all`
 demo.py            `gaia demo --cells`
 option.py          `--school`
 classrooms.py      `gaia classrooms`
+lessons.py         `gaia lessons`
 roster_import.py   `gaia classrooms import`
 """

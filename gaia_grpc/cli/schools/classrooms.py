@@ -194,7 +194,8 @@ def delete_classroom(
 ) -> None:
     """Delete a classroom with its roster, metrics, history, alerts and interventions.
 
-    Its apps keep their tokens, but lose the right to send for this classroom.
+    Its apps keep their tokens, but lose the right to send for this classroom. Records of its
+    lessons stay until their retention ends.
     """
     from gaia.classroom.v1 import classroom_pb2
 
@@ -226,7 +227,7 @@ def forget_student(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Delete all data of a student: metrics, history, alerts and roster entries.
+    """Delete all data of a student: metrics, history, alerts, lessons and roster entries.
 
     Older backups and other copies still hold the data. Exits with 1 if a peer's disk does, too.
     """
@@ -245,6 +246,7 @@ def forget_student(
             f"deleted {student}: {counted(answer.removed_windows, 'window')}, "
             f"{counted(answer.removed_history, 'record')} of history, "
             f"{counted(answer.removed_alerts, 'alert')}, "
+            f"{counted(answer.removed_lessons, 'lesson')}, "
             f"{counted(answer.removed_memberships, 'membership')}"
         )
     if not compact:

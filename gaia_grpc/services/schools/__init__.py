@@ -2,6 +2,7 @@
 
 service.py      SchoolService
 classrooms.py   ClassroomService
+lessons.py      LessonService
 directory.py    finds the cell of a school
 cell.py         one cell: its schools, and whether it answers
 """

@@ -14,7 +14,7 @@ measured there. One without a classroom is shown to its author, while the studen
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
 from typing import Final
@@ -86,6 +86,8 @@ class Interventions:
         self._pending: dict[str, dict[int, None]] = {}
         """By timeline: interventions whose window after is not over."""
         self._frozen = FrozenInOrder(self._records, _encode)
+        self.recorder: Callable[[alert_pb2.Intervention], None] = lambda visit: None
+        """Called with each new live intervention."""
         timers.register(TIMER, self._due)
         self.queries: Mapping[str, QueryHandler] = {"list_interventions": self.list_page}
         self.parts: Sequence[Part] = (records_section("intervention", self._frozen, self._load),)
@@ -131,6 +133,8 @@ class Interventions:
         self._drop()
         if record is not None and alert is not None:
             self._acknowledge(record, alert, body.teacher_id)
+        if not found.timeline_id:
+            self.recorder(found)
         return command_pb2.CommandResult(intervention=found)
 
     def _acknowledge(self, record: AlertRecord, alert: alert_pb2.Alert, teacher_id: str) -> None:

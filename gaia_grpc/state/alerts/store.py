@@ -35,6 +35,8 @@ SEVERITY_WORDS: Final[Mapping[int, str]] = {
 Change: TypeAlias = alert_pb2.AlertChange.ValueType
 Listener: TypeAlias = Callable[[AlertRecord, alert_pb2.Alert | None], None]
 """Called with a record and its alert after a change; None if the record was removed."""
+Recorder: TypeAlias = Callable[[int, alert_pb2.Alert, bool], None]
+"""Called with the number of a live alert of a student, the changed alert, and whether it is new."""
 
 
 class AlertStore:
@@ -56,6 +58,7 @@ class AlertStore:
         self.log = AlertLog()
         self.last_number = 0
         self.listener: Listener = _ignore
+        self.recorder: Recorder = lambda number, alert, is_new: None
         self._retained = 0
         self._frozen = Frozen(self.records, lambda _, record: encode_alert(record, self.log))
         self.read_settings()
@@ -142,6 +145,8 @@ class AlertStore:
         record.push_wait = push_wait if record.is_open else NO_PUSH
         record.body = self._append(record.number, alert, change, pushed)
         self.listener(record, alert)
+        if alert.student_id and not alert.timeline_id:
+            self.recorder(record.number, alert, change == alert_pb2.ALERT_CHANGE_OPENED)
 
     def hold_push(self, record: AlertRecord, alert: alert_pb2.Alert, push_wait: int) -> None:
         """Changes only the reason why its push waits, which no reader sees."""

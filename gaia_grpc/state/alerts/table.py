@@ -7,7 +7,7 @@ machine's timers (live) and from `advance_timeline` (replays).
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2
@@ -23,7 +23,7 @@ from gaia_grpc.state.alerts.notification import AlertNotifier
 from gaia_grpc.state.alerts.operational import OperationalAlerts
 from gaia_grpc.state.alerts.queries import AlertQueries
 from gaia_grpc.state.alerts.retention import AlertRetention
-from gaia_grpc.state.alerts.store import AlertStore
+from gaia_grpc.state.alerts.store import AlertStore, Recorder
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
 from gaia_grpc.state.base.context import PEER_LOST, CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import invalid
@@ -117,6 +117,12 @@ class AlertsTable:
         self._episodes.read_settings()
         self._episode_alerts.read_settings()
 
+    def record_with(
+        self, alerts: Recorder, visits: Callable[[alert_pb2.Intervention], None]
+    ) -> None:
+        """Reports live alerts of students and interventions to the records of lessons."""
+        self._store.recorder, self._interventions.recorder = alerts, visits
+
     # --- metrics and time
 
     def observe(
@@ -149,6 +155,15 @@ class AlertsTable:
         """
         self._episode_alerts.end_all(LIVE, self._store.clock_ms(LIVE))
         self._model.drop_all(LIVE)
+
+    def end_alerts(self, classroom_id: str, student_ids: Sequence[str]) -> None:
+        """Ends the live alerts of students in a classroom, because a teacher ended the lesson."""
+        for student_id in student_ids:
+            for episode in self._episode_alerts.episodes.of_student(LIVE, student_id):
+                record = self._store.get(episode.number) if episode.is_open else None
+                if record is not None and record.message().classroom_id == classroom_id:
+                    now_ms = self._store.clock_ms(LIVE)
+                    self._episode_alerts.end(episode, now_ms, note="the lesson has ended")
 
     # --- commands
 

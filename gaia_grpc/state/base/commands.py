@@ -151,6 +151,7 @@ LEVELS: Mapping[str, int] = MappingProxyType(
         **dict.fromkeys(LEVEL_13_COMMANDS, SCHOOLS_LEVEL),
         **dict.fromkeys(LEVEL_14_COMMANDS, 14),
         "merged_calls": MERGING_LEVEL,
+        "end_lesson": TERM_LEVEL,
     }
 )
 """Name of the command's body -> the level that the cluster must have."""

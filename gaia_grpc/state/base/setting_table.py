@@ -151,6 +151,15 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
      "How long the confidence must be there before CRITICAL is raised."),
     ("detector.unresolved_after", "duration", "4m", "0ms", "1d",
      "What has been HIGH for this long becomes CRITICAL."),
+    # --- lessons
+    ("lesson.retention", "duration", "120d", "0ms", "3650d",
+     "How long records of lessons and the students' usual error rates are kept; 0ms keeps none, and"
+     " is the value after an upgrade."),
+    ("lesson.silence", "duration", "10m", "1s", "4h",
+     "A lesson ends when no student of the classroom has worked for this long."),
+    ("lesson.max_records", "int", "2000000", "10", "100000000",
+     "Most records of lessons, about 60 bytes each: one for each student in a lesson, and 5 for the"
+     " lesson. The oldest lessons go first."),
     # --- locks
     ("lock.lease", "duration", "30s", "50ms", "1d",
      "Length of a lease where the caller names none."),
@@ -211,6 +220,9 @@ NEW_DEFAULTS: dict[int, dict[str, str]] = {
 """Defaults that a feature level changed. The command that raises the level sets the new value,
 unless somebody chose another one. The rows keep the first default: older logs depend on it."""
 
+AFTER_UPGRADE: dict[int, dict[str, str]] = {17: {"lesson.retention": "0ms"}}
+"""Values of a cluster that rises to a level, where the default would break an earlier promise."""
+
 SINCE_LEVELS: dict[str, int] = {
     "metrics.max_history_mib": 3,
     "metrics.type_retention": 3,
@@ -265,6 +277,9 @@ SINCE_LEVELS: dict[str, int] = {
     "alert.retention": 14,
     "clock.erase_after": 14,
     "clock.max_skip": 14,
+    "lesson.retention": 17,
+    "lesson.silence": 17,
+    "lesson.max_records": 17,
 }
 """The first feature level at which a cluster has a setting; level 1 for all others.
 

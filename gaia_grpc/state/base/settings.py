@@ -17,7 +17,13 @@ from typing import TypeAlias
 from gaia_grpc.common.durations import format_duration, parse_duration_ms
 from gaia_grpc.errors import FieldViolation, InvalidArgumentError
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
-from gaia_grpc.state.base.setting_table import NEW_DEFAULTS, ORDERED_PAIRS, ROWS, SINCE_LEVELS
+from gaia_grpc.state.base.setting_table import (
+    AFTER_UPGRADE,
+    NEW_DEFAULTS,
+    ORDERED_PAIRS,
+    ROWS,
+    SINCE_LEVELS,
+)
 from gaia_grpc.state.models import MODELS
 
 Value: TypeAlias = int | float | str
@@ -223,9 +229,13 @@ class Settings:
                 raise _violation(f"{field}[{position}].value", f"{low} must be less than {high}")
         return Settings(MappingProxyType(values), version)
 
-    def raised(self, old_level: int, new_level: int) -> Settings:
-        """Returns these settings after the feature level has risen: old defaults become new."""
-        changes = []
+    def raised(self, old_level: int, new_level: int, *, is_new: bool = False) -> Settings:
+        """Returns these settings after the feature level has risen: old defaults become new.
+
+        `is_new`: the cluster is founded at the new level.
+        """
+        passed = [each for each in sorted(AFTER_UPGRADE) if old_level < each <= new_level]
+        changes = [] if is_new else [pair for at in passed for pair in AFTER_UPGRADE[at].items()]
         for name in sorted({name for names in NEW_DEFAULTS.values() for name in names}):
             definition = BY_NAME[name]
             old, new = default_at(definition, old_level), default_at(definition, new_level)

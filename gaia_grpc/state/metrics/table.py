@@ -13,7 +13,6 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Final
 
 from gaia.command.v1 import command_pb2
@@ -33,12 +32,13 @@ from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.detector.features import WINDOW_MS as DETECTOR_WINDOW_MS
 from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.history.store import TimelineHistory
+from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.events import Events, event_key
 from gaia_grpc.state.metrics.queries import WindowQueries
 from gaia_grpc.state.metrics.sources import Admission, Sources, Verdict
 from gaia_grpc.state.schools.table import SchoolTable
 from gaia_grpc.state.windows.omissions import Mark, decode_marks
-from gaia_grpc.state.windows.packing import MAX_TIME_MS, decode_column
+from gaia_grpc.state.windows.packing import MAX_TIME_MS, DecodedColumn, decode_column
 from gaia_grpc.state.windows.student_window import RETAINED_WINDOWS, StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline, Timelines
 
@@ -54,15 +54,6 @@ _REASONS: Final = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class Column:
-    """One type's metrics: offsets in milliseconds, values in micro-units."""
-
-    metric_type: str
-    offsets_ms: array[int]
-    values: array[int]
-
-
 class MetricsTable:
     """Handles PublishMetrics."""
 
@@ -73,9 +64,11 @@ class MetricsTable:
         alerts: AlertsTable,
         history: Histories,
         schools: SchoolTable,
+        lessons: LessonTable,
     ) -> None:
         self._context = context
         self._schools = schools
+        self._lessons = lessons
         self._timelines = timelines
         self._alerts = alerts
         self._history = history
@@ -117,6 +110,7 @@ class MetricsTable:
             denied = None if judge is None else _judged(judge, batch)
             answer.results.append(denied or self._publish_batch(batch))
         self.evict_idle()
+        self._lessons.store.tidy()
         return command_pb2.CommandResult(publish=answer)
 
     def evict_idle(self) -> None:
@@ -124,10 +118,16 @@ class MetricsTable:
         now_ms = self._context.now_ms
         self.sources.evict_idle(self._context.work_ms)
         self.events.evict_old(self._context.work_ms)
-        self._timelines.evict_idle_windows(now_ms, self._history.pack_all)
+        self._timelines.evict_idle_windows(now_ms, self._keep_past)
         for timeline in self._timelines.evict_idle_timelines(now_ms):
             self._alerts.end_timeline(timeline)
             self._history.drop_timeline(timeline.timeline_id)
+
+    def _keep_past(self, window: StudentWindow) -> int:
+        """Keeps what outlasts a window; returns how many metrics were packed."""
+        if not window.timeline_id:
+            self._lessons.usual.keep(window)
+        return self._history.pack_all(window)
 
     def _publish_batch(self, batch: command_pb2.PackedBatch) -> metrics_pb2.BatchResult:
         result = _result_of(batch)
@@ -224,7 +224,7 @@ class MetricsTable:
         self,
         batch: command_pb2.PackedBatch,
         key: Key,
-        columns: list[Column],
+        columns: list[DecodedColumn],
         gaps: list[Mark],
     ) -> bool:
         """Whether the batch changes no more past windows than one command may."""
@@ -239,15 +239,14 @@ class MetricsTable:
         self,
         batch: command_pb2.PackedBatch,
         key: Key,
-        columns: list[Column],
+        columns: list[DecodedColumn],
         gaps: list[Mark],
     ) -> tuple[int, int, int]:
         """Stores the metrics. Returns how many are in the window, late, and in no window at all."""
         context = self._context
         timeline = self._timelines.open(batch.timeline_id, context.now_ms)
         base_ms = self._advance(timeline, batch.sent_at_ms)
-        moved_from = self._leave_classroom(timeline, key, batch.classroom_id)
-        window = self._timelines.place(timeline, key, batch.classroom_id, context.now_ms)
+        window, moved_from = self._place(timeline, key, batch.classroom_id)
         late_ms = timeline.clock_ms - self._window_ms
         cut_ms = timeline.clock_ms - self._retained_ms
         past = None
@@ -289,9 +288,21 @@ class MetricsTable:
         context.touch(topics.classroom_metrics(timeline.timeline_id, window.classroom_id))
         if moved_from != window.classroom_id:
             self._change_classroom(timeline, window, moved_from)
+        if not batch.timeline_id:
+            self._lessons.note_batch(
+                window.classroom_id, key[0], columns, None if late else touched
+            )
         if touched:
             self._alerts.observe(timeline, key, window, touched)
         return accepted, late, expired
+
+    def _place(self, timeline: Timeline, key: Key, named: str) -> tuple[StudentWindow, str]:
+        """Returns the window for a batch, and the classroom in which it was before."""
+        moved_from = self._leave_classroom(timeline, key, named)
+        window = self._timelines.place(timeline, key, named, self._context.now_ms)
+        if not window.version and timeline.live:
+            self._lessons.usual.give_back(window)
+        return window, moved_from
 
     def _leave_classroom(self, timeline: Timeline, key: Key, named: str) -> str:
         """Returns a window's classroom before a batch, and empties a window that is about to move.
@@ -303,7 +314,7 @@ class MetricsTable:
         if known is None:
             return named
         if named not in ("", known.classroom_id) and self._empties_windows:
-            self._history.pack_all(known)
+            self._keep_past(known)
             timeline.empty(known)
         return known.classroom_id
 
@@ -393,13 +404,13 @@ def _refuse(result: metrics_pb2.BatchResult, reason: str, message: str) -> metri
     return result
 
 
-def _decode(batch: command_pb2.PackedBatch) -> list[Column] | None:
+def _decode(batch: command_pb2.PackedBatch) -> list[DecodedColumn] | None:
     """The batch's columns; None if they are malformed.
 
     Ingress never packs such a batch. Apply checks all the same, because an exception here would
     stop every peer at this entry.
     """
-    columns: list[Column] = []
+    columns: list[DecodedColumn] = []
     total = 0
     for packed in batch.columns:
         if not packed.time_offsets_ms or len(packed.time_offsets_ms) % 8:
@@ -410,5 +421,6 @@ def _decode(batch: command_pb2.PackedBatch) -> list[Column] | None:
         if min(offsets_ms) < -MAX_TIME_MS or max(offsets_ms) > MAX_TIME_MS:
             return None
         total += len(offsets_ms)
-        columns.append(Column(packed.metric_type, offsets_ms, decode_column(packed.values_micro)))
+        values = decode_column(packed.values_micro)
+        columns.append(DecodedColumn(packed.metric_type, offsets_ms, values))
     return columns if total <= MAX_BATCH_METRICS else None

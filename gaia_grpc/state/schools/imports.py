@@ -1,7 +1,8 @@
 """ImportClassrooms and DeleteClassroom: change many rosters at once, and delete classrooms.
 
 A classroom takes along all records that carry its id, on every timeline. Rights follow that id, so
-the teachers of a later classroom with the same id would see whatever stayed.
+the teachers of a later classroom with the same id would see whatever stayed. Only the records of
+lessons stay, marked so that no teacher sees them.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base.context import CommandHandler, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.history.histories import Histories
+from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.table import MetricsTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 
@@ -30,12 +32,14 @@ class ImportTable:
         alerts: AlertsTable,
         classrooms: ClassroomTable,
         access: AccessTable,
+        lessons: LessonTable,
     ) -> None:
         self._metrics = metrics
         self._histories = histories
         self._alerts = alerts
         self._classrooms = classrooms
         self._access = access
+        self._lessons = lessons
         self.commands: Mapping[str, CommandHandler] = {
             "delete_classroom": self.delete,
             "import_classrooms": self.import_all,
@@ -61,5 +65,6 @@ class ImportTable:
             removed.windows = len(windows)
             removed.alerts, removed.interventions = self._alerts.forget_classrooms(deleted, windows)
             removed.history = self._histories.forget_classrooms(deleted)
+            self._lessons.retire_classrooms(deleted)
             removed.apps = self._access.forget_classrooms(deleted)
         return command_pb2.CommandResult(classroom_data=removed)

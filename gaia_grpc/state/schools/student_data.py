@@ -18,6 +18,7 @@ from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.history.histories import Histories
+from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.table import MetricsTable
 from gaia_grpc.state.requests.table import RequestTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
@@ -35,6 +36,7 @@ class StudentDataTable:
         alerts: AlertsTable,
         classrooms: ClassroomTable,
         access: AccessTable,
+        lessons: LessonTable,
     ) -> None:
         self._context = context
         self._requests = requests
@@ -42,6 +44,7 @@ class StudentDataTable:
         self._alerts = alerts
         self._classrooms = classrooms
         self._access = access
+        self._lessons = lessons
         self._histories = histories
         self.last_index = 0
         """Index of the last deletion; 0 if there was none."""
@@ -64,6 +67,7 @@ class StudentDataTable:
             removed_alert_events=events,
             removed_history=self._histories.forget_student(student_id),
             removed_memberships=self._classrooms.forget_student(student_id),
+            removed_lessons=self._lessons.forget_student(student_id),
             compact_through_index=self._context.index,
         )
         self._requests.forget_student(student_id)

@@ -55,6 +55,15 @@ class Packing:
     rejected: tuple[metrics_pb2.RejectedMetric, ...]
 
 
+@dataclass(frozen=True, slots=True)
+class DecodedColumn:
+    """One type's metrics: offsets in milliseconds, values in micro-units."""
+
+    metric_type: str
+    offsets_ms: array[int]
+    values: array[int]
+
+
 def pack_batch(
     batch: metrics_pb2.MetricBatch,
     *,

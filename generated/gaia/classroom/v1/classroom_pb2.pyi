@@ -586,6 +586,7 @@ class DeleteStudentDataResponse(_message.Message):
     REMOVED_HISTORY_FIELD_NUMBER: _builtins.int
     REMOVED_ALERT_EVENTS_FIELD_NUMBER: _builtins.int
     REMOVED_MEMBERSHIPS_FIELD_NUMBER: _builtins.int
+    REMOVED_LESSONS_FIELD_NUMBER: _builtins.int
     removed_windows: _builtins.int
     """Rolling windows removed, one for each timeline and app."""
     removed_alerts: _builtins.int
@@ -602,6 +603,8 @@ class DeleteStudentDataResponse(_message.Message):
     """Alert events that lost their content."""
     removed_memberships: _builtins.int
     """Classrooms that the student was a member of."""
+    removed_lessons: _builtins.int
+    """Lessons from whose records the student was removed."""
     def __init__(
         self,
         *,
@@ -613,10 +616,11 @@ class DeleteStudentDataResponse(_message.Message):
         removed_history: _builtins.int = ...,
         removed_alert_events: _builtins.int = ...,
         removed_memberships: _builtins.int = ...,
+        removed_lessons: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "compact_through_index", b"compact_through_index", "removed_alert_events", b"removed_alert_events", "removed_alerts", b"removed_alerts", "removed_history", b"removed_history", "removed_memberships", b"removed_memberships", "removed_windows", b"removed_windows", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "compact_through_index", b"compact_through_index", "removed_alert_events", b"removed_alert_events", "removed_alerts", b"removed_alerts", "removed_history", b"removed_history", "removed_lessons", b"removed_lessons", "removed_memberships", b"removed_memberships", "removed_windows", b"removed_windows", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

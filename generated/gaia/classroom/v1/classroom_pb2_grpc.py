@@ -119,7 +119,8 @@ class ClassroomServiceServicer(object):
         """DeleteClassroom removes a classroom with all records that have its id, on every timeline:
         windows, history, alerts and interventions. So a later classroom with the same id inherits
         nothing. Each alert gets the event ALERT_CHANGE_ERASED, and watches see an empty classroom. Apps
-        keep their tokens, but lose this classroom. It needs feature level 14.
+        keep their tokens, but lose this classroom. Records of its lessons stay for their retention,
+        and only operators see them. It needs feature level 14.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -151,8 +152,9 @@ class ClassroomServiceServicer(object):
 
     def DeleteStudentData(self, request, context):
         """DeleteStudentData removes one student from the state: windows, history and detector inputs on
-        every timeline, alerts, and the memberships in classrooms. Later batches create new data for
-        the student. A repeated batch from before the deletion is not counted again.
+        every timeline, alerts, records of lessons, and the memberships in classrooms. Later batches
+        create new data for the student. A repeated batch from before the deletion is not counted
+        again.
 
         Alert events of the student keep their sequence, but lose their content and are no longer sent.
         Each removed alert gets one new event, ALERT_CHANGE_ERASED, without the student's id, so that

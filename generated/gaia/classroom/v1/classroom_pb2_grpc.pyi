@@ -59,7 +59,8 @@ class ClassroomServiceStub:
     """DeleteClassroom removes a classroom with all records that have its id, on every timeline:
     windows, history, alerts and interventions. So a later classroom with the same id inherits
     nothing. Each alert gets the event ALERT_CHANGE_ERASED, and watches see an empty classroom. Apps
-    keep their tokens, but lose this classroom. It needs feature level 14.
+    keep their tokens, but lose this classroom. Records of its lessons stay for their retention,
+    and only operators see them. It needs feature level 14.
     """
     ImportClassrooms: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.ImportClassroomsRequest, _classroom_pb2.ImportClassroomsResponse]
     """ImportClassrooms creates, replaces and deletes many classrooms in one step: all or none. Others
@@ -73,8 +74,9 @@ class ClassroomServiceStub:
     """ListClassrooms reads classrooms in the order of their ids, a page at a time."""
     DeleteStudentData: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.DeleteStudentDataRequest, _classroom_pb2.DeleteStudentDataResponse]
     """DeleteStudentData removes one student from the state: windows, history and detector inputs on
-    every timeline, alerts, and the memberships in classrooms. Later batches create new data for
-    the student. A repeated batch from before the deletion is not counted again.
+    every timeline, alerts, records of lessons, and the memberships in classrooms. Later batches
+    create new data for the student. A repeated batch from before the deletion is not counted
+    again.
 
     Alert events of the student keep their sequence, but lose their content and are no longer sent.
     Each removed alert gets one new event, ALERT_CHANGE_ERASED, without the student's id, so that
@@ -123,7 +125,8 @@ class ClassroomServiceAsyncStub(ClassroomServiceStub):
     """DeleteClassroom removes a classroom with all records that have its id, on every timeline:
     windows, history, alerts and interventions. So a later classroom with the same id inherits
     nothing. Each alert gets the event ALERT_CHANGE_ERASED, and watches see an empty classroom. Apps
-    keep their tokens, but lose this classroom. It needs feature level 14.
+    keep their tokens, but lose this classroom. Records of its lessons stay for their retention,
+    and only operators see them. It needs feature level 14.
     """
     ImportClassrooms: _aio.UnaryUnaryMultiCallable[_classroom_pb2.ImportClassroomsRequest, _classroom_pb2.ImportClassroomsResponse]  # type: ignore[assignment]
     """ImportClassrooms creates, replaces and deletes many classrooms in one step: all or none. Others
@@ -137,8 +140,9 @@ class ClassroomServiceAsyncStub(ClassroomServiceStub):
     """ListClassrooms reads classrooms in the order of their ids, a page at a time."""
     DeleteStudentData: _aio.UnaryUnaryMultiCallable[_classroom_pb2.DeleteStudentDataRequest, _classroom_pb2.DeleteStudentDataResponse]  # type: ignore[assignment]
     """DeleteStudentData removes one student from the state: windows, history and detector inputs on
-    every timeline, alerts, and the memberships in classrooms. Later batches create new data for
-    the student. A repeated batch from before the deletion is not counted again.
+    every timeline, alerts, records of lessons, and the memberships in classrooms. Later batches
+    create new data for the student. A repeated batch from before the deletion is not counted
+    again.
 
     Alert events of the student keep their sequence, but lose their content and are no longer sent.
     Each removed alert gets one new event, ALERT_CHANGE_ERASED, without the student's id, so that
@@ -199,7 +203,8 @@ class ClassroomServiceServicer:
         """DeleteClassroom removes a classroom with all records that have its id, on every timeline:
         windows, history, alerts and interventions. So a later classroom with the same id inherits
         nothing. Each alert gets the event ALERT_CHANGE_ERASED, and watches see an empty classroom. Apps
-        keep their tokens, but lose this classroom. It needs feature level 14.
+        keep their tokens, but lose this classroom. Records of its lessons stay for their retention,
+        and only operators see them. It needs feature level 14.
         """
 
     def ImportClassrooms(
@@ -233,8 +238,9 @@ class ClassroomServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_classroom_pb2.DeleteStudentDataResponse, _abc.Awaitable[_classroom_pb2.DeleteStudentDataResponse]]:
         """DeleteStudentData removes one student from the state: windows, history and detector inputs on
-        every timeline, alerts, and the memberships in classrooms. Later batches create new data for
-        the student. A repeated batch from before the deletion is not counted again.
+        every timeline, alerts, records of lessons, and the memberships in classrooms. Later batches
+        create new data for the student. A repeated batch from before the deletion is not counted
+        again.
 
         Alert events of the student keep their sequence, but lose their content and are no longer sent.
         Each removed alert gets one new event, ALERT_CHANGE_ERASED, without the student's id, so that

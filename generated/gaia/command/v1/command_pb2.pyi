@@ -9,6 +9,7 @@ from gaia.alert.v1 import alert_pb2 as _alert_pb2
 from gaia.batch.v1 import batch_pb2 as _batch_pb2
 from gaia.classroom.v1 import classroom_pb2 as _classroom_pb2
 from gaia.cluster.v1 import cluster_pb2 as _cluster_pb2
+from gaia.lesson.v1 import lesson_pb2 as _lesson_pb2
 from gaia.lock.v1 import lock_pb2 as _lock_pb2
 from gaia.metrics.v1 import metrics_pb2 as _metrics_pb2
 from gaia.school.v1 import school_pb2 as _school_pb2
@@ -150,6 +151,7 @@ class Command(_message.Message):
     REPORT_CERTIFICATE_FIELD_NUMBER: _builtins.int
     PUT_SCHOOL_FIELD_NUMBER: _builtins.int
     CLOSE_SCHOOL_FIELD_NUMBER: _builtins.int
+    END_LESSON_FIELD_NUMBER: _builtins.int
     elapsed_ms: _builtins.int
     """Log time in milliseconds, which all timers and windows use. It begins at the wall time at which
     the cluster was created. The leader's monotonic clock advances it, by at most 500 ms at once.
@@ -372,6 +374,10 @@ class Command(_message.Message):
     def close_school(self) -> Global___CloseSchool:
         """Ends that."""
 
+    @_builtins.property
+    def end_lesson(self) -> Global___EndLesson:
+        """Ends the running lesson of a classroom."""
+
     def __init__(
         self,
         *,
@@ -435,12 +441,13 @@ class Command(_message.Message):
         report_certificate: Global___ReportCertificate | None = ...,
         put_school: Global___PutSchool | None = ...,
         close_school: Global___CloseSchool | None = ...,
+        end_lesson: Global___EndLesson | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "merged_calls", b"merged_calls", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "snooze_alert", b"snooze_alert", "update_settings", b"update_settings"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "merged_calls", b"merged_calls", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "snooze_alert", b"snooze_alert", "update_settings", b"update_settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "credential", b"credential", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "merged_calls", b"merged_calls", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "snooze_alert", b"snooze_alert", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "credential", b"credential", "delete_classroom", b"delete_classroom", "delete_principal", b"delete_principal", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "merged_calls", b"merged_calls", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_classroom", b"put_classroom", "put_principal", b"put_principal", "put_school", b"put_school", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "snooze_alert", b"snooze_alert", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "put_school", "close_school"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "put_school", "close_school", "end_lesson"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -1926,6 +1933,28 @@ class ChangeClassroom(_message.Message):
 Global___ChangeClassroom: _TypeAlias = ChangeClassroom  # noqa: Y015
 
 @_typing.final
+class EndLesson(_message.Message):
+    """EndLesson ends the running lesson of a classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___EndLesson: _TypeAlias = EndLesson  # noqa: Y015
+
+@_typing.final
 class DeleteClassroom(_message.Message):
     """DeleteClassroom removes a classroom with its records."""
 
@@ -2197,6 +2226,7 @@ class CommandResult(_message.Message):
     SCHOOL_FIELD_NUMBER: _builtins.int
     CLASSROOM_DATA_FIELD_NUMBER: _builtins.int
     MERGED_FIELD_NUMBER: _builtins.int
+    LESSON_END_FIELD_NUMBER: _builtins.int
     REPEATED_FROM_INDEX_FIELD_NUMBER: _builtins.int
     repeated_from_index: _builtins.int
     """Index of an earlier command with the same request_id, whose outcome this is; 0 if there is
@@ -2290,6 +2320,10 @@ class CommandResult(_message.Message):
     def merged(self) -> Global___MergedResults:
         """Results of merged calls."""
 
+    @_builtins.property
+    def lesson_end(self) -> _lesson_pb2.EndLessonResponse:
+        """Whether a lesson was ended."""
+
     def __init__(
         self,
         *,
@@ -2315,13 +2349,14 @@ class CommandResult(_message.Message):
         school: _school_pb2.School | None = ...,
         classroom_data: _classroom_pb2.ClassroomData | None = ...,
         merged: Global___MergedResults | None = ...,
+        lesson_end: _lesson_pb2.EndLessonResponse | None = ...,
         repeated_from_index: _builtins.int = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lesson_end", b"lesson_end", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "bundle", b"bundle", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "heartbeats", b"heartbeats", "intervention", b"intervention", "lesson_end", b"lesson_end", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school", "classroom_data", "merged"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school", "classroom_data", "merged", "lesson_end"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 

@@ -9,6 +9,7 @@ from gaia.alert.v1 import alert_pb2 as _alert_pb2
 from gaia.classroom.v1 import classroom_pb2 as _classroom_pb2
 from gaia.cluster.v1 import cluster_pb2 as _cluster_pb2
 from gaia.command.v1 import command_pb2 as _command_pb2
+from gaia.lesson.v1 import lesson_pb2 as _lesson_pb2
 from gaia.lock.v1 import lock_pb2 as _lock_pb2
 from gaia.metrics.v1 import metrics_pb2 as _metrics_pb2
 from gaia.school.v1 import school_pb2 as _school_pb2
@@ -68,6 +69,7 @@ class Query(_message.Message):
     FIND_CREDENTIAL_FIELD_NUMBER: _builtins.int
     COUNT_RECORDS_FIELD_NUMBER: _builtins.int
     LIST_SCHOOLS_FIELD_NUMBER: _builtins.int
+    LIST_LESSONS_FIELD_NUMBER: _builtins.int
     credential: _builtins.int
     """Number of the caller's credential; 0 if a peer asks for itself."""
     school_id: _builtins.str
@@ -192,6 +194,10 @@ class Query(_message.Message):
     def list_schools(self) -> _school_pb2.ListSchoolsRequest:
         """Schools."""
 
+    @_builtins.property
+    def list_lessons(self) -> _lesson_pb2.ListLessonsRequest:
+        """Lessons."""
+
     def __init__(
         self,
         *,
@@ -227,12 +233,13 @@ class Query(_message.Message):
         find_credential: Global___FindCredentialQuery | None = ...,
         count_records: Global___CountRecordsQuery | None = ...,
         list_schools: _school_pb2.ListSchoolsRequest | None = ...,
+        list_lessons: _lesson_pb2.ListLessonsRequest | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "credential", b"credential", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "credential", b"credential", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "count_records", "list_schools"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "count_records", "list_schools", "list_lessons"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -918,6 +925,7 @@ class QueryResult(_message.Message):
     FIND_CREDENTIAL_FIELD_NUMBER: _builtins.int
     COUNT_RECORDS_FIELD_NUMBER: _builtins.int
     LIST_SCHOOLS_FIELD_NUMBER: _builtins.int
+    LIST_LESSONS_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def refusal(self) -> _command_pb2.Refusal:
         """The query was refused."""
@@ -1042,6 +1050,10 @@ class QueryResult(_message.Message):
     def list_schools(self) -> _school_pb2.ListSchoolsResponse:
         """Schools."""
 
+    @_builtins.property
+    def list_lessons(self) -> _lesson_pb2.ListLessonsResponse:
+        """Lessons."""
+
     def __init__(
         self,
         *,
@@ -1076,12 +1088,13 @@ class QueryResult(_message.Message):
         find_credential: Global___FindCredentialResult | None = ...,
         count_records: Global___CountRecordsResult | None = ...,
         list_schools: _school_pb2.ListSchoolsResponse | None = ...,
+        list_lessons: _lesson_pb2.ListLessonsResponse | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "count_records", "list_schools"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "count_records", "list_schools", "list_lessons"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 

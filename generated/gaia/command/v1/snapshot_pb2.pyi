@@ -7,6 +7,7 @@ from collections import abc as _abc
 from gaia.cluster.v1 import cluster_pb2 as _cluster_pb2
 from gaia.command.v1 import access_record_pb2 as _access_record_pb2
 from gaia.command.v1 import command_pb2 as _command_pb2
+from gaia.command.v1 import lesson_record_pb2 as _lesson_record_pb2
 from gaia.command.v1 import metrics_record_pb2 as _metrics_record_pb2
 from gaia.session.v1 import session_pb2 as _session_pb2
 from gaia.task.v1 import task_pb2 as _task_pb2
@@ -101,6 +102,9 @@ class SnapshotRecord(_message.Message):
     INTERVENTION_FIELD_NUMBER: _builtins.int
     APP_RATE_FIELD_NUMBER: _builtins.int
     ALERT_DAY_FIELD_NUMBER: _builtins.int
+    LESSONS_FIELD_NUMBER: _builtins.int
+    DROPPED_LESSONS_FIELD_NUMBER: _builtins.int
+    USUAL_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def header(self) -> Global___SnapshotHeader:
         """First record."""
@@ -275,6 +279,18 @@ class SnapshotRecord(_message.Message):
     def alert_day(self) -> _metrics_record_pb2.AlertDayRecord:
         """A day with alert events or interventions."""
 
+    @_builtins.property
+    def lessons(self) -> _lesson_record_pb2.LessonsRecord:
+        """Some lessons of a classroom."""
+
+    @_builtins.property
+    def dropped_lessons(self) -> _lesson_record_pb2.DroppedLessons:
+        """What the limit of lessons has cost; absent if nothing."""
+
+    @_builtins.property
+    def usual(self) -> _lesson_record_pb2.UsualRecord:
+        """A student's usual level in an app, between lessons."""
+
     def __init__(
         self,
         *,
@@ -320,12 +336,15 @@ class SnapshotRecord(_message.Message):
         intervention: _metrics_record_pb2.InterventionRecord | None = ...,
         app_rate: _metrics_record_pb2.AppRateRecord | None = ...,
         alert_day: _metrics_record_pb2.AlertDayRecord | None = ...,
+        lessons: _lesson_record_pb2.LessonsRecord | None = ...,
+        dropped_lessons: _lesson_record_pb2.DroppedLessons | None = ...,
+        usual: _lesson_record_pb2.UsualRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lessons", b"lessons", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "app_rate", b"app_rate", "body", b"body", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lessons", b"lessons", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "lessons", "dropped_lessons", "usual"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 

@@ -1,0 +1,222 @@
+"""`gaia lessons`: the records of lessons, by classroom and by student."""
+
+from __future__ import annotations
+
+import sys
+import time
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from gaia_grpc.cli.durations import parse_duration
+from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
+from gaia_grpc.cli.output import (
+    moment_text,
+    print_cut_off,
+    print_json,
+    print_note,
+    print_table,
+)
+from gaia_grpc.errors import ConfigError
+
+if TYPE_CHECKING:
+    from gaia.lesson.v1.lesson_pb2 import Lesson, ListLessonsResponse, StudentLesson
+
+Cells = Sequence[str | float | None]
+
+LESSON_COLUMNS = (
+    "start_utc", "classroom", "state", "length_minutes", "students", "right", "wrong", "hints",
+    "alerts", "stuck", "visited", "waited_in_vain",
+)  # fmt: skip
+STUDENT_COLUMNS = (
+    "start_utc", "classroom", "student", "minutes", "right", "wrong", "hints", "alerts", "stuck",
+    "wait_seconds", "waited_in_vain", "visits",
+)  # fmt: skip
+
+app = typer.Typer(help="What each student did in each lesson.", rich_markup_mode=None)
+
+ClassroomArgument = Annotated[str, typer.Argument(metavar="CLASSROOM")]
+SinceOption = Annotated[
+    str | None, typer.Option("--since", metavar="DURATION", help="Only of this last time, like 7d.")
+]
+CsvOption = Annotated[bool, typer.Option("--csv", help="Print CSV for a spreadsheet.")]
+
+
+@app.command("list")
+def list_lessons(
+    classroom: ClassroomArgument,
+    students: Annotated[
+        bool, typer.Option("--students", help="One row for each student in each lesson.")
+    ] = False,
+    since: SinceOption = None,
+    limit: LimitOption = 10_000,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+    csv_output: CsvOption = False,
+) -> None:
+    """List the lessons of a classroom, newest first."""
+    _check_form(json_output, csv_output)
+    found = _read(
+        cluster, limit, classroom_id=classroom, start_ms=_since_ms(since), totals_only=not students
+    )
+    _print(found, json_output, csv_output, students=students)
+    print_cut_off(found, len(found.lessons), " or --since")
+
+
+@app.command("show")
+def show_lesson(
+    classroom: ClassroomArgument,
+    at: Annotated[
+        str | None,
+        typer.Option(
+            "--at", metavar="TIME", help="A time in the lesson, like '2026-09-01 08:30' (UTC)."
+        ),
+    ] = None,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+    csv_output: CsvOption = False,
+) -> None:
+    """Show the students of one lesson: the running or last one, or the last begun by --at."""
+    _check_form(json_output, csv_output)
+    found = _read(cluster, 1, classroom_id=classroom, end_ms=_at_ms(at) if at else 0)
+    found.ClearField("next_page_token")
+    if found.lessons and not json_output and not csv_output:
+        lesson = found.lessons[0]
+        times = f"{moment_text(lesson.start_ms)} to {moment_text(lesson.end_ms)} UTC"
+        print(f"{lesson.classroom_id}: {times}, {_state(lesson)}")
+    _print(found, json_output, csv_output, students=True)
+
+
+@app.command("student")
+def list_student(
+    student: Annotated[str, typer.Argument(metavar="STUDENT")],
+    classroom: Annotated[str, typer.Option("--classroom", help="Only in this classroom.")] = "",
+    since: SinceOption = None,
+    limit: LimitOption = 10_000,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+    csv_output: CsvOption = False,
+) -> None:
+    """List the lessons of a student, newest first."""
+    _check_form(json_output, csv_output)
+    found = _read(
+        cluster, limit, student_id=student, classroom_id=classroom, start_ms=_since_ms(since)
+    )
+    _print(found, json_output, csv_output, students=True)
+    print_cut_off(found, len(found.lessons), " or --since")
+
+
+@app.command("end")
+def end_lesson(
+    classroom: ClassroomArgument,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """End the running lesson of a classroom, and close its open alerts."""
+    from gaia.lesson.v1 import lesson_pb2
+
+    from gaia_grpc.cli.ask import ask
+
+    request = lesson_pb2.EndLessonRequest(classroom_id=classroom)
+    answer = ask(cluster, lambda peer: peer.lessons.EndLesson, request)
+    if json_output:
+        print_json(answer)
+    else:
+        print(f"{classroom}: {'the lesson has ended' if answer.ended else 'no lesson is running'}")
+
+
+def _check_form(json_output: bool, csv_output: bool) -> None:
+    if json_output and csv_output:
+        raise ConfigError("choose --json or --csv")
+
+
+def _since_ms(since: str | None) -> int:
+    length = parse_duration("--since", since)
+    return 0 if length is None else max(round(time.time() * 1_000) - length.ToMilliseconds(), 0)
+
+
+def _at_ms(text: str) -> int:
+    """Returns the end of the second, minute or day that a time names."""
+    from datetime import UTC, datetime
+
+    try:
+        moment = datetime.fromisoformat(text)
+    except ValueError:
+        raise ConfigError(f"--at: {text!r} is no time like '2026-09-01 08:30'") from None
+    moment = moment if moment.tzinfo else moment.replace(tzinfo=UTC)
+    length_s = 86_400 if ":" not in text else 1 if moment.second else 60
+    return max((int(moment.timestamp()) + length_s) * 1_000 - 1, 1)
+
+
+def _read(cluster: str, limit: int, **selection: Any) -> ListLessonsResponse:
+    from gaia.lesson.v1 import lesson_pb2
+
+    from gaia_grpc.cli.ask import ask_all
+
+    request = lesson_pb2.ListLessonsRequest(**selection)
+    return ask_all(cluster, lambda peer: peer.lessons.ListLessons, request, "lessons", limit)
+
+
+def _print(
+    found: ListLessonsResponse, json_output: bool, csv_output: bool, *, students: bool
+) -> None:
+    from gaia_grpc.files.spreadsheets import csv_text
+
+    columns = STUDENT_COLUMNS if students else LESSON_COLUMNS
+    rows = [_lesson_row(lesson) for lesson in found.lessons]
+    if students:
+        rows = [student_row(lesson, each) for lesson in found.lessons for each in lesson.students]
+    if json_output:
+        print_json(found)
+    elif csv_output:
+        sys.stdout.buffer.write(csv_text(columns, rows).encode())
+    else:
+        headings = [column.replace("_", " ").upper() for column in columns]
+        print_table(headings, ([cell_text(cell) for cell in row] for row in rows), "no lessons")
+    if not found.retention_ms:
+        print_note("this cluster keeps no lessons: `gaia settings set lesson.retention=120d`")
+    if found.dropped_through_ms:
+        through = moment_text(found.dropped_through_ms)
+        print_note(f"lessons up to {through} UTC were dropped early: raise lesson.max_records")
+    if any(lesson.incomplete for lesson in found.lessons):
+        print_note("some lessons are incomplete: they exceeded a limit (docs/lessons.md)")
+
+
+def _state(lesson: Lesson) -> str:
+    from gaia.lesson.v1.lesson_pb2 import LessonState
+
+    return LessonState.Name(lesson.state).removeprefix("LESSON_STATE_").lower().replace("_", " ")
+
+
+def _start(lesson: Lesson) -> str:
+    from gaia_grpc.files.spreadsheets import Verbatim
+
+    return Verbatim(moment_text(lesson.start_ms))
+
+
+def _lesson_row(lesson: Lesson) -> Cells:
+    totals, minutes = lesson.totals, round((lesson.end_ms - lesson.start_ms) / 60_000)
+    return (
+        _start(lesson), lesson.classroom_id, _state(lesson), minutes, totals.students, totals.right,
+        totals.wrong, totals.hints, totals.alerts, totals.stuck, totals.visited,
+        totals.waited_in_vain,
+    )  # fmt: skip
+
+
+def student_row(lesson: Lesson, student: StudentLesson) -> Cells:
+    """Returns the cells of `STUDENT_COLUMNS`."""
+    return (
+        _start(lesson), lesson.classroom_id, student.student_id, student.minutes, student.right,
+        student.wrong, student.hints, len(student.alerts), "yes" if student.stuck else "no",
+        round(student.wait_ms / 1_000) if student.HasField("wait_ms") else None,
+        "yes" if student.waited_in_vain else "no",
+        " ".join(visit.kind for visit in student.visits) or None,
+    )  # fmt: skip
+
+
+def cell_text(cell: str | float | None) -> str:
+    """Returns a cell for people: `-` for none, and at most two decimals."""
+    if isinstance(cell, float):
+        return f"{cell:.2f}".rstrip("0").rstrip(".")
+    return "-" if cell is None else str(cell)

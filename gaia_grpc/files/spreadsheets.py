@@ -1,0 +1,41 @@
+"""Writes CSV that a spreadsheet opens as it is meant: accents stay, and no text is a formula."""
+
+from __future__ import annotations
+
+import csv
+import io
+import re
+from collections.abc import Iterable, Sequence
+
+BYTE_ORDER_MARK = "\ufeff"
+"""Without it, Excel reads UTF-8 in the encoding of the machine."""
+_CHANGED = re.compile(
+    r"""\s*[=+\-@'\t\r]                                  # a formula, or the mark of a text
+    | [\d\s.,:/\-+e]*\d[\d\s.,:/\-+e]*(am|pm)?\Z         # a number, date or time: 007, 1e5, 5/1
+    | (?=.*\d)[\d\s\-/.]*(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\d\s\-/.]*\Z
+    | (true|false)\Z""",
+    re.IGNORECASE | re.VERBOSE,
+)
+
+
+class Verbatim(str):
+    """A cell of GAIA's own, such as a time, that the spreadsheet may read as it likes."""
+
+    __slots__ = ()
+
+
+def csv_text(columns: Sequence[str], rows: Iterable[Sequence[str | float | None]]) -> str:
+    """Returns a whole file. A text that a spreadsheet would change or run gets a `'` in front."""
+    text = io.StringIO()
+    writer = csv.writer(text)
+    writer.writerow(columns)
+    writer.writerows([_cell(each) for each in row] for row in rows)
+    return BYTE_ORDER_MARK + text.getvalue()
+
+
+def _cell(value: str | float | None) -> str | float | None:
+    if isinstance(value, float):
+        return int(value) if value.is_integer() else value
+    if isinstance(value, str) and not isinstance(value, Verbatim) and _CHANGED.match(value):
+        return f"'{value}"
+    return value

@@ -1,0 +1,252 @@
+"""Writes the records of lessons from live metrics, alerts and visits, and handles EndLesson."""
+
+from __future__ import annotations
+
+from array import array
+from collections.abc import Collection, Mapping, Sequence
+from typing import Final
+
+from gaia.alert.v1 import alert_pb2
+from gaia.command.v1 import command_pb2
+from gaia.lesson.v1 import lesson_pb2
+
+from gaia_grpc.state.alerts.interventions import KINDS
+from gaia_grpc.state.alerts.table import AlertsTable
+from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
+from gaia_grpc.state.base.snapshot import Part
+from gaia_grpc.state.detector.answers import HINT_TYPES
+from gaia_grpc.state.detector.channels import (
+    ACCURACY_TYPE,
+    ERROR_TYPES,
+    IDLE_TYPES,
+    SUCCESS_TYPES,
+    accuracy_micro,
+)
+from gaia_grpc.state.detector.patterns import ASKED_FOR_HELP, Touched
+from gaia_grpc.state.lessons.book import Book
+from gaia_grpc.state.lessons.lesson import Lesson
+from gaia_grpc.state.lessons.queries import LessonQueries
+from gaia_grpc.state.lessons.row import MAX_ALERTS, MAX_VISITS, MINUTE_MS, Row, RowAlert
+from gaia_grpc.state.lessons.store import LessonStore, is_expired, retention_ms
+from gaia_grpc.state.lessons.usual import UsualLevels
+from gaia_grpc.state.schools.classrooms import ClassroomTable
+from gaia_grpc.state.windows.packing import MICRO, DecodedColumn
+from gaia_grpc.state.windows.spellings import name_of
+
+NO_WORK: Final = frozenset((*IDLE_TYPES, "blur"))
+"""A forgotten tablet may send these all day."""
+COUNTED: Final = frozenset((*ERROR_TYPES, *SUCCESS_TYPES, ACCURACY_TYPE, *HINT_TYPES))
+MAX_LESSONS_A_BATCH: Final = 16
+ALERT_DELAY_MS: Final = 300_000
+"""An alert may be raised this long after its metrics, even if `lesson.silence` is shorter."""
+
+
+class LessonTable:
+    """Keeps nothing while `lesson.retention` is 0."""
+
+    def __init__(self, context: Context, alerts: AlertsTable, classrooms: ClassroomTable) -> None:
+        self._context = context
+        self._alerts = alerts
+        self._classrooms = classrooms
+        self.store = LessonStore(context)
+        self.usual = UsualLevels(context)
+        alerts.record_with(self._note_alert, self._note_visit)
+        self.commands: Mapping[str, CommandHandler] = {"end_lesson": self.end}
+        self.queries: Mapping[str, QueryHandler] = {
+            "list_lessons": LessonQueries(context, self.store).list_page
+        }
+        self.parts: Sequence[Part] = (*self.store.parts, *self.usual.parts)
+
+    def settings_changed(self) -> None:
+        """Begins to drop what a shorter retention or a lower limit no longer allows."""
+        self.erase_expired()
+
+    def erase_expired(self) -> None:
+        """Drops a bounded share of what has outlived `lesson.retention`."""
+        self.store.erase_expired()
+        self.usual.erase_expired()
+
+    @property
+    def _silence_ms(self) -> int:
+        return self._context.settings.milliseconds("lesson.silence")
+
+    # --- metrics
+
+    def note_batch(
+        self,
+        classroom_id: str,
+        student_id: str,
+        columns: Sequence[DecodedColumn],
+        touched: Touched | None,
+    ) -> None:
+        """Counts a live batch. `touched` has the times of each column, or is None if some are late.
+
+        Nearly all batches continue a row of the running lesson. They take no step for each metric.
+        """
+        context = self._context
+        if not classroom_id or not retention_ms(context):
+            return
+        now_ms = context.now_ms
+        book = self.store.books.get(classroom_id)
+        lesson = book.running(now_ms, self._silence_ms) if book else None
+        row = self.store.row(book, lesson, student_id) if book and lesson else None
+        if lesson is None or row is None or touched is None:
+            self._note_each(classroom_id, student_id, columns)
+            return
+        for column, (name, oldest_ms, newest_ms) in zip(columns, touched, strict=True):
+            if name in NO_WORK:
+                continue
+            if lesson.start_ms <= oldest_ms and newest_ms <= min(now_ms, oldest_ms + MINUTE_MS):
+                row.work(oldest_ms, newest_ms)
+                if newest_ms > lesson.last_ms:
+                    lesson.last_ms = newest_ms
+                if name in COUNTED:
+                    _count(row, name, column.values)
+            else:
+                self._note_each(classroom_id, student_id, (column,))
+
+    def _note_each(
+        self, classroom_id: str, student_id: str, columns: Sequence[DecodedColumn]
+    ) -> None:
+        """Puts each metric into the lesson of its time, which may be over, or new."""
+        context, silence_ms = self._context, self._silence_ms
+        now_ms = context.now_ms
+        oldest_ms = max(now_ms - retention_ms(context), self.store.dropped_through_ms)
+        metrics = [
+            (now_ms + offset_ms if offset_ms < 0 else now_ms, name, value)
+            for column in columns
+            if (name := name_of(column.metric_type)) not in NO_WORK
+            for offset_ms, value in zip(column.offsets_ms, column.values, strict=True)
+            if now_ms + offset_ms > oldest_ms
+        ]
+        metrics.sort()
+        lesson: Lesson | None = None
+        row: Row | None = None
+        left, until_ms = MAX_LESSONS_A_BATCH, 0
+        for time_ms, name, value in metrics:
+            if lesson is None or time_ms >= until_ms:
+                book, found = self._lesson_of(classroom_id, time_ms, silence_ms)
+                if found is not lesson:
+                    lesson, left = found, left - 1
+                    row = self.store.row(book, found, student_id, time_ms)
+                    if left < 0:
+                        found.incomplete = True
+                        return
+                until_ms = book.takes_until_ms(found, silence_ms)
+                if (count := book.begun_by(time_ms)) < len(book.lessons):
+                    until_ms = min(until_ms, book.lessons[count].start_ms)
+            if row is not None and lesson is not None:
+                row.work(time_ms, time_ms)
+                lesson.last_ms = max(lesson.last_ms, time_ms)
+                if name in COUNTED:
+                    _count(row, name, (value,))
+
+    def _lesson_of(self, classroom_id: str, time_ms: int, silence_ms: int) -> tuple[Book, Lesson]:
+        book = self.store.books.get(classroom_id)
+        lesson = book.lesson_of(time_ms, silence_ms) if book else None
+        if book is None or lesson is None:
+            return self.store.begin(classroom_id, time_ms)
+        if time_ms < lesson.start_ms:
+            self.store.begin_earlier(book, lesson, time_ms)
+        return book, lesson
+
+    # --- alerts and visits
+
+    def _note_alert(self, number: int, alert: alert_pb2.Alert, is_new: bool) -> None:
+        """Follows a live alert of a student in the lesson in which it was raised."""
+        start_ms = alert.create_time.ToMilliseconds()
+        book = self.store.books.get(alert.classroom_id)
+        lesson = book.last_begun(start_ms) if book else None
+        row = self.store.row(book, lesson, alert.student_id) if book and lesson else None
+        if book is None or lesson is None or row is None:
+            return
+        if is_new and start_ms - lesson.last_ms < max(self._silence_ms, ALERT_DELAY_MS):
+            if len(row.alerts) == MAX_ALERTS:
+                lesson.incomplete = True
+                return
+            row.alerts.append(RowAlert(number, start_ms, 0, alert.pattern == ASKED_FOR_HELP))
+        for known in row.alerts:
+            if known.number == number:
+                known.severity = max(known.severity, alert.severity)
+                if alert.interventions and not known.visit_ms:
+                    known.visit_ms = self._context.now_ms
+                if alert.state == alert_pb2.ALERT_STATE_RESOLVED:
+                    known.end_ms = max(alert.resolved_at_ms, start_ms)
+                    known.closed_by_teacher = bool(alert.resolved_by)
+
+    def _note_visit(self, visit: alert_pb2.Intervention) -> None:
+        """Counts a live intervention for the lesson of its alert, or for the running one."""
+        now_ms, student_id = self._context.now_ms, visit.student_id
+        named = visit.classroom_id
+        for classroom_id in (named,) if named else self._classrooms.classrooms_with(student_id):
+            book = self.store.books.get(classroom_id)
+            if book is None:
+                continue
+            if visit.alert_id:
+                alert = self._alerts.existing(visit.alert_id)
+                lesson = book.last_begun(alert.create_time.ToMilliseconds())
+                row = self.store.row(book, lesson, student_id) if lesson else None
+            else:
+                lesson = book.lesson_of(now_ms, self._silence_ms)
+                row = self.store.row(book, lesson, student_id, now_ms) if lesson else None
+            if lesson is None or row is None:
+                continue
+            for known in row.alerts:
+                if not known.end_ms and not known.visit_ms:
+                    known.visit_ms = now_ms
+            if len(row.visits) < MAX_VISITS:
+                row.visits.append((now_ms, KINDS.index(visit.kind)))
+            else:
+                lesson.incomplete = True
+            return
+
+    # --- commands and deletion
+
+    def end(self, body: command_pb2.EndLesson) -> command_pb2.CommandResult:
+        """Ends the running lesson of a classroom with its alerts."""
+        context, classroom_id = self._context, body.classroom_id
+        sight = context.sight
+        if sight is not None and not sight.sees(classroom_id, ""):
+            raise refusal.not_found("classroom", classroom_id)
+        book = self.store.books.get(classroom_id)
+        lesson = book.running(context.now_ms, self._silence_ms) if book else None
+        answer = lesson_pb2.EndLessonResponse()
+        if book and lesson and not is_expired(context, lesson.start_ms, context.now_ms):
+            students = [
+                each for each in lesson.students if sight is None or sight.sees(classroom_id, each)
+            ]
+            if students:
+                self.store.copies.changing(book)
+                lesson.ended_ms = context.now_ms
+                self._alerts.end_alerts(classroom_id, students)
+                answer.ended = True
+        return command_pb2.CommandResult(lesson_end=answer)
+
+    def forget_student(self, student_id: str) -> int:
+        """Removes a student's rows and usual levels; returns how many rows."""
+        self.usual.forget(lambda place: place[0] == student_id)
+        return self.store.forget_student(student_id)
+
+    def retire_classrooms(self, classroom_ids: Collection[str]) -> None:
+        """Follows the deletion of classrooms. Their lessons stay, for operators."""
+        self.usual.forget(lambda place: place[2] in classroom_ids)
+        self.store.retire(classroom_ids)
+
+
+def _count(row: Row, name: str, values: array[int] | tuple[int]) -> None:
+    """Adds answers or hints, by the rules of detector/answers.py."""
+    if name == ACCURACY_TYPE:
+        right = sum(map(accuracy_micro, values))
+        row.right += right
+        row.wrong += len(values) * MICRO - right
+    elif name == "completion":
+        row.right += MICRO * sum([value > 0 for value in values])
+    else:
+        total = sum(values) if min(values) >= 0 else sum([max(value, 0) for value in values])
+        if name == "correct":
+            row.right += total
+        elif name in HINT_TYPES:
+            row.hints += total
+        else:
+            row.wrong += total

@@ -1,0 +1,86 @@
+"""`gaia lessons` on a real peer."""
+
+import asyncio
+import csv
+import json
+import shlex
+import time
+
+import pytest
+from gaia.metrics.v1 import metrics_pb2
+
+from gaia_grpc.cli.main import main
+from gaia_grpc.files.spreadsheets import csv_text
+from gaia_grpc.testing import Cluster
+
+DAY_MS = 86_400_000
+
+
+@pytest.fixture
+def run(capsys):
+    """Runs a command and checks its exit code; returns what it printed."""
+
+    async def command(line, code=0):
+        ended = await asyncio.to_thread(main, shlex.split(line))
+        printed = capsys.readouterr()
+        assert ended == code, printed
+        return printed
+
+    return command
+
+
+async def send(client, student, *metrics):
+    """Sends (type, days ago)."""
+    now_ms = time.time_ns() // 1_000_000
+    batch = metrics_pb2.MetricBatch(
+        source_id="tablet", source_epoch=1, sequence=now_ms + len(student), sent_at_ms=now_ms,
+        classroom_id="5b", student_id=student, app_name="math",
+        metrics=[
+            {"metric_type": kind, "value": 1, "event_time_ms": now_ms - days * DAY_MS}
+            for kind, days in metrics
+        ],
+    )  # fmt: skip
+    await client.metrics.publish([batch])
+
+
+@pytest.mark.e2e
+async def test_a_teacher_ends_a_lesson_and_reads_it_in_each_form(run, monkeypatch):
+    async with Cluster(1) as cluster, cluster.client() as client:
+        monkeypatch.setenv("GAIA_CLUSTER", cluster.addresses[0])
+        await send(client, "Zoë", ("correct", 3), ("correct", 0), ("error", 0))
+        await send(client, "+4917", ("help", 0))
+        assert (await run("lessons end 5b")).out == "5b: the lesson has ended\n"
+        assert not (await client.lessons.end("5b")).ended
+        assert (await client.lessons.latest("5b")).retention_ms == 120 * DAY_MS
+
+        rows = [line.split()[2:] for line in (await run("lessons list 5b")).out.splitlines()[1:]]
+        assert [" ".join(row) for row in rows] == [
+            "5b ended by teacher 0 2 1 1 0 1 1 0 1",
+            "5b ended 0 1 1 0 0 0 0 0 0",
+        ]
+        text = (await run("lessons show 5b --csv")).out
+        assert [
+            (row["student"], row["right"], row["waited_in_vain"])
+            for row in csv.DictReader(text.splitlines())
+        ] == [("'+4917", "0", "yes"), ("Zoë", "1", "no")]
+        yesterday = time.strftime("%Y-%m-%d", time.gmtime(time.time() - 86_400))
+        assert "+4917" not in (await run(f"lessons show 5b --at {yesterday}")).out
+        for options, count in (("", 2), ("--since 2d", 1)):
+            found = json.loads((await run(f"lessons student Zoë --json {options}")).out)
+            assert len(found["lessons"]) == count
+        assert "is no time" in (await run("lessons show 5b --at noon", 2)).err
+
+        await run("settings set lesson.max_records=10")
+        assert "were dropped early" in (await run("lessons list 5b")).err
+        await run("settings set lesson.retention=0ms")
+        assert "keeps no lessons" in (await run("lessons list 5b")).err
+
+
+@pytest.mark.parametrize("text", ["=1+1", "@a", "-x", "'a", "007", "1e5", "2019/017", "mar-1"])
+def test_a_text_that_a_spreadsheet_would_change_is_marked(text):
+    assert csv_text(["a"], [[text]]) == f"\ufeffa\r\n'{text}\r\n"
+
+
+def test_other_texts_and_numbers_stay():
+    written = csv_text(["a"], [["5b", "student-17", "mark", 'a,"b', -2.0, 0.25, None]])
+    assert written == '\ufeffa\r\n5b,student-17,mark,"a,""b",-2,0.25,\r\n'
