@@ -24,7 +24,10 @@
         socket.js    the socket's client: reconnects, goes on at its cursor, keeps actions
         access.js    the token of a link
         cell.js      the cell that a page shows
-        class.js     /class/ID and /class/ID/STUDENT
+        entry.js     what stands in the place of a page that can't open
+        board/       /, /class/ID and /class/ID/STUDENT
+        cluster/     /cluster and its tables
+        strings/     all words, a language a file
         practice/    /practice, a student's page of its own
         vendor/      Preact, htm and signals, unchanged
 

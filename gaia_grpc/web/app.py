@@ -30,8 +30,7 @@ from gaia_grpc.web.socket import serve_socket
 STATIC = Path(__file__).parent / "static"
 PAGES = (
     "/",
-    "/class/{classroom_id}",
-    "/class/{classroom_id}/{student_id}",
+    "/class/{ids:path}",  # an id may hold a slash, and routing sees the path decoded
     "/cluster",
     "/cluster/{table}",
     "/about",

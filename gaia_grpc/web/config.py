@@ -8,7 +8,7 @@ import socket
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 import structlog
 
@@ -121,7 +121,7 @@ def page_link(base: str, role: str, token: str) -> str:
 
     The token stands behind `#`, so that browsers send it to no server, and no log has it.
     """
-    return f"{base}{'/cluster' if role == OPERATOR else '/'}#{token}"
+    return f"{base}{'/cluster' if role == OPERATOR else '/'}#{quote(token, safe='+/=')}"
 
 
 def netloc(url: str) -> str:

@@ -13,7 +13,7 @@ from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Awaitable, Callable, Hashable, Mapping
 from contextlib import asynccontextmanager
 from enum import Enum, auto
-from typing import Any, ClassVar, NoReturn
+from typing import Any, ClassVar, NoReturn, cast
 
 import structlog
 
@@ -32,6 +32,7 @@ LINGER_S = 10.0
 
 
 LEAST_PAUSE_S = 0.05
+RETRY_S = 1.0
 
 
 class Shape(Enum):
@@ -178,8 +179,14 @@ async def repeat(interval_s: float, *reads: Callable[[], Awaitable[None]]) -> No
         await asyncio.sleep(max(interval_s - (time.monotonic() - begin_s), LEAST_PAUSE_S))
 
 
-async def poll(read: Callable[[], Awaitable[None]]) -> None:
-    """Reads once. If no peer answers now, the records stay as they are until the next time."""
+async def insist(read: Callable[[], Awaitable[None]]) -> None:
+    """Reads until a peer answers, since a reader takes an empty section for a fact."""
+    while not await poll(read):  # noqa: ASYNC110  # no event tells of a peer's return
+        await asyncio.sleep(RETRY_S)
+
+
+async def poll(read: Callable[[], Awaitable[None]]) -> bool:
+    """Reads once; returns whether a peer answered. If none did, the records stay as they are."""
     try:
         await read()
     except (
@@ -189,6 +196,8 @@ async def poll(read: Callable[[], Awaitable[None]]) -> None:
         ResourceExhaustedError,
     ) as error:
         log.info("read_failed", error=error.message)
+        return False
+    return True
 
 
 class _OpenFeed:
@@ -201,9 +210,9 @@ class _OpenFeed:
     async def _run(self) -> None:
         try:
             await self.feed.run()
-        except GaiaError as error:
-            self.feed.fail(error)
-        except Exception:
+        except* GaiaError as refusals:  # a feed with several tasks raises a group
+            self.feed.fail(cast(GaiaError, refusals.exceptions[0]))
+        except* Exception:
             log.exception("feed_failed", feed=type(self.feed).__name__)
             self.feed.fail(GaiaError("the web server has a bug; its log says more"))
 

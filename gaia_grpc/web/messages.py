@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -27,6 +28,7 @@ from gaia_grpc.errors import (
 
 MAX_TEXT = 4_096
 MAX_ID = 128
+_HALF_CHARACTER = re.compile("[\ud800-\udfff]")
 
 _CODES: Mapping[type[GaiaError], str] = {
     InvalidArgumentError: "INVALID_ARGUMENT",
@@ -57,6 +59,8 @@ class Request:
         value = self._fields.get(name, "")
         if not isinstance(value, str) or len(value) > longest:
             raise InvalidArgumentError(f"{name} must be a text of at most {longest:,} characters")
+        if _HALF_CHARACTER.search(value):
+            raise InvalidArgumentError(f"{name} holds half of a character (a lone surrogate)")
         if required and not value:
             raise InvalidArgumentError(f"{name} is missing")
         return value

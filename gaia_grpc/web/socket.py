@@ -27,7 +27,7 @@ from gaia_grpc.web.access import OPERATOR, Visitor, client_of
 from gaia_grpc.web.actions import act
 from gaia_grpc.web.doors.arrivals import Arrivals
 from gaia_grpc.web.feeds import Feed
-from gaia_grpc.web.messages import Request, error_message, parse_request, to_text
+from gaia_grpc.web.messages import MAX_TEXT, Request, error_message, parse_request, to_text
 from gaia_grpc.web.site import Site
 from gaia_grpc.web.topics.alerts import AlertSubscription
 from gaia_grpc.web.topics.arrivals import ArrivalsFeed
@@ -36,6 +36,7 @@ from gaia_grpc.web.topics.classrooms import ClassroomsFeed
 from gaia_grpc.web.topics.cluster import ClusterFeed
 from gaia_grpc.web.topics.failures import FailuresFeed
 from gaia_grpc.web.topics.sessions import SessionsFeed
+from gaia_grpc.web.topics.student import StudentFeed
 from gaia_grpc.web.topics.tasks import SettingsFeed, TasksFeed
 
 log = structlog.get_logger("gaia.web")
@@ -75,6 +76,7 @@ TEACHER_FEEDS: Mapping[str, tuple[Sequence[str], FeedMaker]] = {
         ["teacher_id"],
         lambda client, pulse, teacher_id: ClassroomsFeed(client, teacher_id),
     ),
+    "student": (["student_id"], lambda client, pulse, who, **_: StudentFeed(client, who)),
 }
 """Topic -> the fields that name its subject, and its feed."""
 OPERATOR_FEEDS: Mapping[str, tuple[Sequence[str], FeedMaker]] = {
@@ -92,7 +94,7 @@ OPERATOR_FEEDS: Mapping[str, tuple[Sequence[str], FeedMaker]] = {
 }
 """Without data of students: the process reads them by itself, once for all operators."""
 TOPICS = ("alerts", *TEACHER_FEEDS, *OPERATOR_FEEDS, "arrivals")
-REQUIRED = ("classroom_id",)
+REQUIRED = ("classroom_id", "student_id")
 
 
 class CloseError(Exception):
@@ -175,7 +177,7 @@ class _Conversation:
         try:
             async with asyncio.timeout(HELLO_TIMEOUT_S):
                 hello = await self._receive()
-            token = hello.text("token") if hello.text("type") == "hello" else ""
+            token = hello.text("token", longest=MAX_TEXT) if hello.text("type") == "hello" else ""
             cell_id = hello.text("cell")
         except (TimeoutError, InvalidArgumentError):
             token = cell_id = ""

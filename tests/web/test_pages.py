@@ -35,9 +35,8 @@ def get(web: WebProcess, path: str) -> tuple[int, dict[str, str], str]:
 
 
 def test_all_pages_are_one_file_without_data(web: WebProcess) -> None:
-    pages = [
-        get(web, path)[2] for path in ("/", "/class/5b", "/class/5b/ana", "/cluster", "/about")
-    ]
+    paths = ("/", "/class/5b", "/class/2026%2F5b/s%2F17", "/cluster", "/about")
+    pages = [get(web, path)[2] for path in paths]
     assert len(set(pages)) == 1
     assert web.tokens.teacher not in pages[0]
     assert get(web, "/nothing")[0] == 404
@@ -94,6 +93,7 @@ async def test_a_wrong_message_is_answered_and_the_socket_stays(web: WebProcess)
         ({"type": "subscribe", "id": "1", "topic": "classroom"}, "classroom_id is missing"),
         ({"type": "subscribe", "id": "1", "topic": "alerts", "after": "x"}, "after must be"),
         ({"type": "subscribe", "id": "1", "topic": "alerts", "teacher_id": 5}, "must be a text"),
+        ({"type": "act", "id": "\ud83d", "do": "resolve"}, "id holds half of a character"),
         ({"type": "act", "id": "1", "do": "dance"}, "do must be one of"),
         ({"type": "act", "id": "1", "do": "acknowledge"}, "alert_id is missing"),
     ]

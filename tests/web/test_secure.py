@@ -127,6 +127,12 @@ async def test_the_page_of_operators_ends_with_its_token_too(pages, token, monke
             assert await socket.closed_with() == 4401
 
 
+async def test_a_reader_is_refused_a_classroom(pages):
+    async with pages.visit("reader-rae-long-token") as socket:
+        answer = await subscribed(socket, "classroom", classroom_id="5b")
+        assert answer["code"] == "PERMISSION_DENIED"
+
+
 async def test_a_reader_is_refused_a_requeue_of_many_tasks(pages):
     async with pages.visit("reader-rae-long-token") as socket:
         await socket.send(type="act", id="a", do="requeue", task_type="grade", error="timeout")

@@ -7,6 +7,7 @@
     cluster.py       the peers, the queue, and hour.py: figures and events of the last hour
     failures.py      why tasks of one type failed
     sessions.py      AI sessions
+    student.py       the visits to one student, in all classes
     tasks.py         single tasks; settings
 
 All but `alerts` are feeds (see ../feeds.py), which sockets share.

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.client.calls.pages import pages
+from gaia_grpc.common.metric_kinds import metric_kind
 from gaia_grpc.errors import FailedPreconditionError, NotFoundError
-from gaia_grpc.web.feeds import Feed, Shape, poll, repeat
+from gaia_grpc.web.feeds import Feed, Shape, insist, repeat
 from gaia_grpc.web.messages import plain
 from gaia_grpc.web.pulse import LogClock
 from gaia_grpc.web.topics.classrooms import closed_schools
@@ -56,6 +57,8 @@ class ClassroomFeed(Feed):
         self._client = client
         self._classroom_id = classroom_id
         self._clock = clock
+        self._roster: Sequence[str] = ()
+        self._lessons: dict[str, dict[str, Any]] = {}
 
     async def run(self) -> None:
         async with asyncio.TaskGroup() as group:
@@ -64,7 +67,7 @@ class ClassroomFeed(Feed):
             often = (self._read_classroom, self._read_visits)
             # The first snapshot has all sections.
             for read in (*often, self._read_lessons):
-                await poll(read)
+                await insist(read)
             await windows.wait()
             self.complete()
             group.create_task(repeat(POLL_INTERVAL_S, *often))
@@ -78,7 +81,8 @@ class ClassroomFeed(Feed):
             for each in update.aggregates:
                 self._clock.observe(each.window_end_ms)
             records = {
-                f"{each.student_id}/{each.app_name}": plain(each) for each in update.aggregates
+                f"{each.student_id}\n{each.app_name}": with_kinds(each)  # no id holds a newline
+                for each in update.aggregates
             }
             if update.complete or update.resync:
                 self.replace("aggregates", records)
@@ -90,8 +94,10 @@ class ClassroomFeed(Feed):
         try:
             answer = await self._client.classrooms.get(self._classroom_id, consistency=LOCAL)
         except NotFoundError:
+            self._roster = ()
             self.replace("classroom", {})  # metrics may name a class that nobody has made
             return
+        self._roster = answer.classroom.student_ids
         record, school_id = plain(answer.classroom), answer.classroom.school_id
         if school_id and school_id in await closed_schools(self._client):
             record["school_left"] = True
@@ -115,7 +121,15 @@ class ClassroomFeed(Feed):
             found = [window async for window in windows]
         except FailedPreconditionError:
             return  # a cluster below feature level 3 keeps none
-        self.replace("lessons", count_answers(found, now_ms))
+        # The cluster lists a student's answers under the class that the app named last. Whoever
+        # went on to another class still worked in this one.
+        moved = {
+            each: lesson
+            for each, lesson in self._lessons.items()
+            if each in self._roster and lesson["last_ms"] > request.start_ms
+        }
+        self._lessons = moved | count_answers(found, now_ms)
+        self.replace("lessons", self._lessons)
 
     async def _read_visits(self) -> None:
         found: defaultdict[str, list[Any]] = defaultdict(list)
@@ -130,6 +144,14 @@ class ClassroomFeed(Feed):
             if read == VISITS_READ:
                 break
         self.replace("visits", found)
+
+
+def with_kinds(aggregate: metrics_pb2.Aggregate) -> dict[str, Any]:
+    """Returns the JSON form with a `kind` in each metric, so that no page needs a list of types."""
+    record = plain(aggregate)
+    for metric in record.get("metrics", ()):
+        metric["kind"] = metric_kind(metric["metricType"])
+    return record
 
 
 def count_answers(

@@ -1,0 +1,38 @@
+"""What teachers did for one student, in any class that the visitor may see."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import ClassVar
+
+from gaia_grpc.client import LOCAL, Client
+from gaia_grpc.web.feeds import Feed, Shape, repeat
+from gaia_grpc.web.messages import plain
+
+POLL_INTERVAL_S = 30.0
+MOST_VISITS = 10
+
+
+class StudentFeed(Feed):
+    """`visits` has the student's newest interventions."""
+
+    sections: ClassVar[Mapping[str, Shape]] = {"visits": Shape.LIST}
+
+    def __init__(self, client: Client, student_id: str) -> None:
+        super().__init__()
+        self._client = client
+        self._student_id = student_id
+
+    async def run(self) -> None:
+        await repeat(POLL_INTERVAL_S, self._read)
+
+    async def _read(self) -> None:
+        found = {}
+        async for visit in self._client.alerts.interventions(
+            student_id=self._student_id, page_size=MOST_VISITS, consistency=LOCAL
+        ):
+            found[visit.intervention_id] = plain(visit)
+            if len(found) == MOST_VISITS:
+                break
+        self.replace("visits", found)
+        self.complete()
