@@ -15,6 +15,7 @@ from playwright.async_api import Page
 
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
+from tests.support.doors import fetch
 from tests.web.browser import open_browser, visit
 from tests.web.lesson import answer_practice
 from tests.web.stage import set_stage
@@ -45,6 +46,7 @@ PICTURES = (
     Picture("board-phone", BOARD, width=390, height=844),
     Picture("student", f"{BOARD}/Ben"),
     Picture("cover", BOARD, key="p"),
+    Picture("told", BOARD, width=390, height=844, key="?"),
     Picture("cluster", "/cluster"),
 )
 
@@ -60,6 +62,9 @@ async def take_all() -> None:
                     for picture in PICTURES[:-1]:
                         await take(browser, web, picture)
                     await take_practice(browser, web)
+                    await fetch(web, "/xapi/statements", [], "a-token-with-a-typing-error")
+                    await take(browser, web, Picture("apps", "/cluster/apps", height=420))
+                    await take(browser, web, Picture("visit", BOARD, height=620, key="g"))
                     clock = await browser.new_page()
                     await clock.wait_for_timeout(RUNS_MS / 2)
                     await cluster.aio.kill(await cluster.aio.leader())
@@ -73,12 +78,12 @@ async def take_all() -> None:
 
 async def take(browser: object, web: WebProcess, picture: Picture) -> None:
     """Opens the page anew and saves its picture."""
-    token = web.tokens.operator if picture.path == "/cluster" else web.tokens.teacher
+    token = web.tokens.operator if picture.path.startswith("/cluster") else web.tokens.teacher
     size = {"width": picture.width, "height": picture.height}
     link = f"{web.origin}{picture.path}#{token}"
     async with visit(browser, link, "kim", viewport=size, color_scheme=picture.scheme) as visitor:
         page: Page = visitor.page
-        await page.locator(".seat, .verdict").first.wait_for()
+        await page.locator(".seat, .verdict, .outcomes").first.wait_for()
         if picture.key:
             await page.keyboard.press(picture.key)
         await page.wait_for_timeout(DRAWN_MS)

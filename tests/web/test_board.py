@@ -40,7 +40,7 @@ async def test_an_undone_note_is_never_sent(site: Site) -> None:
         await kim.page.get_by_role("button", name="I’m not going").click()
         await expect(kim.page.locator(".next .first h2")).to_have_text("ula")
         await kim.page.keyboard.press("g")
-        await kim.page.get_by_role("button", name="Helped out").click()
+        await kim.page.get_by_role("button", name="Did it together").click()
         await kim.page.get_by_role("button", name="Undo").click()
         await kim.page.get_by_role("button", name="Encouraged").click()
         await kim.page.get_by_role("button", name="Add a note").click()
@@ -98,6 +98,9 @@ async def test_taps_without_a_server_are_kept(site: Site, tmp_path: Path) -> Non
             web.kill()
             await expect(kim.page.locator(".notice")).to_contain_text("Not live since")
             await kim.page.get_by_role("button", name="I’ll go").click()
+            await kim.page.get_by_role("button", name="Encouraged").click()
+            await expect(kim.page.locator(".visit")).to_contain_text("It will be sent")
+            await expect(kim.page.locator(".next button")).to_have_count(0)
             port = int(web.address.rpartition(":")[2])
             again = await asyncio.to_thread(
                 WebProcess, site.cluster.addresses, web.secret_file, port
@@ -110,8 +113,12 @@ async def test_taps_without_a_server_are_kept(site: Site, tmp_path: Path) -> Non
                 ):
                     while (await anext(events)).alert.acknowledged_by != "kim":
                         pass
+                await expect(kim.page.locator(".seat.seen")).to_contain_text("helped")
+                await expect(kim.page.locator(".visit")).to_have_count(0)
             finally:
                 await asyncio.to_thread(again.stop)
+    found = [each async for each in site.client.alerts.interventions(classroom_id="kept")]
+    assert [each.kind for each in found] == ["encouragement"]
 
 
 async def test_axe_finds_nothing_serious_on_small_pages_and_in_empty_classes(site: Site) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator
+from pathlib import Path
 
 import pytest
 import pytest_asyncio
@@ -11,7 +12,8 @@ pytest.importorskip("playwright.async_api")
 
 from playwright.async_api import Page
 
-from tests.web.browser import open_browser
+from gaia_grpc.common.metric_kinds import metric_kind
+from tests.web.browser import open_browser, visit
 from tests.web.support import web_processes
 
 pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
@@ -44,7 +46,7 @@ def measured(metric_type: str, ago_ms: int, count: int = 1) -> dict:
         "appName": "math",
         "metrics": [
             {
-                "metricType": metric_type,
+                "kind": metric_kind(metric_type),
                 "count": str(count),
                 "sum": count,
                 "lastTimeMs": str(NOW_MS - ago_ms),
@@ -68,7 +70,7 @@ def alert(severity: str, muted_ms: int = 0, **fields: object) -> dict:
 @pytest.mark.parametrize(
     ("aggregates", "alerts", "state"),
     [
-        ([], [], "away"),
+        ([], [], "blank"),
         ([measured("correct", 1_000)], [], "work"),
         ([measured("correct", 3 * MINUTE_MS)], [], "quiet"),
         ([measured("correct", 3 * MINUTE_MS), measured("idle", 1_000)], [], "quiet"),
@@ -102,7 +104,7 @@ async def test_what_a_student_is(
                 aggregates: new Map([["ana", aggregates]]), lessons: {}, visits: {},
                 alerts: new Map([["ana", alerts]]),
             };
-            const own = { me: "kim", away: new Set(), going: new Map() };
+            const own = { me: "kim", away: new Set(), going: new Map(), sending: new Map() };
             return readStudents(["ana"], records, own, now)[0].state;
         }""",
         [aggregates, alerts, NOW_MS],
@@ -166,3 +168,94 @@ async def test_a_quarter_that_falls_silent_together_is_one_notice(page: Page) ->
     assert found["at"] == NOW_MS - 6 * MINUTE_MS
     one_by_one = [silent(f"s{number}", 6 * MINUTE_MS + 40_000 * number) for number in range(4)]
     assert not await call(page, "students", "findSilence", [*working, *one_by_one], NOW_MS)
+
+
+async def test_the_end_of_a_lesson_is_no_failure_of_the_network(page):
+    """The apps close within 20 s, so the first are silent for 2 minutes before the last are."""
+    for passed_ms, ended in ((110_000, False), (120_000, True), (30 * MINUTE_MS, True)):
+        silent_ms = [passed_ms + 1_000 * number for number in range(20)]
+        students = [
+            student(f"s{ms}", "quiet" if ms >= 120_000 else "work", signalAt=NOW_MS - ms)
+            for ms in silent_ms
+        ]
+        assert not await call(page, "students", "findSilence", students, NOW_MS)
+        end_ms = await call(page, "students", "findEnd", students, NOW_MS)
+        assert end_ms == (NOW_MS - passed_ms if ended else 0)
+    thinking = [student("a", "quiet", signalAt=NOW_MS - 4 * MINUTE_MS)]
+    assert await call(page, "students", "findEnd", thinking, NOW_MS) == 0
+    assert await call(page, "students", "findEnd", [student("a", "blank", signalAt=0)], NOW_MS) == 0
+
+
+async def test_only_answers_before_the_last_five_minutes_are_a_past(page):
+    def hour(*wrong):
+        steps = [*[0] * (30 - len(wrong)), *wrong]
+        return {"step_ms": 120_000, "end_ms": NOW_MS + 60_000, "wrong": steps, "right": steps}
+
+    assert not await call(page, "students", "earlierAnswers", hour(9, 9, 9), NOW_MS)
+    assert not await call(page, "students", "earlierAnswers", hour(4, 9, 9, 9), NOW_MS)
+    found = await call(page, "students", "earlierAnswers", hour(5, 9, 9, 9), NOW_MS)
+    assert found == {"wrong": 5, "all": 10}
+
+
+async def test_a_week_without_a_visit_needs_a_week_of_notes(page):
+    def seen(name, day):
+        return student(name, "work", visits=[{"createTime": f"2027-01-{day:02}T08:00:00Z"}])
+
+    students = [student("never", "work"), *(seen(f"s{number}", 15) for number in range(4))]
+    assert await call(page, "queue", "notSeen", students, NOW_MS) == []
+    found = await call(page, "queue", "notSeen", [*students, seen("long ago", 7)], NOW_MS)
+    assert [each["id"] for each in found] == ["never", "long ago"]
+
+
+async def test_typed_names_keep_the_family_name_and_are_told_apart(page):
+    text = "a, Ana, Berg\nb;Ana Brandt\nc\tAna\tCruz\nd Ben Ott\ne, Eli\nf, Eli\ng,\nh, Hugo"
+    shown = await page.evaluate(
+        """async (text) => {
+            const names = await import("/static/board/names.js");
+            names.typed.value = names.parseNames(text);
+            names.served.value = {
+                d: { name: "Dora Ott", short: "Dora" }, g: { name: "Gil Roy", short: "Gil" },
+                i: { name: "Hugo Lang", short: "Hugo" },
+            };
+            names.inRoom.value = [..."abcdefghi", "constructor"];
+            return names.inRoom.value.map(names.nameOf);
+        }""",
+        text,
+    )
+    assert shown == [
+        *("Ana Berg", "Ana Brandt", "Ana C.", "Ben Ott", "Eli (e)", "Eli (f)"),
+        *("Gil", "Hugo", "Hugo L.", "constructor"),
+    ]
+
+
+SHAPE = """async (language) => {
+    const shape = (value) =>
+        typeof value === "object"
+            ? Object.fromEntries(Object.entries(value).map(([name, each]) => [name, shape(each)]))
+            : typeof value === "function" ? value.length : typeof value;
+    return shape(await import(`/static/strings/${language}.js`));
+}"""
+LANGUAGES = {each.stem for each in Path("gaia_grpc/web/static/strings").glob("??.js")}
+
+
+@pytest.mark.parametrize("language", sorted(LANGUAGES - {"en"}))
+async def test_each_language_has_each_string(page, language):
+    assert await page.evaluate(SHAPE, language) == await page.evaluate(SHAPE, "en")
+
+
+@pytest.mark.parametrize(
+    ("locale", "expected"),
+    [
+        ("de-AT", ["de", "1 Tipp", "12.000 Tipps", "Über diese Seiten"]),
+        ("es-MX", ["es", "1 pista", "12.000 pistas", "Acerca de estas páginas"]),
+        ("fi", ["en", "1 hint", "12,000 hints", "About these pages"]),
+    ],
+)
+async def test_the_browser_chooses_the_language(page, locale, expected):
+    async with visit(page.context.browser, page.url, locale=locale) as visitor:
+        title = await visitor.page.inner_text("h1")
+        found = await visitor.page.evaluate(
+            """import("/static/words.js").then(({ board }) =>
+                [document.documentElement.lang, board.hints(1), board.hints(12000)])"""
+        )
+        assert [*found, title] == expected

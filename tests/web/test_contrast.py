@@ -27,9 +27,9 @@ PAIRS = {
 
 def colour(token: str, scheme: int) -> str:
     """Returns a token's colour; scheme 0 is light and 1 is dark."""
-    found = re.search(rf"--{token}:\s+(?:light-dark\((#\w+), (#\w+)\)|(#\w+))", CSS)
+    found = re.findall(rf"--{token}:\s+(#\w+)", CSS)
     assert found, f"no token {token}"
-    return found[3] or found[scheme + 1]
+    return found[-1 if scheme else 0]
 
 
 def luminance(code: str) -> float:

@@ -5,7 +5,10 @@ export const cell = cellIn(location.search);
 // Returns the address of a page in a cell.
 export const inCell = (path, name = cell) => (name ? `${path}?cell=${encodeURIComponent(name)}` : path);
 
-export const classAddress = (classroomId, name = cell) => inCell(`/class/${encodeURIComponent(classroomId)}`, name);
+// Browsers drop the segments `.` and `..`, even if they are escaped. No id holds a `~`.
+const segmentOf = (id) => (/^\.\.?$/.test(id) ? `~${id}` : encodeURIComponent(id));
+export const idIn = (segment) => decodeURIComponent(segment).replace(/^~/, "").normalize();
 
-export const studentAddress = (classroomId, studentId) =>
-  inCell(`/class/${encodeURIComponent(classroomId)}/${encodeURIComponent(studentId)}`);
+export const classAddress = (classroomId, name = cell) => inCell(`/class/${segmentOf(classroomId)}`, name);
+
+export const studentAddress = (classroomId, studentId) => inCell(`/class/${segmentOf(classroomId)}/${segmentOf(studentId)}`);

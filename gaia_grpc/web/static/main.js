@@ -2,33 +2,41 @@
 // `parts` of the address, the `socket`, its `state` as a signal, and `go`, which opens an address.
 import { render } from "preact";
 import { signal } from "@preact/signals";
-import { takeToken } from "./access.js";
-import { me } from "./board/data.js";
-import { cell, cellIn } from "./cell.js";
+import { people, peopleOf, token } from "./access.js";
+import { ownerId } from "./board/data.js";
+import { cell, cellIn, idIn } from "./cell.js";
+import { NoLink, Plain } from "./entry.js";
 import { html } from "./html.js";
 import { GaiaSocket } from "./socket.js";
 import { common as words } from "./words.js";
 
 const PAGES = [
-  { address: /^\/class\/([^/]+)(?:\/([^/]+))?$/, module: "./board/page.js", people: "teachers" },
-  { address: /^\/$/, module: "./board/home.js", people: "teachers" },
-  { address: /^\/cluster(?:\/([^/]+))?$/, module: "./cluster/page.js", people: "operators" },
-  { address: /^\/about$/, module: "./about.js", people: "all" },
+  { address: /^\/class\/([^/]+)(?:\/([^/]+))?\/?$/, module: "./board/page.js" },
+  { address: /^\/$/, module: "./board/home.js" },
+  { address: /^\/cluster(?:\/([^/]+))?$/, module: "./cluster/page.js" },
+  { address: /^\/about$/, module: "./about.js" },
 ];
 
 const find = (pathname) => PAGES.find((each) => each.address.test(pathname));
 const current = signal(null); // { Page, parts }
 
+const NoPage = () => html`<${Plain} title=${words.noPage} text=${html`<a href="/">${words.toClasses}</a>`} />`;
+
 async function show() {
   const page = find(location.pathname);
-  const parts = page.address.exec(location.pathname).slice(1);
+  let parts;
+  try {
+    parts = page.address.exec(location.pathname).slice(1).map((part) => part && idIn(part));
+  } catch {
+    return void (current.value = { Page: NoPage }); // too many segments, or a broken escape
+  }
   const { Page } = await import(page.module);
-  current.value = { Page, parts: parts.map((part) => part && decodeURIComponent(part)) };
+  current.value = { Page, parts };
 }
 
 // Opens an address of the same people without a reload, so that the socket stays.
-function go(address) {
-  history.pushState(null, "", address);
+function go(address, { replace = false } = {}) {
+  history[replace ? "replaceState" : "pushState"](null, "", address);
   show();
 }
 
@@ -38,26 +46,22 @@ addEventListener("click", (event) => {
   const isPlain = !event.button && !event.ctrlKey && !event.metaKey && !event.shiftKey && !event.altKey;
   if (!link || !isPlain || link.origin !== location.origin) return;
   if (link.hash && link.pathname === location.pathname) return; // a place on this page
-  if (find(link.pathname)?.people !== find(location.pathname).people) return;
+  if (!find(link.pathname) || peopleOf(link.pathname) !== people) return;
   if (cellIn(link.search) !== cell) return; // a new page keeps no id of this cell
   event.preventDefault();
   go(link.pathname + link.search);
 });
 
-const needsLink = find(location.pathname).people !== "all";
-const token = needsLink ? takeToken(find(location.pathname).people) : "";
-const state = signal({ live: false, denied: needsLink && !token, liveAt: Date.now(), writableAt: Date.now() });
+const state = signal({ live: false, denied: people !== "all" && !token, liveAt: Date.now(), writableAt: Date.now() });
 const socket = token ? new GaiaSocket(token, follow, cell) : null;
 
 function follow(next) {
-  if (next.teacherId) me.value = next.teacherId; // in a secure cluster each teacher has the own link
+  ownerId.value = next.teacherId ?? "";
   state.value = next;
 }
 
 function Root() {
-  if (state.value.denied) {
-    return html`<main class="plain"><h1>${words.noLink}</h1><p>${words.noLinkHelp}</p></main>`;
-  }
+  if (state.value.denied) return html`<${NoLink} maySignIn=${people === "teachers"} />`;
   if (!current.value) return null;
   const { Page, parts } = current.value;
   return html`<${Page} parts=${parts} socket=${socket} state=${state} go=${go} />`;

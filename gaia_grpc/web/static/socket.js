@@ -11,6 +11,8 @@ const LONGEST_PAUSE_MS = 5000;
 const CONNECT_TIMEOUT_MS = 10000;
 const GOING_AWAY = [1001, 1012];
 const DENIED = [4401, 4404]; // no valid token, no such cell
+const FOREIGN_ORIGIN = 4403;
+const FEW_FAILURES = 4;
 // Codes after which the same action may succeed later.
 const TEMPORARY = ["UNAVAILABLE", "UNKNOWN", "RESOURCE_EXHAUSTED"];
 // The cluster keeps the outcome of a request_id for 15 minutes.
@@ -18,7 +20,8 @@ const REPEAT_MS = 10 * 60 * 1000;
 
 export class GaiaSocket {
   // `onState` gets the state after each change: { connected, live, writable, denied, teacherId, liveAt,
-  // writableAt }. The last two are when it was last so, in milliseconds by this browser's clock.
+  // writableAt }. The last two are when it was last so, in milliseconds by this browser's clock. Until
+  // the first welcome, `isForeign` and `isUnreachable` tell of a proxy that is set up wrongly.
   // `cell` is one of the state's `cells`; without it the socket shows the web process's own cluster.
   constructor(token, onState = () => {}, cell = "") {
     this.cell = cell;
@@ -101,7 +104,14 @@ export class GaiaSocket {
 
   #lose(code) {
     this.#drop();
-    this.#setState({ connected: false, live: false, writable: false, denied: DENIED.includes(code) });
+    const isNew = !this.welcome;
+    this.#setState({
+      connected: false, live: false, writable: false, denied: DENIED.includes(code),
+      isForeign: isNew && code === FOREIGN_ORIGIN, isUnreachable: isNew && this.failures >= FEW_FAILURES,
+    });
+    if (this.state.denied) {
+      for (const id of this.actions.keys()) this.#finish({ type: "error", id, code: "UNAUTHENTICATED", message: "the token has ended" });
+    }
     if (this.closed || this.state.denied) return;
     this.place += 1;
     const longest = Math.min(FIRST_PAUSE_MS * 2 ** this.failures, LONGEST_PAUSE_MS);
@@ -131,7 +141,7 @@ export class GaiaSocket {
     const current = this.origins[this.place % this.origins.length];
     this.origins = [...new Set([current, location.origin, ...welcome.also])];
     this.place = 0;
-    this.state.connected = true;
+    Object.assign(this.state, { connected: true, isForeign: false, isUnreachable: false });
     this.state.cells = welcome.cells;
     this.state.teacherId = welcome.teacher_id; // empty if the link is the same for all teachers
     for (const id of this.subscriptions.keys()) this.#sendSubscription(id);

@@ -1,4 +1,4 @@
-// What stays in this browser: names, seats, the teacher's id. The server never gets it.
+// What stays in this browser: typed names, choices, the teacher's id.
 import { effect, signal } from "@preact/signals";
 
 // Returns a signal that is kept in localStorage under `key`.
@@ -11,6 +11,9 @@ export function stored(key, initial) {
   effect(() => localStorage.setItem(key, JSON.stringify(kept.value)));
   return kept;
 }
+
+// Returns a record by id. A plain lookup would find something for the student `constructor`.
+export const entryOf = (records, id) => (Object.hasOwn(records, id) ? records[id] : undefined);
 
 function read(key) {
   try {

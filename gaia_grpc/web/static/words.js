@@ -1,12 +1,15 @@
-// The words of the pages, and times in the style of the browser's language.
-import { LANGUAGE } from "./strings/en.js";
+// The words of the pages, and times, in the first of the browser's languages that has a file in strings/.
+const LANGUAGES = ["en", "de", "es"];
 
-export { board, cluster, common, home } from "./strings/en.js";
+const language = navigator.languages.map((each) => each.split("-")[0].toLowerCase()).find((each) => LANGUAGES.includes(each)) ?? "en";
+document.documentElement.lang = language;
 
-const minute = new Intl.DateTimeFormat(LANGUAGE, { hour: "numeric", minute: "2-digit", hourCycle: "h23" });
-const second = new Intl.DateTimeFormat(LANGUAGE, { timeStyle: "medium", hourCycle: "h23" });
-const weekday = new Intl.DateTimeFormat(LANGUAGE, { weekday: "short" });
-const date = new Intl.DateTimeFormat(LANGUAGE, { day: "numeric", month: "short" });
+export const { board, cluster, common, home } = await import(`./strings/${language}.js`);
+
+const minute = new Intl.DateTimeFormat(language, { hour: "numeric", minute: "2-digit", hourCycle: "h23" });
+const second = new Intl.DateTimeFormat(language, { timeStyle: "medium", hourCycle: "h23" });
+const weekday = new Intl.DateTimeFormat(language, { weekday: "short" });
+const date = new Intl.DateTimeFormat(language, { day: "numeric", month: "short" });
 const DAY_MS = 86400000;
 
 export const timeOf = (ms) => minute.format(ms);

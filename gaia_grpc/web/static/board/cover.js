@@ -2,7 +2,7 @@
 import { signal } from "@preact/signals";
 import { html } from "../html.js";
 import { board as words, timeOf } from "../words.js";
-import { room } from "./data.js";
+import { clock, room } from "./data.js";
 
 const LEAST = 5; // a sum of fewer students could be told apart
 
@@ -22,7 +22,7 @@ export function Cover({ className }) {
   const lessons = Object.values(room.value?.lessons ?? {}).filter((each) => each.right);
   const sum = lessons.flatMap((each) => each.right).reduce((total, each) => total + each, 0);
   return html`<main class="cover">
-    <p class="clock">${timeOf(Date.now())}</p>
+    <p class="clock">${timeOf(clock.value)}</p>
     <h1>${className}</h1>
     ${lessons.length >= LEAST && html`<p class="sum">${words.sum(sum)}</p>`}
     <button class="bare" onClick=${() => setCovered(false)}>${isShared() ? words.mine : words.show}<kbd>P</kbd></button>

@@ -2,11 +2,12 @@
 // mean something in one cell only. So a cell that fails holds up no other.
 import { signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import { cell } from "../cell.js";
+import { cell, classAddress } from "../cell.js";
 import { GaiaSocket, merge } from "../socket.js";
 import { changed, me, withAlerts } from "./data.js";
+import { hear } from "./tell.js";
 
-const elsewhere = signal(new Map()); // cell -> { socket, classes, alerts }
+const elsewhere = signal(new Map()); // cell -> { socket, classes, active, alerts }
 
 // Follows the other cells while the page is shown.
 export function useElsewhere(socket, state) {
@@ -21,25 +22,29 @@ export function useElsewhere(socket, state) {
 function follow({ token, origins }, name) {
   const socket = new GaiaSocket(token, undefined, name);
   socket.origins = [...new Set([location.origin, ...origins])];
-  const known = { socket, classes: new Map(), alerts: new Map() };
+  const known = { socket, classes: new Map(), active: new Map(), alerts: new Map() };
   const take = (change) => (elsewhere.value = changed(elsewhere.value, name, Object.assign(known, change)));
   socket.subscribe({ topic: "classrooms", teacher_id: me.value }, (message) =>
-    take({ classes: merge(known.classes, message, message.classrooms, (each) => each.classroomId) }),
+    take({
+      classes: merge(known.classes, message, message.classrooms, (each) => each.classroomId),
+      active: merge(known.active, message, message.active, (id) => id),
+    }),
   );
   if (me.value) {
-    socket.subscribe({ topic: "alerts", teacher_id: me.value }, (message) =>
-      take({ alerts: withAlerts(known.alerts, message) }),
-    );
+    socket.subscribe({ topic: "alerts", teacher_id: me.value }, (message) => {
+      take({ alerts: withAlerts(known.alerts, message) });
+      hear(message, (id) => ({ address: classAddress(id, name), className: known.classes.get(id)?.name || id }));
+    });
   }
   return socket;
 }
 
 // Returns the classes `here` and those of the other cells, in the same order on every page. Each has its
-// `cell` and a `label`; one of another cell also that cell's `alerts`, its time `now`, and `isLost`.
+// `cell` and a `label`; one of another cell also that cell's `active`, `alerts`, time `now`, and `isLost`.
 export function withElsewhere(here) {
   const all = here.map((each) => ({ ...each, cell }));
-  for (const [name, { socket, classes, alerts }] of elsewhere.value) {
-    const there = { cell: name, alerts, now: socket.now(), isLost: !socket.state.live };
+  for (const [name, { socket, classes, active, alerts }] of elsewhere.value) {
+    const there = { cell: name, active, alerts, now: socket.now(), isLost: !socket.state.live };
     for (const each of classes.values()) all.push({ ...each, ...there });
   }
   const isSpread = all.some((each) => each.cell !== all[0].cell);

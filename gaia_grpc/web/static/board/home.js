@@ -1,15 +1,14 @@
 // / goes to the class that has a lesson now; if there are none or several, it lists them.
 import { signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import { classAddress } from "../cell.js";
+import { cell, classAddress } from "../cell.js";
+import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
-import { merge } from "../socket.js";
-import { common, home as words } from "../words.js";
-import { me } from "./data.js";
+import { home as words } from "../words.js";
+import { active, classes, followClasses, me, refused } from "./data.js";
 import { useElsewhere, withElsewhere } from "./elsewhere.js";
-import { WhoAreYou } from "./who.js";
+import { WhoAreYou, WhoIAm } from "./who.js";
 
-const classes = signal(null); // id -> class, once they are known
 const unlisted = signal(new Set()); // classes that have alerts, but no list of teachers and students
 
 export function Page({ socket, state, go }) {
@@ -24,38 +23,38 @@ export function Page({ socket, state, go }) {
   );
   useEffect(() => {
     document.title = words.title;
-    classes.value = null;
-    return socket.subscribe({ topic: "classrooms", teacher_id: me.value }, (message) => {
-      const isFirst = classes.value === null;
-      classes.value = merge(classes.value, message, message.classrooms, (each) => each.classroomId);
-      if (isFirst && me.value && message.active?.length === 1) go(classAddress(message.active[0]));
-    });
+    return followClasses(socket);
   }, [me.value]);
+  const only = classes.value && me.value && active.value.size === 1 ? [...active.value][0] : "";
+  // It replaces this address, or "back" would lead here and on to the class again.
+  useEffect(() => void (only && go(classAddress(only), { replace: true })), [only]);
 
   const here = [...(classes.value?.values() ?? [])];
   const hasClasses = withElsewhere(here).length > 0;
-  if (classes.value === null && !hasClasses) return html`<main class="plain"><p>${common.connecting}</p></main>`;
+  if (classes.value === null && !hasClasses) return html`<${Waiting} state=${state} refusal=${refused.value} />`;
   // Everybody may look at classes that belong to nobody.
   const isFirstStep = !hasClasses && !me.value;
   if (isFirstStep || me.value) {
     for (const id of unlisted.value) if (!classes.value?.has(id)) here.push({ classroomId: id });
   }
   const found = withElsewhere(here);
-  if (!found.length) {
-    return html`<main class="plain"><h1>${words.title}</h1><p>${words.none}</p><pre>${words.command}</pre></main>`;
-  }
+  if (!found.length && !me.value) return html`<${Plain} title=${words.title} text=${words.none} />`;
   if (!me.value && !isFirstStep) {
     const teacherIds = new Set(found.flatMap((each) => each.teacherIds ?? []));
-    return html`<${WhoAreYou} teacherIds=${[...teacherIds].sort()} />`;
+    return html`<${WhoAreYou} socket=${socket} teacherIds=${[...teacherIds].sort()} />`;
   }
   return html`<main class="plain">
     <h1>${words.title}</h1>
-    <ul id="classes">
-      ${found.map(
-        (each) => html`<li key=${classAddress(each.classroomId, each.cell)}>
-          <a href=${classAddress(each.classroomId, each.cell)}>${each.label}</a>
-        </li>`,
-      )}
-    </ul>
+    ${found.length
+      ? html`<ul id="classes">
+          ${found.map(
+            (each) => html`<li key=${classAddress(each.classroomId, each.cell)}>
+              <a href=${classAddress(each.classroomId, each.cell)}>${each.label}</a>
+              ${(each.cell === cell ? active.value : each.active).has(each.classroomId) && html`<mark>${words.lessonNow}</mark>`}
+            </li>`,
+          )}
+        </ul>`
+      : html`<p>${words.noneOfYours}</p>`}
+    ${me.value && html`<${WhoIAm} socket=${socket} />`}
   </main>`;
 }

@@ -5,7 +5,8 @@ import { classAddress, studentAddress } from "../cell.js";
 import { html } from "../html.js";
 import { board as words } from "../words.js";
 import { covered, setCovered } from "./cover.js";
-import { me, nameOf, options } from "./data.js";
+import { me, options } from "./data.js";
+import { fullNameOf, nameOf } from "./names.js";
 import { go as visit, later, note } from "./visits.js";
 
 export const finding = signal(false);
@@ -73,7 +74,7 @@ export function Find({ students, classroomId, go }) {
   const find = (event) => {
     event.preventDefault();
     const text = new FormData(event.target).get("name").trim().toLowerCase();
-    const fits = (each) => [nameOf(each.id), each.id].some((name) => name.toLowerCase().startsWith(text));
+    const fits = (each) => [fullNameOf(each.id), nameOf(each.id), each.id].some((name) => name.toLowerCase().startsWith(text));
     const found = text && students.find(fits);
     if (found) go(studentAddress(classroomId, found.id));
     close();
@@ -81,6 +82,6 @@ export function Find({ students, classroomId, go }) {
   return html`<form class="find" onSubmit=${find} onKeyDown=${(event) => event.key === "Escape" && close()}>
     <input name="name" list="students" aria-label=${words.find} placeholder=${words.find} autocomplete="off"
       ref=${(input) => input?.focus()} onBlur=${close} />
-    <datalist id="students">${students.map((each) => html`<option key=${each.id}>${nameOf(each.id)}</option>`)}</datalist>
+    <datalist id="students">${students.map((each) => html`<option key=${each.id}>${fullNameOf(each.id)}</option>`)}</datalist>
   </form>`;
 }

@@ -1,25 +1,26 @@
 // The left side: whom this teacher is with, and who next.
 import { useRef } from "preact/hooks";
-import { inCell } from "../cell.js";
+import { studentAddress } from "../cell.js";
 import { html } from "../html.js";
 import { board as words, timeOf } from "../words.js";
-import { me, nameOf, time, wallOf } from "./data.js";
+import { me, room, time, wallOf } from "./data.js";
 import { icon } from "./draw.js";
+import { nameOf } from "./names.js";
 import { arrange, isTogether, notSeen } from "./queue.js";
-import { evidenceOf, reasons, sentence, usualWrong } from "./reasons.js";
-import { isIn } from "./students.js";
+import { reasons, sentence } from "./reasons.js";
+import { isIn, isPresent, isWorking } from "./students.js";
 import { go, later, noNeed, noting, tellAll } from "./visits.js";
-import { VisitOf } from "./visit.js";
+import { Unsent, VisitOf } from "./visit.js";
 
 // Calls `onShown` with the rows, so that keys can mean the first one.
-export function Next({ socket, students, rowOf, onShown }) {
+export function Next({ socket, students, endedAt, rowOf, onShown }) {
   const memory = useRef({ rows: [], touchedAt: -Infinity, isSplit: false }).current;
   const touch = () => (memory.touchedAt = time.value);
   const byId = new Map(students.map((each) => [each.id, each]));
   const noted = noting.value?.student.id;
   const own = students.filter((each) => (each.state === "with" && each.who === me.value) || each.id === noted);
 
-  const together = isTogether(students);
+  const together = !endedAt && isTogether(students);
   if (!together) memory.isSplit = false;
   const asOne = together && !memory.isSplit;
   // While the class comes first, only those who asked stand below it.
@@ -37,37 +38,39 @@ export function Next({ socket, students, rowOf, onShown }) {
     onKeyDown=${touch}
   >
     ${own.map((each) => html`<${VisitOf} key=${each.id} socket=${socket} student=${each} />`)}
+    <${Unsent} />
     <h1 id="next">${words.next}</h1>
+    ${endedAt > 0 && html`<${Ended} at=${endedAt} isAnyLeft=${rows.length > 0} />`}
     ${asOne && html`<${Class} socket=${socket} open=${together} students=${students} onSplit=${() => (memory.isSplit = true)} />`}
     ${rows.length
       ? html`<ol>
           ${rows.map((student, place) =>
-            place || asOne || own.length
+            place || asOne || endedAt || own.length
               ? html`<${Row} key=${student.id} socket=${socket} student=${student} />`
               : html`<${First} key=${student.id} socket=${socket} student=${student} row=${rowOf(student.id)} />`,
           )}
         </ol>`
-      : !asOne && !own.length && html`<${Calm} students=${students} />`}
-    <${Rest} students=${students} />
+      : !asOne && !endedAt && !own.length && html`<${Calm} students=${students} />`}
+    ${!endedAt && html`<${Rest} students=${students} />`}
   </section>`;
 }
 
 function First({ socket, student, row }) {
   if (student.state === "with") return html`<${Row} socket=${socket} student=${student} />`;
-  const answers = student.right + student.wrong;
-  const usual = usualWrong(evidenceOf(student.alert), answers);
+  const { wrong, earlier } = student;
+  const why = sentence(reasons(student, time.value));
   return html`<li class=${`first ${student.state}`}>
     <h2><${Name} id=${student.id} /></h2>
     <p>${words.urgency[student.state](time.value - student.at, row)}</p>
     <p class="why">
-      ${sentence(reasons(student, time.value))}. ${usual !== null && student.wrong > usual && words.usually(usual, answers)}
+      ${why && `${why}.`} ${wrong > 0 && earlier && words.earlier(earlier.wrong, earlier.all)}
     </p>
     <${Buttons} socket=${socket} student=${student} />
   </li>`;
 }
 
 const Name = ({ id }) =>
-  html`<a href=${inCell(`${location.pathname}/${encodeURIComponent(id)}`)}><mark>${nameOf(id)}</mark></a>`;
+  html`<a href=${studentAddress(room.value.classroomId, id)}><mark>${nameOf(id)}</mark></a>`;
 
 export const Buttons = ({ socket, student }) => html`<p class="do">
   <button class="main" onClick=${() => go(socket, student)}>${words.go}</button>
@@ -85,14 +88,14 @@ function Row({ socket, student }) {
   return html`<li class=${`row ${state}`}>
     <h2><${Name} id=${student.id} /></h2>
     ${state !== "with" && html`<button onClick=${() => go(socket, student)}>${words.go}<span class="unseen"> ${nameOf(student.id)}</span></button>`}
-    <p>${text ? text() : sentence(reasons(student, time.value).slice(0, 2))}</p>
+    <p>${text ? text() : sentence(reasons(student, time.value).slice(0, 2)) || words.urgency[state]?.(time.value - student.at)}</p>
   </li>`;
 }
 
 // Many at the same time: one explanation may help more than nine visits.
 function Class({ socket, open, students, onSplit }) {
   const since = Math.min(...open.map((each) => each.at));
-  const present = students.filter((each) => each.state !== "away").length;
+  const present = students.filter(isPresent).length;
   return html`<div class="first">
     <h2>${words.theClass}</h2>
     <p>${words.together(open.length, present, timeOf(wallOf(since)))}</p>
@@ -104,9 +107,14 @@ function Class({ socket, open, students, onSplit }) {
   </div>`;
 }
 
+const Ended = ({ at, isAnyLeft }) => html`<div class="first">
+  <h2 class="said">${words.ended(timeOf(wallOf(at)))}</h2>
+  <p class="why">${words.endedHelp} ${isAnyLeft && words.stillOpen}</p>
+</div>`;
+
 function Calm({ students }) {
-  const present = students.filter((each) => each.state !== "away").length;
-  const working = students.filter((each) => !["away", "gone", "quiet"].includes(each.state)).length;
+  const present = students.filter(isPresent).length;
+  const working = students.filter((each) => isWorking(each, time.value)).length;
   const unseen = notSeen(students, time.value).map((each) => nameOf(each.id));
   const [title, text] = !students.length
     ? [words.noStudents, words.noStudentsHelp]
@@ -116,7 +124,6 @@ function Calm({ students }) {
   return html`<div class="first">
     <h2 class="said">${title}</h2>
     <p class="why">${text} ${working > 0 && unseen.length > 0 && words.notVisited(unseen)}</p>
-    ${!students.length && html`<pre>${words.command(location.pathname.split("/")[2])}</pre>`}
   </div>`;
 }
 

@@ -1,25 +1,30 @@
 // /class/ID and /class/ID/STUDENT: the board of a teacher.
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { classAddress } from "../cell.js";
+import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
 import { board as words, common, exactTimeOf, timeOf } from "../words.js";
 import { Cover, covered, setCovered } from "./cover.js";
 import {
-  alerts, away, classes, followAlerts, followClasses, followRoom, going, groupBy, me, refused, room,
-  rooms, time, today, wallOf,
+  active, alerts, alertsKnown, classes, clock, followAlerts, followClasses, followRoom, going, groupBy, isAway, me,
+  moveTime, ownerId, refused, room, time, wallOf,
 } from "./data.js";
 import { icon } from "./draw.js";
 import { useElsewhere, withElsewhere } from "./elsewhere.js";
 import { Find, finding, useKeys } from "./keys.js";
 import { More } from "./more.js";
+import { inRoom } from "./names.js";
 import { Next } from "./next.js";
 import { Panel } from "./panel.js";
 import { columnsFor, placeSeats, Room } from "./room.js";
-import { findSilence, NEEDS, readStudents } from "./students.js";
-import { sendNote, trouble } from "./visits.js";
+import { planOf, sharePlan } from "./seats.js";
+import { findEnd, findSilence, isIn, NEEDS, readStudents, timeOfRecord } from "./students.js";
+import { isMuted, useSound, useWakeLock } from "./tell.js";
+import { sending, sendNote, trouble } from "./visits.js";
 import { WhoAreYou } from "./who.js";
 
 const LOST_MS = 10000; // shorter breaks are no news
+const FRESH_MS = 300000; // a class has a lesson for so long after its last metric
 
 export function Page({ parts: [classroomId, openId], socket, state, go }) {
   const dialog = useRef();
@@ -27,25 +32,37 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   const isMine = classes.value?.has(classroomId) ?? null;
 
   useEffect(() => {
-    const move = () => (time.value = socket.now());
-    const timer = setInterval(move, 1000);
+    const timer = setInterval(() => moveTime(socket), 1000);
     const leave = () => sendNote(socket);
+    const warn = (event) => sending.value.size && event.preventDefault();
     addEventListener("pagehide", leave);
+    addEventListener("beforeunload", warn);
     return () => {
       clearInterval(timer);
       removeEventListener("pagehide", leave);
+      removeEventListener("beforeunload", warn);
     };
   }, []);
-  useEffect(() => void (time.value = socket.now()), [state.value.live]); // the first one comes at once
+  useEffect(() => moveTime(socket), [state.value.live]); // the first one comes at once
   useEffect(() => followClasses(socket), [me.value]);
   useElsewhere(socket, state);
   useEffect(() => followRoom(socket, classroomId), [classroomId]);
   // One subscription feeds the counts of all tabs too, unless this class is somebody else's.
   const filter = isMine ? { teacher_id: me.value } : { classroom_id: classroomId };
-  const filterKey = isMine === null ? "" : JSON.stringify(filter);
-  useEffect(() => (filterKey ? followAlerts(socket, filter) : undefined), [filterKey]);
+  // A class that is new to the teacher may have alerts already, so it needs a new snapshot.
+  const meant = isMine ? [...classes.value.keys()] : [classroomId];
+  const filterKey = isMine === null ? "" : JSON.stringify([filter, meant]);
+  useEffect(() => (filterKey ? followAlerts(socket, filter, meant) : undefined), [filterKey]);
 
-  const students = room.value && time.value ? read(classroomId) : [];
+  // Nothing is said until all of it has come: a list that is missing would look like an empty one.
+  const isKnown = Boolean(room.value?.classroomId === classroomId && alertsKnown.value.has(classroomId) && time.value);
+  useEffect(() => void (isKnown && sharePlan(socket, classroomId)), [isKnown, classroomId]);
+  const students = isKnown ? read(classroomId) : [];
+  const ids = students.map((each) => each.id);
+  useLayoutEffect(() => void (inRoom.value = ids), [ids.join("\n")]);
+  const endedAt = findEnd(students, time.value);
+  useSound();
+  useWakeLock(!endedAt && students.some(isIn));
   const open = students.find((each) => each.id === openId);
   useKeys({ socket, students, open, shown, dialog, classroomId, go });
 
@@ -56,14 +73,17 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   });
 
   if (covered.value) return html`<${Cover} className=${className} />`;
-  if (!room.value || !time.value) return html`<main class="plain"><p>${refused.value || common.connecting}</p></main>`;
-  if (!me.value) return html`<${WhoAreYou} teacherIds=${room.value.classroom?.teacherIds ?? []} />`;
+  if (!isKnown) return html`<${Waiting} state=${state} refusal=${refused.value} />`;
+  // To a teacher of a secure cluster, the classes of others do not exist.
+  if (ownerId.value && !room.value.classroom) {
+    return html`<${Plain} title=${words.notYours} text=${html`${words.notYoursHelp} <a href="/">${common.toClasses}</a>`} />`;
+  }
+  if (!me.value) return html`<${WhoAreYou} socket=${socket} teacherIds=${room.value.classroom?.teacherIds ?? []} />`;
 
-  const ids = students.map((each) => each.id);
-  const seats = rooms.value[classroomId]?.seats;
+  const seats = planOf(classroomId)?.seats;
   // Only the teacher's own plan has rows that mean something.
   const rowOf = (id) =>
-    seats ? Math.floor(placeSeats(ids, { seats }).indexOf(id) / columnsFor(ids.length)) + 1 : 0;
+    seats?.length ? Math.floor(placeSeats(ids, { seats }).indexOf(id) / columnsFor(ids.length)) + 1 : 0;
   const silence = findSilence(students, time.value);
   const lostAt = lostSince(state.value.liveAt);
   return html`<div class="board">
@@ -71,18 +91,18 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
       <${Tabs} classroomId=${classroomId} className=${className} />
       ${finding.value && html`<${Find} students=${students} classroomId=${classroomId} go=${go} />`}
       <span class=${state.value.live ? "live" : "live lost"} role="status">${state.value.live ? common.live : common.connecting}</span>
-      <time>${timeOf(Date.now())}</time>
+      <time>${timeOf(clock.value)}</time>
       <button onClick=${() => setCovered(true)}>${icon("cover")} <span>${words.cover}</span><kbd>P</kbd></button>
-      <${More} classroomId=${classroomId} ids=${ids} dialog=${dialog} />
+      <${More} socket=${socket} classroomId=${classroomId} className=${className} ids=${ids} dialog=${dialog} />
     </header>
     <${Notice} lostAt=${lostAt} savedAt=${state.value.writableAt} silence=${silence} />
     <main>
       ${open
         ? html`<${Panel} key=${openId} socket=${socket} classroomId=${classroomId} student=${open} row=${rowOf(openId)}
             others=${students.filter((each) => each.id !== openId && NEEDS.includes(each.state)).length} />`
-        : html`<${Next} key=${classroomId} socket=${socket} students=${students} rowOf=${rowOf}
+        : html`<${Next} key=${classroomId} socket=${socket} students=${students} endedAt=${endedAt} rowOf=${rowOf}
             onShown=${(rows) => (shown.current = rows)} />`}
-      <${Room} classroomId=${classroomId} students=${students} openId=${openId} silence=${silence} lostAt=${lostAt} />
+      <${Room} socket=${socket} classroomId=${classroomId} students=${students} openId=${openId} endedAt=${endedAt} lostAt=${lostAt} />
     </main>
   </div>`;
 }
@@ -90,29 +110,34 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
 function read(classroomId) {
   const { classroom, aggregates, lessons, visits } = room.value;
   const byStudent = groupBy(aggregates.values(), "studentId");
-  const ids = [...new Set([...(classroom?.studentIds ?? []), ...byStudent.keys()])].sort(byNumber);
+  const ids = [...new Set([...(classroom?.studentIds ?? []), ...byStudent.keys(), ...Object.keys(lessons)])].sort(byNumber);
   const here = [...alerts.value.values()].filter((each) => each.classroomId === classroomId);
   const records = { aggregates: byStudent, lessons, visits, alerts: groupBy(here, "studentId") };
-  const awayToday = new Set(ids.filter((id) => away.value[id] === today()));
-  const own = { me: me.value, away: awayToday, going: going.value };
+  const own = { me: me.value, away: new Set(ids.filter(isAway)), going: going.value, sending: sending.value };
   return readStudents(ids, records, own, time.value);
 }
 
 // pupil-2 comes before pupil-10.
 const byNumber = new Intl.Collator("en", { numeric: true }).compare;
 
-const lostSince = (at) => (Date.now() - at > LOST_MS ? at : 0);
+const lostSince = (at) => (clock.value - at > LOST_MS ? at : 0);
 
 function Tabs({ classroomId, className }) {
   const here = [...(classes.value?.values() ?? [])];
   if (!classes.value?.has(classroomId)) here.push({ classroomId, name: className });
-  const waiting = ({ classroomId: id, alerts: known = alerts.value, now = time.value }) => {
+  const nav = useRef();
+  useEffect(() => {
+    nav.current.querySelector("[aria-current]").scrollIntoView({ block: "nearest", inline: "center" });
+  }, [classroomId, here.length]);
+  const waiting = ({ classroomId: id, alerts: known = alerts.value, active: running = active.value, now = time.value }) => {
+    // A request for help may outlast its lesson.
+    const isCurrent = (alert) => running.has(id) || now - timeOfRecord(alert.createTime) < FRESH_MS;
     const open = [...known.values()].filter(
-      (each) => each.classroomId === id && each.severity !== "SEVERITY_LOW" && Number(each.mutedUntilMs ?? 0) < now,
+      (each) => each.classroomId === id && each.severity !== "SEVERITY_LOW" && Number(each.mutedUntilMs ?? 0) < now && isCurrent(each),
     );
     return new Set(open.map((each) => each.studentId)).size;
   };
-  return html`<nav aria-label=${words.classes}>
+  return html`<nav ref=${nav} aria-label=${words.classes}>
     ${withElsewhere(here).map((tab) => {
       const address = classAddress(tab.classroomId, tab.cell);
       const isOpen = address === classAddress(classroomId);
@@ -131,7 +156,8 @@ function Notice({ lostAt, savedAt, silence }) {
     (lostAt && [words.notLive(exactTimeOf(lostAt)), words.notLiveHelp]) ||
     (lostSince(savedAt) && [words.cantSave, words.cantSaveHelp]) ||
     (trouble.value && [words.failed(trouble.value)]) ||
-    (silence && [words.silent(silence.ids.size, silence.all, timeOf(wallOf(silence.at)))]) ||
+    (silence && [words.silent(silence.ids.size, timeOf(wallOf(silence.at))), words.silentHelp]) ||
+    (isMuted.value && [words.muted]) ||
     [];
   return title && html`<p class="notice" role="alert"><strong>${title}</strong> ${text}</p>`;
 }

@@ -1,27 +1,38 @@
 // One student, in the place of the list, so that the room stays in sight.
+import { useEffect, useState } from "preact/hooks";
 import { classAddress } from "../cell.js";
 import { html } from "../html.js";
+import { merge } from "../socket.js";
 import { board as words, dayOf, timeOf } from "../words.js";
-import { away, me, nameOf, time, today, wallOf } from "./data.js";
+import { away, isAway, joinVisits, me, time, today, wallOf } from "./data.js";
 import { icon, lesson } from "./draw.js";
+import { fullNameOf, nameOf } from "./names.js";
 import { Buttons } from "./next.js";
-import { evidenceOf, usualWrong } from "./reasons.js";
+import { sentence } from "./reasons.js";
 import { NEEDS, timeOfRecord } from "./students.js";
-import { go } from "./visits.js";
-import { VisitOf } from "./visit.js";
-
-const WINDOW_MS = 300000;
+import { go, noting } from "./visits.js";
+import { Unsent, VisitOf } from "./visit.js";
 
 export function Panel({ socket, classroomId, student, row, others }) {
-  const name = nameOf(student.id);
+  const name = fullNameOf(student.id);
+  const [inAnyClass, setInAnyClass] = useState(new Map());
+  useEffect(
+    () =>
+      socket.subscribe({ topic: "student", student_id: student.id }, (message) =>
+        setInAnyClass((known) => merge(known, message, message.visits, (each) => each.interventionId)),
+      ),
+    [],
+  );
+  const visits = joinVisits([...inAnyClass.values()], student.visits);
   const needsHelp = NEEDS.includes(student.state);
-  const mine = student.state === "with" && student.who === me.value;
+  const mine = (student.state === "with" && student.who === me.value) || noting.value?.student.id === student.id;
   return html`<section class="who" aria-labelledby="who">
     <a class="back" href=${classAddress(classroomId)}>${icon("back")} ${words.back(others)}</a>
     <div>
       <h1 id="who">${needsHelp ? html`<mark>${name}</mark>` : name}</h1>
       <p>${stateText(student, row)}</p>
     </div>
+    <${Unsent} />
     ${mine
       ? html`<${VisitOf} socket=${socket} student=${student} />`
       : needsHelp
@@ -30,10 +41,10 @@ export function Panel({ socket, classroomId, student, row, others }) {
             <button onClick=${() => go(socket, student)}>${words.go}</button>
             <${Away} id=${student.id} />
           </p>`}
-    <${Facts} student=${student} name=${name} />
-    ${student.alert && html`<${Chance} alert=${student.alert} name=${name} />`}
+    <${Facts} student=${student} />
+    ${student.alert && student.right + student.wrong > 0 && html`<${Chance} alert=${student.alert} name=${nameOf(student.id)} />`}
     ${student.lesson && html`<${Lesson} student=${student} />`}
-    ${student.visits.length > 0 && html`<${Help} visits=${student.visits} />`}
+    ${visits.length > 0 && html`<${Help} visits=${visits} />`}
   </section>`;
 }
 
@@ -41,39 +52,29 @@ function stateText(student, row) {
   const since = time.value - student.at;
   if (NEEDS.includes(student.state)) return words.urgency[student.state](since, row);
   const [text, more] = words.seat[student.state](since, student.who !== me.value && nameOf(student.who));
-  return text ? `${text[0].toUpperCase()}${text.slice(1)}${more}.` : words.atWork;
+  return text ? `${sentence([text + more])}.` : words.atWork;
 }
 
 function Away({ id }) {
-  const isAway = away.value[id] === today();
-  const change = () => (away.value = { ...away.value, [id]: isAway ? "" : today() });
-  return html`<button onClick=${change}>${isAway ? words.backAgain : words.awayToday}</button>`;
+  const change = () => (away.value = { ...away.value, [id]: isAway(id) ? "" : today() });
+  return html`<button onClick=${change}>${isAway(id) ? words.backAgain : words.awayToday}</button>`;
 }
 
-function Facts({ student, name }) {
-  const evidence = evidenceOf(student.alert ?? student.alerts[0]);
-  const answers = student.right + student.wrong;
-  const usual = usualWrong(evidence, answers);
-  const stuck = evidence.get("stuck")?.own;
-  const hints = evidence.get("hints")?.own;
-  const hasUsual = usual !== null;
+function Facts({ student }) {
+  const { right, wrong, rightAt, earlier, lesson: hour } = student;
+  const sinceRight = rightAt ? words.duration(time.value - rightAt) : hour?.right?.some(Boolean) && !right ? words.overFive : null;
   const rows = [
-    [words.wrongAnswers, words.ofAll(student.wrong, answers), hasUsual && words.ofAll(usual, answers)],
-    [
-      words.sinceRight,
-      student.rightAt ? words.duration(time.value - student.rightAt) : words.overFive,
-      hasUsual && stuck !== undefined && words.duration(stuck * WINDOW_MS),
-    ],
-    [words.hintsTaken, student.hints, hasUsual && hints !== undefined && Math.round(Math.expm1(hints))],
+    [words.wrongAnswers, right + wrong ? words.ofAll(wrong, right + wrong) : words.noAnswers],
+    [words.wrongEarlier, earlier && words.ofAll(earlier.wrong, earlier.all)],
+    [words.sinceRight, sinceRight],
+    [words.hintsTaken, String(student.hints)],
   ];
-  return html`<table class="facts">
-    <thead>
-      <tr><th>${words.last5}</th><th>${words.now}</th>${hasUsual && html`<th>${words.usualFor(name)}</th>`}</tr>
-    </thead>
-    <tbody>
-      ${rows.map(([title, now, own]) => html`<tr><th>${title}</th><td>${now}</td>${hasUsual && html`<td>${own}</td>`}</tr>`)}
-    </tbody>
-  </table>`;
+  return html`<div>
+    <h2>${words.last5}</h2>
+    <table class="facts">
+      <tbody>${rows.map(([title, text]) => text && html`<tr key=${title}><th scope="row">${title}</th><td>${text}</td></tr>`)}</tbody>
+    </table>
+  </div>`;
 }
 
 function Chance({ alert, name }) {
@@ -94,7 +95,7 @@ function Lesson({ student }) {
   const length = found.step_ms * right.length;
   const begin = found.end_ms - length;
   const mark = alert ? Math.max(0, (timeOfRecord(alert.createTime) - begin) / length) : 1;
-  const times = [timeOf(wallOf(begin)), timeOf(wallOf(begin + length / 2)), words.now];
+  const times = [timeOf(wallOf(begin)), timeOf(wallOf(begin + length / 2)), time.value < found.end_ms + found.step_ms ? words.now : timeOf(wallOf(found.end_ms))];
   return html`<div>
     <h2>${words.lesson}</h2>
     ${lesson({ right, wrong }, mark, words.lessonLabel(total(right), total(wrong)), times)}
@@ -111,7 +112,7 @@ const Help = ({ visits }) => html`<div>
         <span class="soft">${dayOf(wallOf(timeOfRecord(each.createTime)))}</span>
         <span>
           ${words.visit(words.kinds[each.kind] ?? each.kind, each.teacherId !== me.value && nameOf(each.teacherId))}
-          ${each.before?.decisions && html`: ${words.beforeAfter(figures(each.before), figures(each.after))}`}
+          ${figures(each.before)?.all > 0 && html`<br /><span class="soft">${words.beforeAfter(figures(each.before), figures(each.after))}</span>`}
           ${each.note && html`<br />${each.note}`}
         </span>
       </li>`,

@@ -1,5 +1,5 @@
 // Who next: the order of the list, and why it does not jump.
-import { NEEDS, timeOfRecord } from "./students.js";
+import { isPresent, NEEDS, timeOfRecord } from "./students.js";
 
 export const SHOWN = 5;
 const TOUCH_MS = 3000;
@@ -45,15 +45,16 @@ export function arrange(rows, students, me, touchedAt, now) {
 // Whether so many need help at once that the class comes first: a third of it, and 4 or more.
 export function isTogether(students) {
   const open = students.filter((each) => each.state !== "asked" && NEEDS.includes(each.state));
-  const present = students.filter((each) => each.state !== "away").length;
+  const present = students.filter(isPresent).length;
   return open.length >= Math.max(4, present / 3) ? open : null;
 }
 
 // Students without a visit for a week, the longest first. Where teachers note few visits, that says
-// nothing, so there are none.
+// nothing, so there are none. Nor are there any until a visit shows that the notes go back so far.
 export function notSeen(students, now) {
   const visitOf = (student) => timeOfRecord(student.visits[0]?.createTime);
-  const unseen = students.filter((each) => !["away", "with"].includes(each.state) && now - visitOf(each) > WEEK_MS);
+  if (!students.some(({ visits }) => visits.some((each) => now - timeOfRecord(each.createTime) > WEEK_MS))) return [];
+  const unseen = students.filter((each) => isPresent(each) && !["with", "noted"].includes(each.state) && now - visitOf(each) > WEEK_MS);
   if (unseen.length >= students.length / 2) return [];
   return unseen.sort((a, b) => visitOf(a) - visitOf(b));
 }

@@ -4,19 +4,12 @@ import { board as words } from "../words.js";
 
 const MINUTE_MS = 60000;
 
-// How many answers are usually wrong among so many. The cluster sends the usual share as
-// (wrong + 1) / (answers + 4); see `error_rate` in its detector.
-export function usualWrong(evidence, answers) {
-  const own = evidence.get("error_rate")?.own;
-  return own ? Math.min(Math.max(Math.round(own * (answers + 4) - 1), 0), answers) : null;
-}
-
-export const evidenceOf = (alert) => new Map((alert?.evidence ?? []).map((each) => [each.feature, each]));
+const evidenceOf = (alert) => new Map((alert?.evidence ?? []).map((each) => [each.feature, each]));
 
 const startingWith = (evidence, prefix) =>
   [...evidence.values()].find((each) => each.feature.startsWith(prefix))?.value ?? 0;
 
-// Returns short reasons, the most important first.
+// Returns short reasons, the most important first; none if the last minutes show none.
 export function reasons(student, now) {
   const { right, wrong, hints, rightAt, alert } = student;
   const evidence = evidenceOf(alert);
@@ -34,11 +27,11 @@ export function reasons(student, now) {
   if (corrections) found.push(words.corrections(Math.round(corrections)));
   if (startingWith(evidence, "accuracy_fall_")) found.push(words.fall);
   if (rightAt && now - rightAt > 2 * MINUTE_MS) found.push(words.noRightFor(now - rightAt));
-  if (hints > 1) found.push(words.hints(hints));
-  return found.length ? found : [words.other];
+  if (hints > 1 || (hints && !found.length)) found.push(words.hints(hints));
+  return found;
 }
 
 export function sentence(parts) {
   const text = parts.join(", ");
-  return text[0].toUpperCase() + text.slice(1);
+  return text.charAt(0).toUpperCase() + text.slice(1);
 }

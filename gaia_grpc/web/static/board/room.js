@@ -3,11 +3,13 @@ import { signal } from "@preact/signals";
 import { studentAddress } from "../cell.js";
 import { html } from "../html.js";
 import { board as words, timeOf } from "../words.js";
-import { me, nameOf, options, rooms, time } from "./data.js";
+import { me, options, time } from "./data.js";
 import { icon, strip } from "./draw.js";
-import { isIn } from "./students.js";
+import { nameOf } from "./names.js";
+import { planOf, savePlan } from "./seats.js";
+import { isIn, isPresent, isWorking } from "./students.js";
 
-const SIGNS = { asked: "hand", quiet: "pause", gone: "off", with: "person", seen: "check" };
+const SIGNS = { asked: "hand", quiet: "pause", gone: "off", with: "person", seen: "check", noted: "clock" };
 const SPARE = 6; // free places after the last seat, while seats are moved
 
 export const arranging = signal(false);
@@ -23,8 +25,8 @@ export function placeSeats(ids, plan) {
 
 export const columnsFor = (count) => (count <= 8 ? 4 : count <= 30 ? 6 : 10);
 
-export function Room({ classroomId, students, openId, silence, lostAt }) {
-  const plan = rooms.value[classroomId];
+export function Room({ socket, classroomId, students, openId, endedAt, lostAt }) {
+  const plan = planOf(classroomId);
   const byId = new Map(students.map((each) => [each.id, each]));
   const seats = placeSeats([...byId.keys()], plan);
   if (arranging.value) seats.push(...Array(SPARE).fill(null));
@@ -38,14 +40,16 @@ export function Room({ classroomId, students, openId, silence, lostAt }) {
       const next = [...seats];
       [next[from], next[to]] = [next[to], next[from]];
       if (plan?.turned) next.reverse();
-      rooms.value = { ...rooms.value, [classroomId]: { ...plan, seats: next } };
+      savePlan(socket, classroomId, { ...plan, seats: next });
     }
     picked.value = null;
   };
-  const present = students.filter((each) => each.state !== "away").length;
+  const present = students.filter(isPresent).length;
   const title = lostAt
     ? words.roomThen(present, timeOf(lostAt))
-    : words.room(students.filter((each) => isIn(each) && each.state !== "quiet").length, students.length);
+    : endedAt
+      ? words.tookPart(present, students.length)
+      : words.room(students.filter((each) => isWorking(each, time.value)).length, students.length);
   return html`<section class="room" aria-labelledby="room">
     <header>
       <h2 id="room">${title}</h2>
@@ -64,16 +68,16 @@ export function Room({ classroomId, students, openId, silence, lostAt }) {
                 classroomId=${classroomId}
                 student=${byId.get(id)}
                 isOpen=${id === openId}
-                isCalm=${silence?.ids.has(id)}
+                isOver=${endedAt > 0}
               />`,
       )}
     </ul>
   </section>`;
 }
 
-function Seat({ classroomId, student, isOpen, isCalm }) {
+function Seat({ classroomId, student, isOpen, isOver }) {
   const { id } = student;
-  const state = isCalm ? "work" : student.state;
+  const state = isOver && ["quiet", "gone"].includes(student.state) ? "over" : student.state;
   const [text, more] = words.seat[state](time.value - student.at, student.who && student.who !== me.value && nameOf(student.who));
   const marked = ["asked", "soon", "look"].includes(state);
   const address = studentAddress(classroomId, id);
@@ -83,7 +87,7 @@ function Seat({ classroomId, student, isOpen, isCalm }) {
       ${isIn(student) && html`<span class="unseen">${words.answers(student.right, student.wrong)}</span>`}
     </a>
     ${text && html`<small>${SIGNS[state] && icon(SIGNS[state])} ${text}<span>${more}</span></small>`}
-    ${state !== "away" && !options.value.namesOnly && strip(student.recent)}
+    ${isPresent(student) && !options.value.namesOnly && strip(student.recent)}
   </li>`;
 }
 

@@ -1,5 +1,6 @@
 // What is known of each student, from the records of the socket. Nothing here draws or stores.
 // All times are the cluster's, in milliseconds.
+import { entryOf } from "../stored.js";
 
 const MINUTE_MS = 60000;
 const WINDOW_MS = 5 * MINUTE_MS;
@@ -9,11 +10,9 @@ const MUTE_MS = 5 * MINUTE_MS; // an acknowledgement or a visit mutes an alert f
 const TOGETHER_MS = 30000;
 const STEP_MS = 30000; // of the cluster's answers over time
 const STEPS = 10;
+const GROUP = 4; // fewer students who fall silent together are chance
+const LEAST_EARLIER = 10; // fewer answers are no past to compare with
 
-const RIGHT = ["correct", "completion"];
-const WRONG = ["error", "errors", "mistake"];
-const HINTS = ["hint", "help"];
-const PASSIVE = ["idle", "hesitation", "pause", "blur"];
 const ASKED = "asked_for_help"; // the pattern of such alerts
 const URGENCY = { SEVERITY_CRITICAL: "now", SEVERITY_HIGH: "soon", SEVERITY_MEDIUM: "look" };
 
@@ -22,31 +21,38 @@ export const NEEDS = ["now", "asked", "soon", "look"];
 
 export const timeOfRecord = (timestamp) => (timestamp ? Date.parse(timestamp) : 0);
 
-// Adds up the windows of one student in all apps.
+// Adds up the windows of one student in all apps. The cluster counts the answers, and the server says
+// of what `kind` each metric type is.
 export function addUp(aggregates, now) {
   const sum = { right: 0, wrong: 0, hints: 0, rightAt: 0, activeAt: 0, signalAt: 0, app: "" };
-  for (const { appName, metrics = [] } of aggregates) {
-    for (const { metricType, count, sum: amount = 0, mean = 0, lastTimeMs } of metrics) {
+  for (const { appName, metrics = [], answers } of aggregates) {
+    answers?.right?.forEach((count, at) => {
+      if ((Number(answers.firstStep ?? 0) + at + 1) * STEP_MS <= now - WINDOW_MS) return;
+      sum.right += count;
+      sum.wrong += answers.wrong[at];
+    });
+    for (const { kind, count, sum: amount = 0, mean = 0, lastTimeMs } of metrics) {
       const at = Number(lastTimeMs ?? 0);
-      if (!Number(count ?? 0) || at <= now - WINDOW_MS) continue; // all of it has left the window
-      if (RIGHT.includes(metricType)) {
-        sum.right += amount;
-        sum.rightAt = Math.max(sum.rightAt, at);
-      }
-      if (WRONG.includes(metricType)) sum.wrong += amount;
-      if (HINTS.includes(metricType)) sum.hints += amount;
-      if (metricType === "accuracy") {
-        const share = Math.min(mean > 1 ? mean / 100 : mean, 1);
-        sum.right += share * count;
-        sum.wrong += (1 - share) * count;
-        if (share > 0.5) sum.rightAt = Math.max(sum.rightAt, at);
-      }
+      if (!Number(count ?? 0)) continue;
       if (at > sum.signalAt) [sum.signalAt, sum.app] = [at, appName];
-      if (!PASSIVE.includes(metricType)) sum.activeAt = Math.max(sum.activeAt, at);
+      if (at <= now - WINDOW_MS) continue; // all of it has left the window
+      const isRight = kind === "accuracy" ? (mean > 1 ? mean / 100 : mean) > 0.5 : kind === "right" && amount > 0;
+      if (isRight) sum.rightAt = Math.max(sum.rightAt, at);
+      if (kind === "hint") sum.hints += amount;
+      if (kind !== "pause") sum.activeAt = Math.max(sum.activeAt, at);
     }
   }
   for (const name of ["right", "wrong", "hints"]) sum[name] = Math.round(sum[name]);
   return sum;
+}
+
+// Returns the answers of the last hour before the last 5 minutes; null if there are too few. The
+// cluster's `own` values won't do for "usual": they begin as those of an average student.
+export function earlierAnswers(lesson, now) {
+  if (!lesson?.right) return null;
+  const steps = Math.max(lesson.right.length - Math.ceil((lesson.end_ms - (now - WINDOW_MS)) / lesson.step_ms), 0);
+  const [right, wrong] = [lesson.right, lesson.wrong].map((counts) => counts.slice(0, steps).reduce((a, b) => a + b, 0));
+  return right + wrong >= LEAST_EARLIER ? { wrong, all: right + wrong } : null;
 }
 
 // Adds up the answers of the last 5 minutes in all apps, in steps, the newest last. Students without
@@ -69,17 +75,17 @@ export function answersOverTime(aggregates, now) {
 // Returns one record a student: `state`, since when (`at`), and what the board says about it.
 //
 // records: { aggregates, lessons, visits, alerts } of this class, by student id
-// own: { me, away, going }, what this browser knows
+// own: { me, away, going, sending }, what this browser knows
 export function readStudents(ids, records, own, now) {
   return ids.map((id) => {
     const alerts = records.alerts.get(id) ?? [];
-    const visits = records.visits[id] ?? [];
+    const visits = entryOf(records.visits, id) ?? [];
     const aggregates = records.aggregates.get(id) ?? [];
     const sum = addUp(aggregates, now);
-    const lesson = records.lessons[id];
-    sum.signalAt ||= Number(lesson?.last_ms ?? 0);
+    const lesson = entryOf(records.lessons, id);
+    sum.signalAt ||= Math.min(Number(lesson?.last_ms ?? 0), now);
     const recent = answersOverTime(aggregates, now);
-    const student = { id, alerts, visits, lesson, recent, ...sum, who: "" };
+    const student = { id, alerts, visits, lesson, recent, earlier: earlierAnswers(lesson, now), ...sum, who: "" };
     return Object.assign(student, stateOf(student, own, now));
   });
 }
@@ -98,6 +104,8 @@ function stateOf(student, own, now) {
       Number(each.mutedUntilMs) - MUTE_MS > visitedAt + 1000,
   );
   if (own.going.has(id)) return { state: "with", at: own.going.get(id), who: own.me };
+  // The teacher has answered, and the cluster does not know it yet.
+  if (own.sending.has(id)) return { state: "noted", at: now };
   if (joined) return { state: "with", at: Number(joined.mutedUntilMs) - MUTE_MS, who: joined.acknowledgedBy };
 
   const urgency = (each) => (each.pattern === ASKED ? "asked" : URGENCY[each.severity]);
@@ -111,7 +119,7 @@ function stateOf(student, own, now) {
 
   const snoozed = alerts.find((each) => muted(each) && urgency(each) && each.state !== "ALERT_STATE_ACKNOWLEDGED");
   if (snoozed) return { state: "later", at: Number(snoozed.mutedUntilMs) };
-  if (!student.signalAt) return { state: "away", at: now };
+  if (!student.signalAt) return { state: "blank", at: now };
   if (now - student.signalAt >= WINDOW_MS) return { state: "gone", at: student.signalAt };
   const activeAt = student.activeAt || student.signalAt;
   if (now - activeAt >= QUIET_MS) return { state: "quiet", at: activeAt };
@@ -119,21 +127,32 @@ function stateOf(student, own, now) {
   return { state: "work", at: activeAt };
 }
 
-export const isIn = (student) => !["away", "gone"].includes(student.state);
+export const isPresent = (student) => !["away", "blank"].includes(student.state);
+export const isIn = (student) => isPresent(student) && student.state !== "gone";
+export const isWorking = (student, now) => isPresent(student) && now - student.activeAt < QUIET_MS;
 
-// Returns when a quarter of the class (4 or more) fell silent within 30 s, and who; null otherwise.
+// Returns when the lesson ended: when the last app sent something, if all are silent since. 0 while it
+// goes on, and if there was none. A few students may all be thinking, so they get longer.
+export function findEnd(students, now) {
+  const times = students.map((each) => each.signalAt).filter(Boolean);
+  const last = Math.max(0, ...times);
+  return now - last >= (times.length >= GROUP ? QUIET_MS : WINDOW_MS) ? last : 0;
+}
+
+// Returns when a quarter of the class (4 or more) fell silent within 30 s while others go on, and who;
+// null otherwise.
 export function findSilence(students, now) {
   const silent = students
     .filter((each) => ["quiet", "gone"].includes(each.state) && now - each.signalAt >= QUIET_MS)
     .sort((a, b) => a.signalAt - b.signalAt);
-  const present = students.filter((each) => each.state !== "away").length;
-  const least = Math.max(4, Math.ceil(present / 4));
+  const present = students.filter(isPresent);
+  // At the end of a lesson the first to close their apps look the same, for a moment.
+  if (!present.some((each) => now - each.signalAt < TOGETHER_MS)) return null;
+  const least = Math.max(GROUP, Math.ceil(present.length / 4));
   for (let first = silent.length - least; first >= 0; first--) {
     const from = silent[first].signalAt;
     const group = silent.filter((each) => each.signalAt >= from && each.signalAt <= from + TOGETHER_MS);
-    if (group.length >= least) {
-      return { at: from, ids: new Set(group.map((each) => each.id)), all: group.length === present };
-    }
+    if (group.length >= least) return { at: from, ids: new Set(group.map((each) => each.id)) };
   }
   return null;
 }

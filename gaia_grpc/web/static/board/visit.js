@@ -1,9 +1,10 @@
 // "You are with Ben. What did you do?", and then what was noted.
 import { html } from "../html.js";
 import { board as words, timeOf } from "../words.js";
-import { nameOf } from "./data.js";
+import { clock } from "./data.js";
 import { icon } from "./draw.js";
-import { LATER, NO_NEED, noNeed, note, noting, openNote, putBack, sendNote, typeNote, undo } from "./visits.js";
+import { nameOf } from "./names.js";
+import { LATER, NO_NEED, noNeed, note, noting, openNote, putBack, sending, sendNote, typeNote, undo } from "./visits.js";
 
 export function VisitOf({ socket, student }) {
   const noted = noting.value?.student.id === student.id ? noting.value : null;
@@ -11,6 +12,19 @@ export function VisitOf({ socket, student }) {
     ? html`<${Noted} socket=${socket} noted=${noted} />`
     : html`<${Ask} socket=${socket} student=${student} />`;
 }
+
+const PROMPT_MS = 1000; // an answer of the cluster within this time needs no word
+
+const titleOf = ({ kind }) => words.kinds[kind] ?? words.without[kind];
+
+// What was noted and has not reached the cluster yet.
+export const Unsent = () =>
+  [...sending.value.values()]
+    .filter((each) => clock.value - each.sentAt > PROMPT_MS)
+    .map((each) => html`<div key=${each.student.id} class="visit" role="status">
+      <h2>${icon("clock")} ${titleOf(each)}</h2>
+      <p>${words.willBeSent(nameOf(each.student.id))}</p>
+    </div>`);
 
 const Ask = ({ socket, student }) => html`<div class="visit">
   <h2>${words.youAreWith(nameOf(student.id))}</h2>
@@ -31,7 +45,7 @@ function Noted({ socket, noted }) {
     sendNote(socket);
   };
   return html`<div class="visit" role="status">
-    <h2>${icon("check")} ${isVisit ? words.kinds[noted.kind] : words.without[noted.kind]}</h2>
+    <h2>${icon("check")} ${titleOf(noted)}</h2>
     <p>${isVisit ? words.noted(nameOf(noted.student.id), timeOf(noted.at)) : nameOf(noted.student.id)}</p>
     ${noted.isOpen
       ? html`<form class="do" onSubmit=${send}>

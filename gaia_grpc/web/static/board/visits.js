@@ -1,7 +1,7 @@
 // What a teacher does about a student: two taps for one visit. The log takes nothing back, so it is
 // sent after 5 s, or at once if something else is done.
-import { signal } from "@preact/signals";
-import { addVisit, changed, going, me, time } from "./data.js";
+import { batch, signal } from "@preact/signals";
+import { addVisit, changed, going, me, takeAlert, time } from "./data.js";
 
 const UNDO_MS = 5000;
 const LATER_MS = 5 * 60000;
@@ -12,23 +12,30 @@ export const NO_NEED = "no_need";
 const OVER = ["FAILED_PRECONDITION", "NOT_FOUND"]; // the alert has ended meanwhile
 
 export const noting = signal(null); // { student, kind, note, at, isOpen } until it is sent
+export const sending = signal(new Map()); // student -> the same, until the cluster has answered
 export const trouble = signal(""); // why the last action was refused
 
 let timer = 0;
 
+export function tellTrouble(text) {
+  trouble.value = text;
+  setTimeout(() => (trouble.value = ""), TROUBLE_MS);
+}
+
 async function act(socket, request) {
   try {
-    return await socket.act({ teacher_id: me.value, ...request });
+    const done = await socket.act({ teacher_id: me.value, ...request });
+    if (done.alert) takeAlert(done.alert);
+    return done;
   } catch (error) {
     if (OVER.includes(error.code)) return null;
-    trouble.value = error.message;
-    setTimeout(() => (trouble.value = ""), TROUBLE_MS);
+    tellTrouble(error.message);
     return null;
   }
 }
 
 const each = (socket, student, request) =>
-  student.alerts.forEach((alert) => act(socket, { ...request, alert_id: alert.alertId }));
+  Promise.all(student.alerts.map((alert) => act(socket, { ...request, alert_id: alert.alertId })));
 
 export function go(socket, student) {
   sendNote(socket);
@@ -79,9 +86,17 @@ export async function sendNote(socket) {
   clearTimeout(timer);
   const noted = noting.value;
   if (!noted) return;
-  noting.value = null;
-  const { student, kind, note: text } = noted;
-  leave(student);
+  const { student } = noted;
+  batch(() => {
+    noting.value = null;
+    sending.value = changed(sending.value, student.id, { ...noted, sentAt: Date.now() });
+    leave(student);
+  });
+  await send(socket, noted);
+  if (sending.value.get(student.id)?.at === noted.at) sending.value = changed(sending.value, student.id, undefined);
+}
+
+async function send(socket, { student, kind, note: text }) {
   if (kind === LATER) return each(socket, student, { do: "snooze", seconds: LATER_MS / 1000 });
   if (kind === NO_NEED) return each(socket, student, { do: "resolve" });
   const done = await act(socket, {

@@ -5,7 +5,7 @@ import { merge } from "../socket.js";
 const HOUR_MS = 3600000;
 
 export const cluster = signal(null); // { peers, queue, hour, events }; null until it is known
-export const sessions = signal(new Map()); // id -> session
+export const sessions = signal(null); // id -> session; null until they are known
 export const arrivals = signal({ apps: new Map(), sinceMs: 0 }); // name -> what the app sent to the doors
 export const now = signal(0); // the cluster's time in milliseconds, for ages
 

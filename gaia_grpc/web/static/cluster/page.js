@@ -1,7 +1,9 @@
 // /cluster and its tables: is it well, and if not, what to do?
 import { useEffect } from "preact/hooks";
 import { inCell } from "../cell.js";
+import { Waiting } from "../entry.js";
 import { html } from "../html.js";
+import { entryOf } from "../stored.js";
 import { cluster as words, common, exactTimeOf, timeOf } from "../words.js";
 import { Apps } from "./apps.js";
 import { cluster, followCluster, now, sessions } from "./data.js";
@@ -22,6 +24,7 @@ export function Page({ parts: [table], socket, state }) {
     const { bad, rest } = peers ? judge(peers) : { rest: words.title };
     document.title = `GAIA: ${bad ?? ""}${rest}`;
   });
+  if (!peers && (state.value.isForeign || state.value.isUnreachable)) return html`<${Waiting} state=${state} />`;
   const lostAt = !state.value.connected && Date.now() - state.value.liveAt > LOST_MS ? state.value.liveAt : 0;
   return html`<div class="ops">
     <header class="bar">
@@ -34,7 +37,7 @@ export function Page({ parts: [table], socket, state }) {
       <${Clock} />
     </header>
     ${lostAt > 0 && html`<p class="notice" role="alert">${words.notLive(exactTimeOf(lostAt))}</p>`}
-    ${!peers ? html`<main><p>${common.connecting}</p></main>` : table ? html`<main class="one"><${TABLES[table] ?? TABLES.tasks} socket=${socket} /></main>` : html`<${Overview} socket=${socket} peers=${peers} />`}
+    ${!peers ? html`<main><p>${common.connecting}</p></main>` : table ? html`<main class="one"><${entryOf(TABLES, table) ?? TABLES.tasks} socket=${socket} /></main>` : html`<${Overview} socket=${socket} peers=${peers} />`}
   </div>`;
 }
 

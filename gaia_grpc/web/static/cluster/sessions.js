@@ -1,7 +1,7 @@
 // AI sessions: late and failed ones first.
 import { inCell } from "../cell.js";
 import { html } from "../html.js";
-import { cluster as words } from "../words.js";
+import { cluster as words, common } from "../words.js";
 import { ageOf } from "./data.js";
 
 const HOUR_MS = 3600000;
@@ -13,7 +13,7 @@ const isOld = (session) => session.health === "HEALTH_FAILED" && ageOf(session.l
 
 // Returns the sessions in the order of the list. Long failed ones are not in it.
 export const inOrder = (sessions) =>
-  [...sessions.values()]
+  [...(sessions?.values() ?? [])]
     .filter((each) => !isOld(each))
     .sort((a, b) => careOf(a) - careOf(b) || a.name.localeCompare(b.name, undefined, { numeric: true }));
 
@@ -25,7 +25,7 @@ export function Sessions({ sessions, all }) {
   return html`<section aria-labelledby="sessions">
     <h2 id="sessions">${words.sessions}</h2>
     ${!found.length
-      ? html`<p>${words.noSessions}</p>`
+      ? html`<p>${sessions ? words.noSessions : common.connecting}</p>`
       : html`<table>
           <thead><tr>
             <th>${words.session}</th><th>${words.speciality}</th>${all && html`<th class="few">${words.provider}</th>`}

@@ -1,17 +1,11 @@
-// All words of the pages. Functions put in names, numbers and times. For another language, write a
-// file with the same names, and import that one instead in ../words.js.
+// All words of the pages, in English. Functions put in names, numbers and times. Each other language has
+// a file with the same entries, and is named in ../words.js.
+import { formats } from "./formats.js";
 
-export const LANGUAGE = "en";
-
-const number = new Intl.NumberFormat(LANGUAGE, { maximumFractionDigits: 0 });
-const plural = (count, one, many) => `${number.format(count)} ${count === 1 ? one : many}`;
-const minutes = (ms) => Math.max(1, Math.round(ms / 60000));
-const SHORT = 3; // so many names stand in a line
-
-const list = (names) =>
-  names.length > SHORT
-    ? `${names.slice(0, SHORT).join(", ")} and ${names.length - SHORT} more`
-    : names.join(", ");
+const { and, clipped, duration, minutes, number, pick, plural, short, size, span } = formats("en");
+const list = clipped((names, more) => `${names} and ${more} more`);
+const inMinutes = (ms) => plural(minutes(ms), "minute", "minutes");
+const place = (row, ms) => (row ? `Row ${row}, for ${inMinutes(ms)}.` : `For ${inMinutes(ms)}.`);
 
 export const common = {
   live: "Live",
@@ -19,22 +13,37 @@ export const common = {
   close: "Close",
   noLink: "This page needs its link",
   noLinkHelp: "Open the link that you were given, or that gaia up has printed. The browser keeps it. If it has ended, ask for a new one.",
+  yourLink: "Your link",
+  open: "Open",
+  notALink: "Paste the whole link, with the part after the #.",
+  signIn: "Sign in",
+  signInAtSchool: "Sign in with your school account",
+  orLink: "If you were given a link, open it or paste it here.",
+  noPage: "There is no such page",
+  toClasses: "To your classes",
+  refused: "GAIA refused this page",
+  foreignHelp: "Tell your operator: the page’s address is not the server’s. A proxy must pass on the header Host with its port.",
+  unreachableHelp: "No live connection opens. If this stays, tell your operator: GAIA may be down, or a proxy does not pass on WebSockets.",
   about: "About these pages",
   aboutText: [
     "GAIA counts what apps report: answers, hints and pauses. From that it estimates who may need help in the next 5 minutes.",
     "It misses some students and names others who need nothing. It does not know how a student feels, or what happens away from the screen. A quiet student may be thinking.",
-    "Names, seats and “away today” stay in this browser. The server knows only the ids that your school has chosen.",
+    "GAIA stores answers and seats under the ids that your school has chosen. Names come from the school’s roster and are not stored with them. Names that you type and “away today” stay in this browser.",
   ],
 };
 
 export const home = {
   title: "Your classes",
-  none: "There are no classes yet. This command makes one:",
-  command: "gaia classrooms put 5b --teachers kim --students student-17,student-18",
+  none: "There are no classes yet. They appear here when your operator has entered them.",
+  noneOfYours: "No class has you as its teacher. Ask your operator.",
+  lessonNow: "lesson now",
   whoAreYou: "Who are you?",
   whoHelp: "The other teachers of a class see with whom you are.",
   otherId: "Another teacher id",
   go: "Continue",
+  me: (name) => `You are ${name}.`,
+  change: "Change",
+  signOut: "Sign out",
 };
 
 export const board = {
@@ -42,6 +51,8 @@ export const board = {
   lostTab: (name) => `${name} (not live)`,
   schoolLeft: "This school is no longer served here.",
   schoolLeftHelp: "You see the class as it was. Choose its new tab above, or ask for the new link.",
+  notYours: "You are not a teacher of this class",
+  notYoursHelp: "If you should be, ask your operator.",
   mayNeedHelp: "may need help:",
   title: (count, name) => (count ? `(${count}) ${name}` : name),
   next: "Who next",
@@ -52,39 +63,41 @@ export const board = {
 
   // Lines below the first name, and on the seats.
   urgency: {
-    now: (forMs, row) => `May need help now.${place(row, forMs)}`,
-    asked: (forMs, row) => `Asked for help.${place(row, forMs)}`,
-    soon: (forMs, row) => `May need help soon.${place(row, forMs)}`,
-    look: (forMs, row) => `Worth a look when you pass.${place(row, forMs)}`,
+    now: (forMs, row) => `May need help now. ${place(row, forMs)}`,
+    asked: (forMs, row) => `Asked for help. ${place(row, forMs)}`,
+    soon: (forMs, row) => `May need help soon. ${place(row, forMs)}`,
+    look: (forMs, row) => `Worth a look when you pass. ${place(row, forMs)}`,
   },
-  askedAgo: (ms) => `Asked for help ${plural(minutes(ms), "minute", "minutes")} ago`,
+  askedAgo: (ms) => `Asked for help ${inMinutes(ms)} ago`,
   look: "Worth a look when you pass",
   seat: {
-    now: (ms) => ["now", `, ${minutes(ms)} min`],
-    asked: (ms) => ["asked", `, ${minutes(ms)} min`],
-    soon: (ms) => ["soon", `, ${minutes(ms)} min`],
+    now: (ms) => ["now", `, ${minutes(ms)}\u00a0min`],
+    asked: (ms) => ["asked", `, ${minutes(ms)}\u00a0min`],
+    soon: (ms) => ["soon", `, ${minutes(ms)}\u00a0min`],
     look: () => ["when you pass", ""],
     with: (ms, who) => [who ? `${who} is there` : "you are there", ""],
-    quiet: (ms) => ["quiet", ` ${minutes(ms)} min`],
-    gone: (ms) => ["no signal", ` ${minutes(ms)} min`],
-    seen: (ms) => ["helped", ms < 60000 ? " just now" : ` ${minutes(ms)} min ago`],
-    later: (ms) => ["later", `, in ${minutes(-ms)} min`],
+    quiet: (ms) => ["quiet", ` ${minutes(ms)}\u00a0min`],
+    gone: (ms) => ["no signal", ` ${minutes(ms)}\u00a0min`],
+    seen: (ms) => ["helped", ms < 60000 ? " just now" : ` ${minutes(ms)}\u00a0min ago`],
+    later: (ms) => ["later", `, in ${minutes(-ms)}\u00a0min`],
+    noted: () => ["noted", ""],
     away: () => ["away", ""],
+    blank: () => ["no data", ""],
+    over: () => ["lesson over", ""],
     work: () => ["", ""],
   },
   answers: (right, wrong) => `, ${right} right and ${wrong} wrong answers in 5 minutes`,
 
   // Reasons. They say what happened, and never what a student is like.
-  wrongOf: (wrong, all) => `${wrong} of ${all} answers wrong`,
+  wrongOf: (wrong, all) => `${wrong} of ${plural(all, "answer", "answers")} wrong`,
   inARow: (count) => `${count} of them in a row`,
-  usually: (wrong, all) => `Usually ${wrong} of ${all}.`,
-  noRightFor: (ms) => `no right answer for ${plural(minutes(ms), "minute", "minutes")}`,
+  earlier: (wrong, all) => `Earlier this hour: ${wrong} of ${all} wrong.`,
+  noRightFor: (ms) => `no right answer for ${inMinutes(ms)}`,
   hints: (count) => plural(count, "hint", "hints"),
   errors: (count) => plural(count, "wrong answer", "wrong answers") + " within a minute",
   corrections: (count) => plural(count, "correction", "corrections") + " within a minute",
   pause: (seconds) => `a pause of ${plural(seconds, "second", "seconds")}`,
   fall: "fewer right answers than a minute ago",
-  other: "works differently than usual",
 
   // The class as a whole.
   theClass: "The class",
@@ -92,21 +105,21 @@ export const board = {
   oneForAll: "Perhaps one explanation for all?",
   tellAll: "I’ll tell all",
   oneByOne: "One by one",
-  silent: (count, all, since) =>
-    count === all
-      ? `Nothing from anyone since ${since}: a break, or the network.`
-      : `${count} students lost the signal at ${since}, probably the network.`,
+  silent: (count, since) => `${count} students have sent nothing since ${since}.`,
+  silentHelp: "They may have finished, or lost the network.",
+  ended: (time) => `The lesson ended at ${time}`,
+  endedHelp: "No app has sent anything since.",
+  stillOpen: "These are still open:",
 
   // Nobody on the list.
   calm: "Nobody stands out",
-  allAtWork: (count) => `All ${count} are at work.`,
-  someAtWork: (count, all) => `${count} of ${all} are at work.`,
+  allAtWork: (count) => pick(count, "One student is at work.", `All ${count} are at work.`),
+  someAtWork: (count, all) => `${count} of ${all} ${pick(count, "is", "are")} at work.`,
   notVisited: (names) => `Nobody has noted a visit to ${list(names)} for a week.`,
-  noStart: "Nobody has started",
+  noStart: "No lesson at the moment",
   noStartHelp: "The first answer appears here within a second.",
   noStudents: "This class has no students yet",
-  noStudentsHelp: "They appear as soon as an app reports something. This command names them before:",
-  command: (id) => `gaia classrooms put ${id} --teachers kim --students student-17,student-18`,
+  noStudentsHelp: "They appear as soon as an app reports something, or your operator enters them.",
 
   quiet: "Quiet",
   gone: "No signal",
@@ -116,6 +129,7 @@ export const board = {
   names: list,
 
   room: (count, all) => `${count} of ${all} at work`,
+  tookPart: (count, all) => `${count} of ${all} took part`,
   roomThen: (all, time) => `${all} in the room, as of ${time}`,
   strip: "Last 5 minutes: right answers up, wrong ones down",
 
@@ -125,16 +139,17 @@ export const board = {
   kinds: {
     guidance: "Explained",
     encouragement: "Encouraged",
-    help: "Helped out",
+    help: "Did it together",
     technical_help: "Fixed device",
     feedback: "Gave feedback",
-    reassign: "Other task",
+    reassign: "Gave a new task",
     referral: "Called someone in",
   },
   noHelpNeeded: "No help needed",
   notGoing: "I’m not going",
   without: { later: "Later: again in 5 minutes", no_need: "Taken off the list" },
   noted: (name, time) => `Noted for ${name}, ${time}.`,
+  willBeSent: (name) => `Noted for ${name}. It will be sent as soon as GAIA answers; keep this page open.`,
   undo: "Undo",
   addNote: "Add a note",
   note: "Note",
@@ -144,31 +159,28 @@ export const board = {
 
   // One student.
   back: (count) => (count ? `Who next: ${count} more` : "Who next"),
-  since: (ms) => `for ${plural(minutes(ms), "minute", "minutes")}`,
   atWork: "At work.",
   last5: "Last 5 minutes",
   now: "now",
-  usualFor: (name) => `usual for ${name}`,
   wrongAnswers: "Wrong answers",
+  wrongEarlier: "Wrong earlier this hour",
+  noAnswers: "no answers",
   ofAll: (wrong, all) => `${wrong} of ${all}`,
   sinceRight: "Since the last right one",
   hintsTaken: "Hints taken",
-  duration: (ms) => {
-    const seconds = Math.round(ms / 1000);
-    return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
-  },
+  duration,
   overFive: "over 5 min",
   chance: (stuck) =>
     `Of 10 students in this situation, ${stuck || "fewer than 1"} would still be stuck in 5 minutes`,
   chanceHelp: (usual, name) =>
-    `Usually it is ${usual ? `${usual} in 10` : "fewer than 1 in 10"}. This is an estimate from answers. How ${name} feels, GAIA can’t know.`,
+    `Of all students it is ${usual ? `${usual} in 10` : "fewer than 1 in 10"}. This is an estimate from answers. How ${name} feels, GAIA can’t know.`,
   lesson: "The last hour",
   lessonLabel: (right, wrong) => `${right} right and ${wrong} wrong answers in the last hour`,
   helpSoFar: "Help so far",
   visit: (kind, who) => (who ? `${kind} (${who})` : kind),
   beforeAfter: (before, after) =>
     `${before.wrong} of ${before.all} wrong, ` +
-    (after ? `then ${after.wrong} of ${after.all}` : "what came after is not known yet"),
+    (!after ? "what came after is not known yet" : after.all ? `then ${after.wrong} of ${after.all}` : "then no answers"),
   awayToday: "Away today",
   backAgain: "Is here",
 
@@ -185,8 +197,23 @@ export const board = {
   sum: (count) => `${plural(count, "right answer", "right answers")} together in the last hour`,
 
   // The dialog behind "More".
+  tellTitle: "When a student may need help",
+  ways: {
+    sound: "Play a sound",
+    vibration: "Vibrate",
+    notification: "Show a notification, without a name",
+    awake: "Keep the screen on during a lesson",
+  },
+  notHere: (way) => `${way} (not possible in this browser)`,
+  tellHelp: "This works while the board is open. A phone whose screen is off may pause it.",
+  blocked: "The browser blocks notifications. Allow them in its settings for this site.",
+  muted: "Tap anywhere to turn the sound on.",
+  sample: "You will be told like this.",
+  someoneAsked: "A student has asked for help.",
+  someoneMayNeed: "A student may need help.",
   namesTitle: "Names",
-  namesHelp: "One student a line: id, name. The names stay in this browser.",
+  namesHelp: "One student a line: id, name. What you type here replaces the school’s name, in this browser only.",
+  namesStrange: "No line begins with the id of a student of this class, so nothing was saved.",
   namesExample: "student-17, Ben",
   save: "Save",
   roomTitle: "Room",
@@ -196,8 +223,6 @@ export const board = {
   turn: "Turn the room",
   namesOnly: "Names only",
   free: "free place",
-  me: (id) => `You are ${id}.`,
-  change: "Change",
   keysTitle: "Keys",
   keysOn: "Use single keys",
   keys: [
@@ -213,19 +238,6 @@ export const board = {
   ],
   find: "Find a name",
 };
-
-function place(row, forMs) {
-  const since = `for ${plural(minutes(forMs), "minute", "minutes")}`;
-  return row ? ` Row ${row}, ${since}.` : ` ${since[0].toUpperCase()}${since.slice(1)}.`;
-}
-
-const seconds = (ms) => Math.round(ms / 1000);
-const span = (ms) =>
-  seconds(ms) < 120 ? `${seconds(ms)} s` : ms < 7200000 ? `${minutes(ms)} min` : `${Math.round(ms / 3600000)} h`;
-const size = (bytes) =>
-  bytes >= 1e9 ? `${(bytes / 1e9).toFixed(bytes < 1e10 ? 1 : 0)} GB` : `${number.format(Math.ceil(bytes / 1e6))} MB`;
-const short = (ms) => (ms < 10 ? `${ms.toFixed(1)} ms` : ms < 10000 ? `${number.format(ms)} ms` : `${seconds(ms)} s`);
-const and = (names) => [names.slice(0, -1).join(", "), names.at(-1)].filter(Boolean).join(" and ");
 
 export const cluster = {
   title: "Cluster",
@@ -244,7 +256,7 @@ export const cluster = {
     command: "gaia serve --node-id n1 …   # on each machine, as before",
   },
   noMajority: (gone, all, needed) => ({
-    bad: `${and(gone)} ${gone.length > 1 ? "are" : "is"} gone`,
+    bad: `${and(gone)} ${pick(gone.length, "is", "are")} gone`,
     rest: ", nothing can be saved",
     text: `${all - gone.length} of ${all} peers answer, and ${needed} are needed. Nothing is lost. Start one of them again.`,
     command: `gaia serve --node-id ${gone[0]} …   # on its machine, as before`,
@@ -261,7 +273,7 @@ export const cluster = {
     command: `gaia peers remove ${name}   # then start it with an empty directory`,
   }),
   gone: (names, isLast) => ({
-    bad: `${and(names)} ${names.length > 1 ? "are" : "is"} gone`,
+    bad: `${and(names)} ${pick(names.length, "is", "are")} gone`,
     rest: ", work goes on",
     text: `The others save everything.${isLast ? " If one more stops, nothing can be saved until it is back." : ""}`,
     command: `gaia serve --node-id ${names[0]} …   # start it again on its machine`,
@@ -386,7 +398,7 @@ export const cluster = {
   leadsNow: (name) => `${name} leads now.`,
 
   sessions: "AI sessions",
-  noSessions: "No AI worker has registered yet.",
+  noSessions: "No AI worker is registered.",
   session: "Session",
   speciality: "For",
   provider: "Provider",

@@ -1,0 +1,175 @@
+"""The board of a secure cluster: what it says, and how it tells the teacher."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+from types import SimpleNamespace
+
+import pytest
+import pytest_asyncio
+
+pytest.importorskip("playwright.async_api")
+
+from gaia.access.v1 import access_pb2
+from playwright.async_api import expect
+
+from tests.support.doors import open_doors
+from tests.web.browser import check_access, open_browser, visit
+from tests.web.lesson import until
+from tests.web.support import raise_alert, work
+
+pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
+
+# Records what a headless browser can't let anybody hear or feel.
+DEVICE = """
+    window.told = { tones: 0, pulses: 0, locks: 0 };
+    const start = OscillatorNode.prototype.start;
+    OscillatorNode.prototype.start = function (at) { told.tones++; start.call(this, at); };
+    navigator.vibrate = () => told.pulses++;
+    navigator.wakeLock.request = async () => (told.locks++, { release: () => told.locks-- });
+    window.notifications = async () => {
+        const worker = await navigator.serviceWorker.getRegistration("/static/board/");
+        return (await worker?.getNotifications() ?? []).map((each) => [each.title, each.body]);
+    };
+"""
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def school():
+    async with open_browser() as browser, open_doors(secure=True, peers=1, webs=1) as doors:
+
+        async def add_class(classroom, teacher, *students):
+            """Returns the teacher's token."""
+            await doors.client.classrooms.put(
+                classroom, teacher_ids=[teacher], student_ids=students
+            )
+            return await doors.add(teacher, access_pb2.ROLE_TEACHER, teacher_id=teacher)
+
+        yield SimpleNamespace(
+            browser=browser, client=doors.client, origin=doors.web.origin, add_class=add_class
+        )
+
+
+async def relay(page, change):
+    """Passes each message of the server through `change`, which may return None to hold it back."""
+
+    def connect(route):
+        def pass_on(text):
+            if (message := change(json.loads(text))) is not None:
+                route.send(json.dumps(message))
+
+        route.connect_to_server().on_message(pass_on)
+
+    await page.route_web_socket("**/ws", connect)
+
+
+async def test_a_new_student_has_no_past_and_any_id_works(school):
+    room, students = "2026/7c", ["..", "__proto__", "constructor"]
+    token = await school.add_class(room, "ida", *students)
+    await work(school.client, "constructor", room, "Right", *["incorrect"] * 6)
+    await work(school.client, "..", room, "help", "help")
+    await school.client.classrooms.put("art", teacher_ids=["ida"], student_ids=["__proto__"])
+    await work(school.client, "__proto__", "art", "keypress")
+    await school.client.alerts.intervene("feedback", student_id="__proto__", teacher_id="ida")
+    async with visit(school.browser, f"{school.origin}/class/2026%2F7c") as ida:
+        page = ida.page
+        await expect(page.locator("h1")).to_have_text("This page needs its link")
+        await page.get_by_label("Your link").fill(f"{school.origin}/#{token}")
+        await page.keyboard.press("Enter")
+        await expect(page.locator(".next .first h2")).to_have_text("..")
+        assert token not in page.url
+        await expect(page.locator(".next .first .why")).to_have_text("")
+        await expect(page.locator(".next .row p")).to_contain_text("6 of 7 answers wrong")
+        for student, facts in (
+            ("..", ["no answers", "0"]),
+            ("constructor", ["6 of 7", " sec", "0"]),
+        ):
+            await page.locator(f'[data-student="{student}"]').click()
+            await page.reload()
+            await expect(page.locator(".who h1")).to_have_text(student)
+            await expect(page.locator(".facts td")).to_have_count(len(facts))
+            await expect(page.locator(".facts td")).to_contain_text(facts)
+        await page.locator("[data-student=__proto__]").click()
+        await expect(page.locator(".log")).to_contain_text("Gave feedback")  # in the other class
+
+
+async def test_two_teachers_share_a_browser(school):
+    tokens = [await school.add_class(f"of-{name}", name, f"{name}-1") for name in ("kim", "lee")]
+    for name in ("kim", "lee"):
+        await work(school.client, f"{name}-1", f"of-{name}", "help")
+    async with visit(school.browser, f"{school.origin}/#{tokens[0]}") as kim:
+        await expect(kim.page.locator(".next .first h2")).to_have_text("kim-1")
+        lee = await kim.context.new_page()
+        await lee.goto(f"{school.origin}/#{tokens[1]}")
+        await expect(lee.locator(".next .first h2")).to_have_text("lee-1")
+        await kim.page.reload()
+        await expect(kim.page.locator(".next .first h2")).to_have_text("kim-1")
+        await lee.goto(f"{school.origin}/class/of-kim")
+        await expect(lee.locator("h1")).to_have_text("You are not a teacher of this class")
+
+
+async def test_nothing_is_said_before_the_alerts_have_come(school):
+    token = await school.add_class("slow", "sam", "sue")
+    await raise_alert(school.client, "sue", "slow")
+    has_room, has_beat = asyncio.Event(), asyncio.Event()
+
+    def without_alerts(message):
+        if has_room.is_set() and message["type"] == "progress":
+            has_beat.set()
+        if "aggregates" in message:
+            has_room.set()
+        return None if "cursor" in message else message
+
+    async with visit(school.browser, f"{school.origin}/about") as sam:
+        await relay(sam.page, without_alerts)
+        await sam.page.goto(f"{school.origin}/class/slow#{token}")
+        await has_beat.wait()
+        assert await sam.page.inner_text("body") == "Connecting…"
+
+
+async def test_the_teacher_is_told_without_a_name_until_the_lesson_ends(school):
+    students = ["tia", "tom", "tove", "tudor"]
+    token = await school.add_class("5t", "tess", *students)
+    for student in students:
+        await work(school.client, student, "5t", "correct")
+    ahead_ms = 0
+
+    def later(message):
+        return (
+            message | {"now_ms": message["now_ms"] + ahead_ms} if "now_ms" in message else message
+        )
+
+    link = f"{school.origin}/about"
+    async with visit(school.browser, link, permissions=["notifications"]) as tess:
+        page = tess.page
+        await page.add_init_script(DEVICE)
+        await relay(page, later)
+        await page.goto(f"{school.origin}/class/5t#{token}")
+        await page.get_by_role("button", name="More").click()
+        for way in ("Play a sound", "Vibrate", "Show a notification"):
+            await page.get_by_label(way).click()
+        await until_told(page, ["5t", "You will be told like this."])
+        await page.get_by_role("button", name="Close").click()
+        assert await page.evaluate("told") == {"tones": 2, "pulses": 1, "locks": 1}
+
+        await work(school.client, "tom", "5t", *["error"] * 3)  # listed, but not pushed
+        await expect(page.locator(".next .first h2")).to_have_text("tom")
+        await work(school.client, "tia", "5t", "help")
+        await until_told(page, ["5t", "A student has asked for help."])
+        assert await page.evaluate("told") == {"tones": 4, "pulses": 2, "locks": 1}
+
+        ahead_ms = 130_000
+        await expect(page.locator(".next .said")).to_contain_text("The lesson ended at")
+        await expect(page.locator(".seat.over")).to_have_count(2)
+        await expect(page.locator(".next .row").first).to_contain_text("Asked for help")
+        await expect(page.locator(".notice")).to_have_count(0)
+        await until(lambda: page.evaluate("told.locks === 0"))
+        await check_access(page)
+
+
+async def until_told(page, notification):
+    async def is_shown():
+        return await page.evaluate("notifications()") == [notification]
+
+    await until(is_shown)
