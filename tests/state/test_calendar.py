@@ -183,7 +183,7 @@ def test_the_last_lesson_is_over_after_a_night():
 
 
 def test_a_students_id_leaves_the_state_without_any_further_call():
-    lesson = Lesson(("alert.retention", "30d"))
+    lesson = Lesson(("alert.retention", "30d"), ("lesson.retention", "30d"))
     lesson.errors(2, 1, 0, student=NAME, source_id="tablet")
     note = {"student_id": NAME, "teacher_id": "kim", "kind": "help", "alert_id": "alert-1"}
     lesson.do(record_intervention=note)

@@ -172,7 +172,7 @@ def test_a_later_classroom_with_the_same_id_inherits_nothing():
 
 def test_watchers_learn_of_the_deletion_and_no_byte_of_a_student_stays():
     name = "pupil-7f3a91"
-    lesson = Lesson()
+    lesson = Lesson(("lesson.retention", "0ms"))  # records of lessons outlast their classroom
     lesson.do(put_classroom=room(ROOM, name))
     lesson.errors(6, 5, 4, 3, 2, 1, 0, student=name, source_id="tablet")
     lesson.machine.take_touched()
@@ -185,7 +185,7 @@ def test_watchers_learn_of_the_deletion_and_no_byte_of_a_student_stays():
 
 def test_the_detector_forgets_a_student_whose_alert_is_no_longer_retained():
     name = "pupil-7f3a91"
-    lesson = Lesson(("alert.retained_events", "100"))
+    lesson = Lesson(("alert.retained_events", "100"), ("lesson.retention", "0ms"))
     lesson.do(put_classroom=room(ROOM))
     for _ in range(12):
         samples = [(kind, 1, lesson.now_ms) for kind in ("error", "error", "hint")]

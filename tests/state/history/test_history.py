@@ -251,7 +251,7 @@ def test_an_idle_student_is_packed_before_the_window_goes() -> None:
 
 
 def test_windows_go_after_their_time_also_where_nothing_comes_any_more() -> None:
-    lesson = Lesson(("metrics.history_retention", "1h"), NO_MODEL)
+    lesson = Lesson(("lesson.retention", "0ms"), ("metrics.history_retention", "1h"), NO_MODEL)
     fill(lesson, 4, source_id="tablet")
     lesson.advance(timelines.WINDOW_IDLE_MS + 1)
     lesson.publish([("hint", 1, lesson.now_ms)], student="bo", timeline_id="t")
