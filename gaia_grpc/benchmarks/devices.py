@@ -15,6 +15,7 @@ from gaia_grpc.benchmarks.figures import Figure, cpu_seconds
 from gaia_grpc.client import Client, MetricsBuffer
 from gaia_grpc.common.open_files import raise_limit
 
+WARM_UPS = 5
 WARM_UP_BATCHES = 4
 BATCHES = 10
 """Batches of each device, one a second."""
@@ -53,7 +54,11 @@ async def _connect(
     # No real device has the objects of a thousand clients to search for garbage.
     gc.freeze()
     stack.callback(gc.unfreeze)
-    await _work(bed, list(buffers.values()), metrics, WARM_UP_BATCHES)
+    # The first batch of a device also opens its stream, so all of them together leave a backlog.
+    for _ in range(WARM_UPS):
+        await _work(bed, list(buffers.values()), metrics, WARM_UP_BATCHES)
+        if all(buffer.counters.pending <= 2 * metrics for buffer in buffers.values()):
+            break
     return buffers
 
 
