@@ -127,6 +127,43 @@ class ClassroomsApi:
             self._connection, lambda peer: peer.classrooms.ListClassrooms, request, "classrooms"
         )
 
+    async def put_seats(
+        self,
+        classroom_id: str,
+        student_ids: Sequence[str],
+        *,
+        turned: bool = False,
+        request_id: str = "",
+        timeout: Seconds | None = None,
+    ) -> classroom_pb2.PutSeatsResponse:
+        """Replaces the seating plan: `student_ids` by place, with "" for a free one."""
+        seats = [
+            classroom_pb2.Seat(place=place, student_id=student_id)
+            for place, student_id in enumerate(student_ids)
+            if student_id
+        ]
+        return await self._connection.call(
+            lambda peer: peer.classrooms.PutSeats,
+            classroom_pb2.PutSeatsRequest(
+                classroom_id=classroom_id, seats=seats, turned=turned, request_id=request_id
+            ),
+            timeout=timeout,
+        )
+
+    async def get_seats(
+        self,
+        classroom_id: str,
+        *,
+        consistency: Consistency = LINEARIZABLE,
+        timeout: Seconds | None = None,
+    ) -> classroom_pb2.GetSeatsResponse:
+        """Reads the seating plan. The answer has no `plan` if nobody has saved one."""
+        return await self._connection.call(
+            lambda peer: peer.classrooms.GetSeats,
+            classroom_pb2.GetSeatsRequest(classroom_id=classroom_id, consistency=consistency),
+            timeout=timeout,
+        )
+
     async def delete_student_data(
         self, student_id: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> classroom_pb2.DeleteStudentDataResponse:

@@ -22,6 +22,8 @@ SCHOOL_RULE: Final = (
     "must have 1 to 128 characters: letters and digits of any script, . _ : - @ + / ' { } and "
     "single spaces inside"
 )
+SIGNED_IN: Final = "signin:"
+"""Begins the id of each principal that SignIn makes."""
 PUNCTUATION: Final = frozenset("._:-@+/'{}")
 _PLAIN = re.compile(r"[A-Za-z0-9._:-]{1,128}")
 _MOST_JOINED: Final = 4

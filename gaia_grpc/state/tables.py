@@ -59,7 +59,7 @@ def build_tables(context: Context, requests: RequestTable) -> Tables:
     metrics = MetricsTable(context, timelines, alerts, histories, schools, lessons)
     history = HistoryTable(context, timelines, histories)
     locks = LockTable(context)
-    access = AccessTable(context, sessions)
+    access = AccessTable(context, sessions, classrooms)
     student_data = StudentDataTable(
         context, requests, metrics, histories, alerts, classrooms, access, lessons
     )

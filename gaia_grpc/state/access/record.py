@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import hashlib
+import re
 from dataclasses import dataclass
 from typing import Final, TypeAlias
 
 from gaia.access.v1 import access_pb2
 from gaia.command.v1 import access_record_pb2
 
+from gaia_grpc.common.ids import SIGNED_IN
 from gaia_grpc.state.base.timestamps import timestamp
 
 OPERATOR: Final = access_pb2.ROLE_OPERATOR
@@ -111,6 +114,14 @@ class Principal:
                 for each in self.credentials
             ],
         ).SerializeToString(deterministic=True)
+
+
+def signed_in_id(teacher_id: str) -> str:
+    """Returns the principal's id for a teacher who signs in: plain, and readable in an audit."""
+    plain = re.sub("[^A-Za-z0-9._:-]", "_", teacher_id)[:100]
+    if plain != teacher_id:
+        plain += f".{hashlib.sha256(teacher_id.encode()).hexdigest()[:12]}"
+    return SIGNED_IN + plain
 
 
 def decode_principal(data: bytes) -> Principal:

@@ -13,6 +13,7 @@ from typing import Final
 from gaia.access.v1 import access_pb2
 from gaia.command.v1 import command_pb2, query_pb2
 
+from gaia_grpc.common.ids import SIGNED_IN
 from gaia_grpc.state.access.invitations import Invitations, check_digest, check_time_known
 from gaia_grpc.state.access.record import (
     APP,
@@ -23,25 +24,32 @@ from gaia_grpc.state.access.record import (
     Credential,
     Principal,
     decode_principal,
+    signed_in_id,
 )
 from gaia_grpc.state.base import page_tokens, refusal, topics
 from gaia_grpc.state.base.commands import DOORS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import refused
 from gaia_grpc.state.base.snapshot import Part, Section
+from gaia_grpc.state.schools.classrooms import ClassroomTable
 from gaia_grpc.state.sessions.table import SessionTable
 
 MAX_CREDENTIALS: Final = 4
 MAX_CLASSROOMS: Final = 100
 """Classrooms of one app."""
+SIGN_IN_MS: Final = 12 * 3_600_000
+"""Lifetime of the token of a teacher who signs in."""
 
 
 class AccessTable:
     """Handles the commands and queries about principals; rules.py asks it who calls."""
 
-    def __init__(self, context: Context, sessions: SessionTable) -> None:
+    def __init__(
+        self, context: Context, sessions: SessionTable, classrooms: ClassroomTable
+    ) -> None:
         self._context = context
         self._sessions = sessions
+        self._classrooms = classrooms
         self._principals: dict[str, Principal] = {}
         self._ids: list[str] = []
         """Ids of all principals, sorted."""
@@ -56,6 +64,8 @@ class AccessTable:
             "issue_credential": self.issue,
             "revoke_credential": self.revoke,
             "appoint_operator": self.appoint,
+            "sign_in": self.sign_in,
+            "sign_out": self.sign_out,
             **self._invitations.commands,
         }
         self.queries: Mapping[str, QueryHandler] = {
@@ -95,9 +105,7 @@ class AccessTable:
         _check_fields(body, classrooms, has_doors)
         known = self._principals.get(body.principal_id)
         if known is None:
-            most = self._context.settings.integer("access.max_principals")
-            if len(self._ids) >= most:
-                raise refusal.full("TOO_MANY_PRINCIPALS", f"there are {most} principals already")
+            self._check_room()
             known = self._new(body.principal_id, body.role, teacher_id)
         elif (known.role, known.teacher_id) != (body.role, teacher_id):
             raise _role_fixed(known)
@@ -174,6 +182,50 @@ class AccessTable:
             known = replace(known, credentials=(*others, credential))
             self._store(known)
         return command_pb2.CommandResult(principal=known.message())
+
+    def sign_in(self, body: command_pb2.SignIn) -> command_pb2.CommandResult:
+        """Gives a teacher a token. Its principal is not that of a link, whose tokens so stay."""
+        self._check_secure()
+        check_digest("token_sha256", body.token_sha256)
+        if not self._classrooms.classrooms_of(body.teacher_id):
+            raise refusal.not_found("teacher", body.teacher_id)
+        if body.token_sha256 in self._tokens:
+            raise refused(
+                refusal.ALREADY_EXISTS,
+                "ALREADY_EXISTS",
+                "the token is in use",
+                field="token_sha256",
+            )
+        check_time_known(self._context)
+        principal_id = signed_in_id(body.teacher_id)
+        ended = [each for each in self._signed_out() if each.principal_id != principal_id]
+        known = self._principals.get(principal_id)
+        if known is None:
+            self._check_room(leaving=len(ended))
+            known = self._new(principal_id, TEACHER, body.teacher_id)
+        elif (known.role, known.teacher_id) != (TEACHER, body.teacher_id):
+            raise _role_fixed(known)
+        for each in ended:
+            self._remove(each)
+        others = self._make_room(self._alive(known))
+        end_ms = self._context.now_ms + SIGN_IN_MS
+        credential = self._credential(body.token_sha256, "sign-in", end_ms)
+        self._store(replace(known, credentials=(*others, credential)))
+        return command_pb2.CommandResult(credential=credential.message())
+
+    def sign_out(self, body: command_pb2.SignOut) -> command_pb2.CommandResult:
+        """Ends the token of a sign-in. That of a link stays: only an operator could replace it."""
+        self._check_secure()
+        found = self._credentials.get(self._tokens.get(body.token_sha256, 0))
+        if found is not None and _signs_in(known := found[0]):
+            left = tuple([each for each in known.credentials if each is not found[1]])
+            self._store(replace(known, credentials=left))
+        return command_pb2.CommandResult()
+
+    def _signed_out(self) -> list[Principal]:
+        """Returns the principals of sign-ins that have no valid token left."""
+        found = [self._principals[each] for each in self._ids[bisect_left(self._ids, SIGNED_IN) :]]
+        return [each for each in found if _signs_in(each) and not self._alive(each)]
 
     def postpone_ends(self, length_ms: int) -> None:
         """Lengthens all tokens and invitations that have an end and have not reached it."""
@@ -350,6 +402,11 @@ class AccessTable:
                 transient=True,
             )
 
+    def _check_room(self, leaving: int = 0) -> None:
+        most = self._context.settings.integer("access.max_principals")
+        if len(self._ids) - leaving >= most:
+            raise refusal.full("TOO_MANY_PRINCIPALS", f"there are {most} principals already")
+
     def _existing(self, principal_id: str) -> Principal:
         known = self._principals.get(principal_id)
         if known is None:
@@ -409,6 +466,10 @@ def _check_fields(
     elif classrooms or body.student_id:
         field = "classroom_ids" if classrooms else "student_id"
         raise refusal.invalid(field, f"only an app has {field}")
+
+
+def _signs_in(known: Principal) -> bool:
+    return known.role == TEACHER and known.principal_id.startswith(SIGNED_IN)
 
 
 def _role_fixed(known: Principal) -> refusal.Refused:

@@ -151,7 +151,7 @@ LEVELS: Mapping[str, int] = MappingProxyType(
         **dict.fromkeys(LEVEL_13_COMMANDS, SCHOOLS_LEVEL),
         **dict.fromkeys(LEVEL_14_COMMANDS, 14),
         "merged_calls": MERGING_LEVEL,
-        "end_lesson": TERM_LEVEL,
+        **dict.fromkeys(("end_lesson", "put_seats", "sign_in", "sign_out"), TERM_LEVEL),
     }
 )
 """Name of the command's body -> the level that the cluster must have."""
@@ -164,7 +164,7 @@ ANNOUNCED_EARLIER: frozenset[str] = frozenset(
 )  # fmt: skip
 """Commands that older versions knew and rejected as UNIMPLEMENTED."""
 
-NUMBERED_BY_ENTRY = ("put_principal", "issue_credential", "appoint_operator")
+NUMBERED_BY_ENTRY = ("put_principal", "issue_credential", "appoint_operator", "sign_in")
 """Commands whose new record has the index of their entry as its number. Two in one entry would get
 the same, and with it each other's rights. So a leader gives each an entry of its own."""
 

@@ -2,6 +2,7 @@
 
 table.py          schools that live in this cell; the check of each call that names its school
 classrooms.py     rosters of classrooms
+seats.py          where their students sit
 imports.py        changes many rosters at once; deletes classrooms from all tables
 student_data.py   deletes one student's data from all tables
 """

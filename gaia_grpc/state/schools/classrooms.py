@@ -19,6 +19,7 @@ from gaia_grpc.state.base.commands import ROSTERS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.base.timestamps import timestamp
+from gaia_grpc.state.schools.seats import Seats
 from gaia_grpc.state.schools.table import SchoolTable
 
 PIECE_MEMBERS: Final = 500
@@ -75,16 +76,20 @@ class ClassroomTable:
         on first use."""
         self._members = 0
         self._pieces: list[Classroom] = []
+        self.seats = Seats(context, self.names)
         self.commands: Mapping[str, CommandHandler] = {
             "put_classroom": self.put,
             "change_classroom": self.change,
+            **self.seats.commands,
         }
         self.queries: Mapping[str, QueryHandler] = {
             "get_classroom": self.get,
             "list_classrooms": self.list_page,
+            **self.seats.queries,
         }
         self.parts: Sequence[Part] = (
             Section("classroom", self._freeze, self._load, loaded=self._loaded),
+            *self.seats.parts,
         )
 
     def settings_changed(self) -> None:
@@ -185,6 +190,7 @@ class ClassroomTable:
             if changed is None:
                 self._unlist(self._records.pop(classroom_id))
                 del self._ids[bisect_left(self._ids, classroom_id)]
+                self.seats.forget_classroom(classroom_id)
             else:
                 self._replace(known, changed)
             self._touch(classroom_id)
@@ -246,6 +252,7 @@ class ClassroomTable:
 
         One bisection for each classroom: about 2 us, and 20 ms for the highest possible number.
         """
+        self.seats.forget_student(student_id)
         left = 0
         for classroom_id in self._ids:
             known = self._records[classroom_id]

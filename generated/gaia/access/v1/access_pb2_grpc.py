@@ -74,6 +74,16 @@ class AccessServiceStub(object):
                 request_serializer=gaia_dot_access_dot_v1_dot_access__pb2.RevokeCredentialRequest.SerializeToString,
                 response_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.RevokeCredentialResponse.FromString,
                 _registered_method=True)
+        self.SignIn = channel.unary_unary(
+                '/gaia.access.v1.AccessService/SignIn',
+                request_serializer=gaia_dot_access_dot_v1_dot_access__pb2.SignInRequest.SerializeToString,
+                response_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.SignInResponse.FromString,
+                _registered_method=True)
+        self.SignOut = channel.unary_unary(
+                '/gaia.access.v1.AccessService/SignOut',
+                request_serializer=gaia_dot_access_dot_v1_dot_access__pb2.SignOutRequest.SerializeToString,
+                response_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.SignOutResponse.FromString,
+                _registered_method=True)
         self.ListAuditEvents = channel.unary_unary(
                 '/gaia.access.v1.AccessService/ListAuditEvents',
                 request_serializer=gaia_dot_access_dot_v1_dot_access__pb2.ListAuditEventsRequest.SerializeToString,
@@ -148,6 +158,23 @@ class AccessServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def SignIn(self, request, context):
+        """SignIn accepts a token for a teacher whose identity the caller has checked. It works only if a
+        roster names the teacher; otherwise it is NOT_FOUND. The token ends after 12 hours, and a fifth
+        replaces the oldest. It belongs to a principal whose id begins with `signin:`, which goes some
+        time after its last token. It needs feature level 17.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def SignOut(self, request, context):
+        """SignOut ends a token that SignIn accepted. Any other token stays, and is no error.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def ListAuditEvents(self, request, context):
         """ListAuditEvents reads what this peer wrote down about the calls that it served, oldest first. Ask
         each peer for the whole. The newest events may be missing for a second.
@@ -204,6 +231,16 @@ def add_AccessServiceServicer_to_server(servicer, server):
                     servicer.RevokeCredential,
                     request_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.RevokeCredentialRequest.FromString,
                     response_serializer=gaia_dot_access_dot_v1_dot_access__pb2.RevokeCredentialResponse.SerializeToString,
+            ),
+            'SignIn': grpc.unary_unary_rpc_method_handler(
+                    servicer.SignIn,
+                    request_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.SignInRequest.FromString,
+                    response_serializer=gaia_dot_access_dot_v1_dot_access__pb2.SignInResponse.SerializeToString,
+            ),
+            'SignOut': grpc.unary_unary_rpc_method_handler(
+                    servicer.SignOut,
+                    request_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.SignOutRequest.FromString,
+                    response_serializer=gaia_dot_access_dot_v1_dot_access__pb2.SignOutResponse.SerializeToString,
             ),
             'ListAuditEvents': grpc.unary_unary_rpc_method_handler(
                     servicer.ListAuditEvents,
@@ -393,6 +430,60 @@ class AccessService(object):
             '/gaia.access.v1.AccessService/RevokeCredential',
             gaia_dot_access_dot_v1_dot_access__pb2.RevokeCredentialRequest.SerializeToString,
             gaia_dot_access_dot_v1_dot_access__pb2.RevokeCredentialResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def SignIn(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.access.v1.AccessService/SignIn',
+            gaia_dot_access_dot_v1_dot_access__pb2.SignInRequest.SerializeToString,
+            gaia_dot_access_dot_v1_dot_access__pb2.SignInResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def SignOut(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.access.v1.AccessService/SignOut',
+            gaia_dot_access_dot_v1_dot_access__pb2.SignOutRequest.SerializeToString,
+            gaia_dot_access_dot_v1_dot_access__pb2.SignOutResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -59,6 +59,14 @@ class AccessServiceStub:
     """IssueCredential accepts one more token for a principal. A principal has at most 4."""
     RevokeCredential: _grpc.UnaryUnaryMultiCallable[_access_pb2.RevokeCredentialRequest, _access_pb2.RevokeCredentialResponse]
     """RevokeCredential ends a token. After the answer no peer accepts a change with it."""
+    SignIn: _grpc.UnaryUnaryMultiCallable[_access_pb2.SignInRequest, _access_pb2.SignInResponse]
+    """SignIn accepts a token for a teacher whose identity the caller has checked. It works only if a
+    roster names the teacher; otherwise it is NOT_FOUND. The token ends after 12 hours, and a fifth
+    replaces the oldest. It belongs to a principal whose id begins with `signin:`, which goes some
+    time after its last token. It needs feature level 17.
+    """
+    SignOut: _grpc.UnaryUnaryMultiCallable[_access_pb2.SignOutRequest, _access_pb2.SignOutResponse]
+    """SignOut ends a token that SignIn accepted. Any other token stays, and is no error."""
     ListAuditEvents: _grpc.UnaryUnaryMultiCallable[_access_pb2.ListAuditEventsRequest, _access_pb2.ListAuditEventsResponse]
     """ListAuditEvents reads what this peer wrote down about the calls that it served, oldest first. Ask
     each peer for the whole. The newest events may be missing for a second.
@@ -102,6 +110,14 @@ class AccessServiceAsyncStub(AccessServiceStub):
     """IssueCredential accepts one more token for a principal. A principal has at most 4."""
     RevokeCredential: _aio.UnaryUnaryMultiCallable[_access_pb2.RevokeCredentialRequest, _access_pb2.RevokeCredentialResponse]  # type: ignore[assignment]
     """RevokeCredential ends a token. After the answer no peer accepts a change with it."""
+    SignIn: _aio.UnaryUnaryMultiCallable[_access_pb2.SignInRequest, _access_pb2.SignInResponse]  # type: ignore[assignment]
+    """SignIn accepts a token for a teacher whose identity the caller has checked. It works only if a
+    roster names the teacher; otherwise it is NOT_FOUND. The token ends after 12 hours, and a fifth
+    replaces the oldest. It belongs to a principal whose id begins with `signin:`, which goes some
+    time after its last token. It needs feature level 17.
+    """
+    SignOut: _aio.UnaryUnaryMultiCallable[_access_pb2.SignOutRequest, _access_pb2.SignOutResponse]  # type: ignore[assignment]
+    """SignOut ends a token that SignIn accepted. Any other token stays, and is no error."""
     ListAuditEvents: _aio.UnaryUnaryMultiCallable[_access_pb2.ListAuditEventsRequest, _access_pb2.ListAuditEventsResponse]  # type: ignore[assignment]
     """ListAuditEvents reads what this peer wrote down about the calls that it served, oldest first. Ask
     each peer for the whole. The newest events may be missing for a second.
@@ -172,6 +188,24 @@ class AccessServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_access_pb2.RevokeCredentialResponse, _abc.Awaitable[_access_pb2.RevokeCredentialResponse]]:
         """RevokeCredential ends a token. After the answer no peer accepts a change with it."""
+
+    def SignIn(
+        self,
+        request: _access_pb2.SignInRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.SignInResponse, _abc.Awaitable[_access_pb2.SignInResponse]]:
+        """SignIn accepts a token for a teacher whose identity the caller has checked. It works only if a
+        roster names the teacher; otherwise it is NOT_FOUND. The token ends after 12 hours, and a fifth
+        replaces the oldest. It belongs to a principal whose id begins with `signin:`, which goes some
+        time after its last token. It needs feature level 17.
+        """
+
+    def SignOut(
+        self,
+        request: _access_pb2.SignOutRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.SignOutResponse, _abc.Awaitable[_access_pb2.SignOutResponse]]:
+        """SignOut ends a token that SignIn accepted. Any other token stays, and is no error."""
 
     def ListAuditEvents(
         self,

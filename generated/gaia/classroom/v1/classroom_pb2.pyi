@@ -545,6 +545,176 @@ class ListClassroomsResponse(_message.Message):
 Global___ListClassroomsResponse: _TypeAlias = ListClassroomsResponse  # noqa: Y015
 
 @_typing.final
+class Seat(_message.Message):
+    """Seat is the place of one student."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PLACE_FIELD_NUMBER: _builtins.int
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    place: _builtins.int
+    """Number of the place, 0 to 999, row by row. Places that no seat has are free."""
+    student_id: _builtins.str
+    """The student."""
+    def __init__(
+        self,
+        *,
+        place: _builtins.int = ...,
+        student_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["place", b"place", "student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Seat: _TypeAlias = Seat  # noqa: Y015
+
+@_typing.final
+class SeatingPlan(_message.Message):
+    """SeatingPlan says where the students of a classroom sit."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SEATS_FIELD_NUMBER: _builtins.int
+    TURNED_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    turned: _builtins.bool
+    """Whether the room is shown from its other end."""
+    @_builtins.property
+    def seats(self) -> _containers.RepeatedCompositeFieldContainer[Global___Seat]:
+        """Seats in the order of their places."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        seats: _abc.Iterable[Global___Seat] | None = ...,
+        turned: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "seats", b"seats", "turned", b"turned"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SeatingPlan: _TypeAlias = SeatingPlan  # noqa: Y015
+
+@_typing.final
+class PutSeatsRequest(_message.Message):
+    """PutSeatsRequest gives the whole seating plan."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SEATS_FIELD_NUMBER: _builtins.int
+    TURNED_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom; required."""
+    turned: _builtins.bool
+    """Whether the room is shown from its other end."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def seats(self) -> _containers.RepeatedCompositeFieldContainer[Global___Seat]:
+        """At most 1,000 seats in any order, each place and each student once."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        seats: _abc.Iterable[Global___Seat] | None = ...,
+        turned: _builtins.bool = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "request_id", b"request_id", "seats", b"seats", "turned", b"turned"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PutSeatsRequest: _TypeAlias = PutSeatsRequest  # noqa: Y015
+
+@_typing.final
+class PutSeatsResponse(_message.Message):
+    """PutSeatsResponse says where the change stands in the log."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PutSeatsResponse: _TypeAlias = PutSeatsResponse  # noqa: Y015
+
+@_typing.final
+class GetSeatsRequest(_message.Message):
+    """GetSeatsRequest names one classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    consistency: _common_pb2.Consistency.ValueType
+    """Freshness of the answer; linearizable by default."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        consistency: _common_pb2.Consistency.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GetSeatsRequest: _TypeAlias = GetSeatsRequest  # noqa: Y015
+
+@_typing.final
+class GetSeatsResponse(_message.Message):
+    """GetSeatsResponse returns the seating plan."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PLAN_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def plan(self) -> Global___SeatingPlan:
+        """The plan; absent if nobody has saved one."""
+
+    def __init__(
+        self,
+        *,
+        plan: Global___SeatingPlan | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["plan", b"plan"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["plan", b"plan"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GetSeatsResponse: _TypeAlias = GetSeatsResponse  # noqa: Y015
+
+@_typing.final
 class DeleteStudentDataRequest(_message.Message):
     """DeleteStudentDataRequest names a student."""
 

@@ -75,6 +75,16 @@ class ClassroomServiceStub(object):
                 request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ListClassroomsRequest.SerializeToString,
                 response_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ListClassroomsResponse.FromString,
                 _registered_method=True)
+        self.PutSeats = channel.unary_unary(
+                '/gaia.classroom.v1.ClassroomService/PutSeats',
+                request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.PutSeatsRequest.SerializeToString,
+                response_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.PutSeatsResponse.FromString,
+                _registered_method=True)
+        self.GetSeats = channel.unary_unary(
+                '/gaia.classroom.v1.ClassroomService/GetSeats',
+                request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsRequest.SerializeToString,
+                response_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsResponse.FromString,
+                _registered_method=True)
         self.DeleteStudentData = channel.unary_unary(
                 '/gaia.classroom.v1.ClassroomService/DeleteStudentData',
                 request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.DeleteStudentDataRequest.SerializeToString,
@@ -150,9 +160,25 @@ class ClassroomServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def PutSeats(self, request, context):
+        """PutSeats replaces the seating plan of a classroom, for all its teachers. Students whom the roster
+        does not name get no seat. The plan survives changes of the roster, and is deleted with the
+        classroom. It needs feature level 17.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetSeats(self, request, context):
+        """GetSeats reads the seating plan of a classroom, without the students who have left its roster.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def DeleteStudentData(self, request, context):
         """DeleteStudentData removes one student from the state: windows, history and detector inputs on
-        every timeline, alerts, records of lessons, and the memberships in classrooms. Later batches
+        every timeline, alerts, records of lessons, seats, and memberships in classrooms. Later batches
         create new data for the student. A repeated batch from before the deletion is not counted
         again.
 
@@ -207,6 +233,16 @@ def add_ClassroomServiceServicer_to_server(servicer, server):
                     servicer.ListClassrooms,
                     request_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ListClassroomsRequest.FromString,
                     response_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ListClassroomsResponse.SerializeToString,
+            ),
+            'PutSeats': grpc.unary_unary_rpc_method_handler(
+                    servicer.PutSeats,
+                    request_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.PutSeatsRequest.FromString,
+                    response_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.PutSeatsResponse.SerializeToString,
+            ),
+            'GetSeats': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetSeats,
+                    request_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsRequest.FromString,
+                    response_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsResponse.SerializeToString,
             ),
             'DeleteStudentData': grpc.unary_unary_rpc_method_handler(
                     servicer.DeleteStudentData,
@@ -387,6 +423,60 @@ class ClassroomService(object):
             '/gaia.classroom.v1.ClassroomService/ListClassrooms',
             gaia_dot_classroom_dot_v1_dot_classroom__pb2.ListClassroomsRequest.SerializeToString,
             gaia_dot_classroom_dot_v1_dot_classroom__pb2.ListClassroomsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def PutSeats(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.classroom.v1.ClassroomService/PutSeats',
+            gaia_dot_classroom_dot_v1_dot_classroom__pb2.PutSeatsRequest.SerializeToString,
+            gaia_dot_classroom_dot_v1_dot_classroom__pb2.PutSeatsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetSeats(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.classroom.v1.ClassroomService/GetSeats',
+            gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsRequest.SerializeToString,
+            gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -72,9 +72,16 @@ class ClassroomServiceStub:
     """GetClassroom reads one classroom."""
     ListClassrooms: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.ListClassroomsRequest, _classroom_pb2.ListClassroomsResponse]
     """ListClassrooms reads classrooms in the order of their ids, a page at a time."""
+    PutSeats: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.PutSeatsRequest, _classroom_pb2.PutSeatsResponse]
+    """PutSeats replaces the seating plan of a classroom, for all its teachers. Students whom the roster
+    does not name get no seat. The plan survives changes of the roster, and is deleted with the
+    classroom. It needs feature level 17.
+    """
+    GetSeats: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.GetSeatsRequest, _classroom_pb2.GetSeatsResponse]
+    """GetSeats reads the seating plan of a classroom, without the students who have left its roster."""
     DeleteStudentData: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.DeleteStudentDataRequest, _classroom_pb2.DeleteStudentDataResponse]
     """DeleteStudentData removes one student from the state: windows, history and detector inputs on
-    every timeline, alerts, records of lessons, and the memberships in classrooms. Later batches
+    every timeline, alerts, records of lessons, seats, and memberships in classrooms. Later batches
     create new data for the student. A repeated batch from before the deletion is not counted
     again.
 
@@ -138,9 +145,16 @@ class ClassroomServiceAsyncStub(ClassroomServiceStub):
     """GetClassroom reads one classroom."""
     ListClassrooms: _aio.UnaryUnaryMultiCallable[_classroom_pb2.ListClassroomsRequest, _classroom_pb2.ListClassroomsResponse]  # type: ignore[assignment]
     """ListClassrooms reads classrooms in the order of their ids, a page at a time."""
+    PutSeats: _aio.UnaryUnaryMultiCallable[_classroom_pb2.PutSeatsRequest, _classroom_pb2.PutSeatsResponse]  # type: ignore[assignment]
+    """PutSeats replaces the seating plan of a classroom, for all its teachers. Students whom the roster
+    does not name get no seat. The plan survives changes of the roster, and is deleted with the
+    classroom. It needs feature level 17.
+    """
+    GetSeats: _aio.UnaryUnaryMultiCallable[_classroom_pb2.GetSeatsRequest, _classroom_pb2.GetSeatsResponse]  # type: ignore[assignment]
+    """GetSeats reads the seating plan of a classroom, without the students who have left its roster."""
     DeleteStudentData: _aio.UnaryUnaryMultiCallable[_classroom_pb2.DeleteStudentDataRequest, _classroom_pb2.DeleteStudentDataResponse]  # type: ignore[assignment]
     """DeleteStudentData removes one student from the state: windows, history and detector inputs on
-    every timeline, alerts, records of lessons, and the memberships in classrooms. Later batches
+    every timeline, alerts, records of lessons, seats, and memberships in classrooms. Later batches
     create new data for the student. A repeated batch from before the deletion is not counted
     again.
 
@@ -232,13 +246,30 @@ class ClassroomServiceServicer:
     ) -> _typing.Union[_classroom_pb2.ListClassroomsResponse, _abc.Awaitable[_classroom_pb2.ListClassroomsResponse]]:
         """ListClassrooms reads classrooms in the order of their ids, a page at a time."""
 
+    def PutSeats(
+        self,
+        request: _classroom_pb2.PutSeatsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_classroom_pb2.PutSeatsResponse, _abc.Awaitable[_classroom_pb2.PutSeatsResponse]]:
+        """PutSeats replaces the seating plan of a classroom, for all its teachers. Students whom the roster
+        does not name get no seat. The plan survives changes of the roster, and is deleted with the
+        classroom. It needs feature level 17.
+        """
+
+    def GetSeats(
+        self,
+        request: _classroom_pb2.GetSeatsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_classroom_pb2.GetSeatsResponse, _abc.Awaitable[_classroom_pb2.GetSeatsResponse]]:
+        """GetSeats reads the seating plan of a classroom, without the students who have left its roster."""
+
     def DeleteStudentData(
         self,
         request: _classroom_pb2.DeleteStudentDataRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_classroom_pb2.DeleteStudentDataResponse, _abc.Awaitable[_classroom_pb2.DeleteStudentDataResponse]]:
         """DeleteStudentData removes one student from the state: windows, history and detector inputs on
-        every timeline, alerts, records of lessons, and the memberships in classrooms. Later batches
+        every timeline, alerts, records of lessons, seats, and memberships in classrooms. Later batches
         create new data for the student. A repeated batch from before the deletion is not counted
         again.
 

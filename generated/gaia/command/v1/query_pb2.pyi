@@ -67,6 +67,7 @@ class Query(_message.Message):
     GET_PRINCIPAL_FIELD_NUMBER: _builtins.int
     LIST_PRINCIPALS_FIELD_NUMBER: _builtins.int
     FIND_CREDENTIAL_FIELD_NUMBER: _builtins.int
+    GET_SEATS_FIELD_NUMBER: _builtins.int
     COUNT_RECORDS_FIELD_NUMBER: _builtins.int
     LIST_SCHOOLS_FIELD_NUMBER: _builtins.int
     LIST_LESSONS_FIELD_NUMBER: _builtins.int
@@ -187,6 +188,10 @@ class Query(_message.Message):
         """The owner of a token."""
 
     @_builtins.property
+    def get_seats(self) -> _classroom_pb2.GetSeatsRequest:
+        """The seating plan of a classroom."""
+
+    @_builtins.property
     def count_records(self) -> Global___CountRecordsQuery:
         """Counts for monitoring."""
 
@@ -231,15 +236,16 @@ class Query(_message.Message):
         get_principal: _access_pb2.GetPrincipalRequest | None = ...,
         list_principals: _access_pb2.ListPrincipalsRequest | None = ...,
         find_credential: Global___FindCredentialQuery | None = ...,
+        get_seats: _classroom_pb2.GetSeatsRequest | None = ...,
         count_records: Global___CountRecordsQuery | None = ...,
         list_schools: _school_pb2.ListSchoolsRequest | None = ...,
         list_lessons: _lesson_pb2.ListLessonsRequest | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "credential", b"credential", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "credential", b"credential", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "count_records", "list_schools", "list_lessons"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "get_seats", "count_records", "list_schools", "list_lessons"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -923,6 +929,7 @@ class QueryResult(_message.Message):
     GET_PRINCIPAL_FIELD_NUMBER: _builtins.int
     LIST_PRINCIPALS_FIELD_NUMBER: _builtins.int
     FIND_CREDENTIAL_FIELD_NUMBER: _builtins.int
+    GET_SEATS_FIELD_NUMBER: _builtins.int
     COUNT_RECORDS_FIELD_NUMBER: _builtins.int
     LIST_SCHOOLS_FIELD_NUMBER: _builtins.int
     LIST_LESSONS_FIELD_NUMBER: _builtins.int
@@ -1043,6 +1050,10 @@ class QueryResult(_message.Message):
         """The owner of a token."""
 
     @_builtins.property
+    def get_seats(self) -> _classroom_pb2.GetSeatsResponse:
+        """The seating plan of a classroom."""
+
+    @_builtins.property
     def count_records(self) -> Global___CountRecordsResult:
         """Counts for monitoring."""
 
@@ -1086,15 +1097,16 @@ class QueryResult(_message.Message):
         get_principal: _access_pb2.GetPrincipalResponse | None = ...,
         list_principals: _access_pb2.ListPrincipalsResponse | None = ...,
         find_credential: Global___FindCredentialResult | None = ...,
+        get_seats: _classroom_pb2.GetSeatsResponse | None = ...,
         count_records: Global___CountRecordsResult | None = ...,
         list_schools: _school_pb2.ListSchoolsResponse | None = ...,
         list_lessons: _lesson_pb2.ListLessonsResponse | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_history", b"get_history", "get_lock", b"get_lock", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "count_records", "list_schools", "list_lessons"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "get_seats", "count_records", "list_schools", "list_lessons"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 

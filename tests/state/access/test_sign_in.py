@@ -1,0 +1,101 @@
+"""SignIn and SignOut: tokens for teachers whom a door has checked."""
+
+from __future__ import annotations
+
+import pytest
+from gaia.access.v1 import access_pb2
+
+from gaia_grpc.common.ids import is_plain_id
+from gaia_grpc.state.access.record import signed_in_id
+from gaia_grpc.state.access.table import SIGN_IN_MS
+from gaia_grpc.state.base.commands import TERM_LEVEL
+from tests.state.access.school import OPERATOR, digest, with_class
+from tests.state.metrics.lessons import ROOM
+
+
+def asking(teacher, token):
+    return {"teacher_id": teacher, "token_sha256": digest(token)}
+
+
+def sign_in(school, teacher, token, **more):
+    with school.caller("door"):
+        school.do(sign_in=asking(teacher, token), **more)
+    school.credentials[token] = school.find(token).credential
+
+
+def classes_of(school, token):
+    with school.caller(token):
+        answer = school.query(list_classrooms={})
+    return answer.refusal.reason or [
+        each.classroom_id for each in answer.list_classrooms.classrooms
+    ]
+
+
+def signed_in(school):
+    found = school.ask(list_principals={}).list_principals.principals
+    return [each.principal_id for each in found if each.principal_id.startswith("signin:")]
+
+
+@pytest.fixture
+def school():
+    school = with_class()
+    school.add("door", access_pb2.ROLE_DOOR)
+    return school
+
+
+def test_a_teacher_of_a_roster_gets_the_own_classes_for_twelve_hours(school):
+    sign_in(school, "kim", "first")
+    school.advance(SIGN_IN_MS - 1_000)
+    assert classes_of(school, "first") == [ROOM]
+    school.advance(1_000)
+    assert classes_of(school, "first") == "CREDENTIAL_EXPIRED"
+
+
+@pytest.mark.parametrize("who", ["stranger", "ana", "pat", ""])
+def test_nobody_else_gets_a_token(school, who):
+    assert school.refuse(sign_in=asking(who, "t")).reason == "NOT_FOUND"
+    assert signed_in(school) == []
+
+
+def test_a_fifth_token_replaces_the_oldest_and_never_a_link(school):
+    for token in "abcde":
+        sign_in(school, "kim", token)
+    assert classes_of(school, "a") == "CREDENTIAL_REVOKED"
+    assert [classes_of(school, token) for token in (*"bcde", "kim")] == [[ROOM]] * 5
+
+
+def test_a_sign_in_takes_over_no_token_and_no_principal(school):
+    assert school.refuse(sign_in=asking("kim", "pat")).reason == "ALREADY_EXISTS"
+    school.add("signin:kim", OPERATOR)
+    assert school.refuse(sign_in=asking("kim", "t")).reason == "ROLE_FIXED"
+
+
+def test_signing_out_ends_one_token_of_a_sign_in_and_no_other(school):
+    sign_in(school, "kim", "phone")
+    sign_in(school, "kim", "desk")
+    with school.caller("door"):
+        for token in ("phone", "phone", "kim", "pat", "unknown"):
+            school.do(sign_out={"token_sha256": digest(token)})
+    assert classes_of(school, "phone") == "CREDENTIAL_REVOKED"
+    assert classes_of(school, "desk") == classes_of(school, "kim") == [ROOM]
+    assert ROOM in classes_of(school, "pat")
+
+
+def test_principals_without_a_token_make_room_at_the_next_sign_in(school):
+    most = len(school.ask(list_principals={}).list_principals.principals) + 1
+    school.do(update_settings={"changes": [{"name": "access.max_principals", "value": str(most)}]})
+    sign_in(school, "kim", "monday")
+    assert school.refuse(sign_in=asking("lee", "t")).reason == "TOO_MANY_PRINCIPALS"
+    school.advance(SIGN_IN_MS)
+    sign_in(school, "lee", "tuesday")
+    assert signed_in(school) == ["signin:lee"]
+
+
+def test_each_teacher_has_a_plain_principal_id_of_their_own():
+    ids = [signed_in_id(each) for each in ("a@b", "a+b", "a_b", "é" * 128, "a" * 128, "a" * 127)]
+    assert all(map(is_plain_id, ids))
+    assert len(set(ids)) == len(ids)
+
+
+def test_an_older_level_signs_nobody_in():
+    assert with_class(TERM_LEVEL - 1).refuse(sign_in=asking("kim", "t")).reason == "FEATURE_LEVEL"
