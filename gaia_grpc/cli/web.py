@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from dataclasses import replace
 from pathlib import Path
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, parse_cluster, run_async
 from gaia_grpc.errors import ConfigError, StartupError
+
+if TYPE_CHECKING:
+    from gaia_grpc.web.signin.config import DoorsConfig
 
 MISSING_EXTRA = "web pages need more packages: pip install 'gaia-grpc[web]'"
 
@@ -43,6 +46,12 @@ TlsCert = Annotated[
 ]
 TlsKey = Annotated[Path | None, typer.Option("--tls-key", metavar="FILE", help="Its private key.")]
 Insecure = Annotated[bool, typer.Option("--insecure", help="A reverse proxy terminates TLS.")]
+Doors = Annotated[
+    Path | None,
+    typer.Option(
+        "--doors", metavar="FILE", help="TOML file for names, sign-in and launches from an LMS."
+    ),
+]
 
 
 def web(
@@ -54,6 +63,7 @@ def web(
     tls_key: TlsKey = None,
     insecure: Insecure = False,
     with_cells: WithCells = "",
+    doors: Doors = None,
 ) -> None:
     """Serve the web pages and the HTTP API until Ctrl-C."""
     from gaia_grpc.cli.connect import tls_mismatch
@@ -78,6 +88,7 @@ def web(
         (tls_cert, tls_key) if tls_cert and tls_key else None,
         insecure,
         parse_cells(with_cells, secure=find_credentials(None) is not None),
+        doors=_doors(doors, secret_file, secure=find_credentials(None) is not None),
     )
     if not has_extra():
         raise StartupError(MISSING_EXTRA)
@@ -91,6 +102,8 @@ def web(
         scheme = "https" if config.certificate else "http"
         for line in link_lines(address, tokens or Tokens(OWN_TOKEN, OWN_TOKEN), scheme):
             print(line)
+        if config.doors.provider:
+            print(f"sign-in  {config.doors.public_url}/signin")
         print("ready; Ctrl-C stops the pages", flush=True)
 
     # Without this the pages would only say that no peer answers.
@@ -99,6 +112,18 @@ def web(
     configure_logs("warning", "text")
     pass_key = tokens.pass_key if tokens else _pass_key(secret_file, own.token if own else "")
     run_async(serve(replace(config, pass_key=pass_key), tokens, announce))
+
+
+def _doors(file: Path | None, secret_file: Path, *, secure: bool) -> DoorsConfig:
+    from gaia_grpc.web.signin.config import DoorsConfig, load_doors
+
+    doors = DoorsConfig() if file is None else load_doors(file, secret_file.parent)
+    if doors.signs_in and not secure:
+        raise ConfigError(
+            "--doors: sign-in and LTI need a secure cluster and --credentials of a door; an open "
+            "cluster can have only names"
+        )
+    return doors
 
 
 def _pass_key(secret_file: Path, own_token: str) -> str:
@@ -124,5 +149,5 @@ def has_extra() -> bool:
     """Returns whether the packages of the extra `web` are installed. Does not load them."""
     from importlib.util import find_spec
 
-    names = ("connectrpc", "httptools", "starlette", "uvicorn", "websockets")
+    names = ("connectrpc", "httptools", "httpx", "joserfc", "starlette", "uvicorn", "websockets")
     return all(find_spec(name) for name in names)

@@ -35,6 +35,17 @@ def write_private(path: Path, data: bytes) -> None:
         os.close(folder)
 
 
+def create_once(path: Path, data: bytes) -> None:
+    """Writes a new file, all or nothing. Raises `FileExistsError` if another process was faster."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    draft = path.with_name(f".{path.name}.{secrets.token_hex(4)}")
+    try:
+        write_private(draft, data)
+        os.link(draft, path)
+    finally:
+        draft.unlink(missing_ok=True)
+
+
 def narrow(path: Path) -> bool:
     """Takes the rights of others away; returns whether they had any. Raises `OSError`."""
     mode = path.stat().st_mode & 0o777

@@ -9,6 +9,7 @@
     numbers.py      reads numbers, also with decimal commas
     times.py        reads times in the forms of people, programs and spreadsheets
     objects.py      reads lists of JSON objects
+    exports.py      the files and columns of OneRoster and School Data Sync; finds them in an export
     xapi.py         what an xAPI statement means, in an export or in a request
     spreadsheets.py writes CSV in which text stays text
     cells.py        reads the file with the addresses of all cells

@@ -54,6 +54,7 @@ class WebProcess:
         port: int | None = None,
         also: Iterable[int] = (),
         credentials: Path | None = None,
+        doors: Path | None = None,
     ) -> None:
         """Starts the process and waits until it serves.
 
@@ -63,6 +64,7 @@ class WebProcess:
             port: by default a free one.
             also: ports of other web processes, where open pages go on if this one ends.
             credentials: the process's own credentials file, for a secure cluster.
+            doors: the file of `--doors`, for names and sign-in.
         """
         self._folder = tempfile.TemporaryDirectory(prefix="gaia-test-web-")
         self.address = f"127.0.0.1:{port or free_ports(1)[0]}"
@@ -73,6 +75,8 @@ class WebProcess:
         arguments += ["--also", ",".join(f"http://127.0.0.1:{each}" for each in also)]
         if credentials is not None:
             arguments += ["--credentials", str(credentials)]
+        if doors is not None:
+            arguments += ["--doors", str(doors)]
         self._log = Path(self._folder.name, "log")
         with self._log.open("wb") as log:
             self.process = subprocess.Popen(

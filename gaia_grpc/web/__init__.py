@@ -17,6 +17,7 @@
     topics/          one file for each topic
 
     doors/           /api/, /passes, /xapi/ and /sdk/: how apps without gRPC get in
+    signin/          /signin and /lti/: how people get in without a link; their names
     sdk/             the JavaScript SDK; `make js` builds it from js/src/
 
     static/          the pages. index.html is the same for all of them and holds no data

@@ -10,7 +10,6 @@ from __future__ import annotations
 import base64
 import hmac
 import json
-import os
 import re
 import secrets
 from contextlib import suppress
@@ -20,7 +19,8 @@ from pathlib import Path
 from gaia.access.v1 import access_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.common.private_files import narrow
+from gaia_grpc.common.ids import SIGNED_IN
+from gaia_grpc.common.private_files import create_once, narrow
 from gaia_grpc.errors import ConfigError, UnauthenticatedError
 
 TEACHER = "teacher"
@@ -50,6 +50,8 @@ class Visitor:
     """What the cluster wants to see; empty in an open cluster. Visitors share subscriptions only
     with the same credential."""
     only_reads: bool = False
+    signed_in: bool = False
+    """Whether the token comes from a sign-in or an LMS, so that its owner may end it."""
 
 
 async def ask_who(client: Client, token: str) -> Visitor | None:
@@ -69,7 +71,10 @@ async def ask_who(client: Client, token: str) -> Visitor | None:
         return None
     role = ROLES_OF_PAGES.get(answer.principal.role)
     only_reads = answer.principal.role == access_pb2.ROLE_READER
-    return None if role is None else Visitor(role, answer.principal.teacher_id, token, only_reads)
+    if role is None:
+        return None
+    signed_in = role == TEACHER and answer.principal.principal_id.startswith(SIGNED_IN)
+    return Visitor(role, answer.principal.teacher_id, token, only_reads, signed_in)
 
 
 def client_of(client: Client, token: str) -> Client:
@@ -141,14 +146,5 @@ def _create(path: Path) -> None:
     """Writes new tokens; raises `FileExistsError` if another process was faster."""
     if path.exists():
         raise FileExistsError
-    path.parent.mkdir(parents=True, exist_ok=True)
-    # Written aside and linked, so that no other process reads half a file.
-    draft = path.with_name(f"{path.name}.{os.getpid()}")
-    descriptor = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    try:
-        with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-            names = (*ROLES, APP, PASS_KEY)
-            json.dump({name: secrets.token_urlsafe(24) for name in names}, file, indent=2)
-        os.link(draft, path)
-    finally:
-        draft.unlink()
+    tokens = {name: secrets.token_urlsafe(24) for name in (*ROLES, APP, PASS_KEY)}
+    create_once(path, json.dumps(tokens, indent=2).encode())

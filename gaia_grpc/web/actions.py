@@ -13,7 +13,7 @@ from typing import Any
 from gaia.cluster.v1 import cluster_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client import Client
+from gaia_grpc.client import LINEARIZABLE, Client
 from gaia_grpc.errors import (
     FailedPreconditionError,
     InvalidArgumentError,
@@ -23,6 +23,7 @@ from gaia_grpc.errors import (
 from gaia_grpc.web.access import OPERATOR, Visitor
 from gaia_grpc.web.messages import MAX_TEXT, Request, plain
 from gaia_grpc.web.topics.failures import failed_tasks, kind_of
+from gaia_grpc.web.topics.seats import read_seats
 
 CLIENT_ID = "gaia-web"
 SNOOZE_S = 300.0
@@ -95,6 +96,17 @@ async def _intervene(client: Client, visitor: Visitor, request: Request) -> dict
     return {"intervention": plain(answer.intervention)}
 
 
+async def _put_seats(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    classroom_id = request.text("classroom_id", required=True)
+    await client.classrooms.put_seats(
+        classroom_id,
+        request.texts("student_ids"),
+        turned=request.flag("turned"),
+        request_id=request.text("request_id"),
+    )
+    return {"seats": await read_seats(client, classroom_id, LINEARIZABLE)}
+
+
 async def _requeue(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
     """Tries one task again, or all of a type that failed with one kind of error."""
     if task_id := request.text("task_id"):
@@ -130,5 +142,6 @@ TEACHER_ACTIONS: Mapping[str, Action] = {
     "snooze": _snooze,
     "resolve": _resolve,
     "intervene": _intervene,
+    "put_seats": _put_seats,
 }
 OPERATOR_ACTIONS: Mapping[str, Action] = {"requeue": _requeue, "transfer": _transfer}

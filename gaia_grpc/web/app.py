@@ -23,7 +23,10 @@ from starlette.types import ASGIApp
 from starlette.websockets import WebSocket
 from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
-from gaia_grpc.web.doors.routes import Routes
+from gaia_grpc.web.doors import routes
+from gaia_grpc.web.signin.lti import LtiDoor
+from gaia_grpc.web.signin.oidc import SignInDoor
+from gaia_grpc.web.signin.pages import LAUNCH_HEADERS, SIGN_IN_HEADERS
 from gaia_grpc.web.site import Site
 from gaia_grpc.web.socket import serve_socket
 
@@ -64,7 +67,13 @@ def create_app(site: Site) -> ASGIApp:
     # Behind a proxy a page's redirect needs the scheme. The doors save the time for that.
     proxies = os.environ.get("FORWARDED_ALLOW_IPS", "127.0.0.1,::1")
     behind_proxy: Any = ProxyHeadersMiddleware(pages, proxies)  # type: ignore[arg-type]
-    return Routes(site.entrance, behind_proxy, security_headers(site.also))
+    config = site.config
+    parts = (config.doors, site.cells.own.client, site.names, site.remote, config.pass_key)
+    for_people = {
+        "signin": routes.Route(SignInDoor(*parts), SIGN_IN_HEADERS),
+        "lti": routes.Route(LtiDoor(*parts), LAUNCH_HEADERS),
+    }
+    return routes.Routes(site.entrance, behind_proxy, security_headers(site.also), for_people)
 
 
 def security_headers(also: Sequence[str]) -> list[tuple[str, str]]:

@@ -16,6 +16,7 @@ from gaia_grpc.common.addresses import is_loopback, is_wildcard, split_address
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.web.access import OPERATOR, TEACHER, Tokens
+from gaia_grpc.web.signin.config import DoorsConfig
 
 OWN_TOKEN = "TOKEN"
 """Stands for the token in a person's credentials file."""
@@ -40,7 +41,8 @@ class WebConfig:
     cells: Sequence[str] = ()
     """Names of other cells that the pages show too."""
     pass_key: str = field(default_factory=secrets.token_urlsafe, repr=False)
-    """Seals the passes."""
+    """Seals the passes, and the state of sign-ins."""
+    doors: DoorsConfig = field(default_factory=DoorsConfig)
 
 
 def check_listen(text: str) -> str:

@@ -65,6 +65,20 @@ class Request:
             raise InvalidArgumentError(f"{name} is missing")
         return value
 
+    def texts(self, name: str) -> list[str]:
+        """Returns a list of texts; empty if it is missing."""
+        values = self._fields.get(name, [])
+        if not isinstance(values, list):
+            raise InvalidArgumentError(f"{name} must be a list of texts")
+        return [Request({name: each}).text(name) for each in values]
+
+    def flag(self, name: str) -> bool:
+        """Returns true or false; false if it is missing."""
+        value = self._fields.get(name, False)
+        if not isinstance(value, bool):
+            raise InvalidArgumentError(f"{name} must be true or false")
+        return value
+
     def fill(self, name: str, value: str) -> None:
         """Sets a text, whatever the client sent."""
         self._fields = {**self._fields, name: value}

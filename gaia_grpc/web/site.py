@@ -10,6 +10,8 @@ from gaia_grpc.web.access import Tokens, Visitor, ask_who
 from gaia_grpc.web.cells import Cells, open_cell
 from gaia_grpc.web.config import WebConfig, netloc
 from gaia_grpc.web.doors.entrance import Entrance
+from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.signin.provider import Remote
 from gaia_grpc.web.topics.cluster import ClusterFeed
 
 LEAVE_TIMEOUT_S = 2.0
@@ -25,6 +27,9 @@ class Site:
         self.cells = cells
         self._tokens = tokens
         self.entrance = Entrance(cells.own.client.connection, tokens, config.pass_key)
+        self.config = config
+        self.names = Names(config.doors.names, config.doors.id_column)
+        self.remote = Remote()
         self.also = config.also
         """Origins of other web processes, where a page can go on."""
         self.closing = self.entrance.closing
@@ -81,4 +86,6 @@ async def open_site(config: WebConfig, tokens: Tokens | None) -> AsyncIterator[S
         own.feeds.read(CLUSTER_FEED, lambda: ClusterFeed(own.client)),
         AsyncExitStack() as others,
     ):
-        yield Site(Cells(own, config.cells, others), tokens, config)
+        site = Site(Cells(own, config.cells, others), tokens, config)
+        others.push_async_callback(site.remote.close)
+        yield site

@@ -28,6 +28,8 @@ from gaia_grpc.web.actions import act
 from gaia_grpc.web.doors.arrivals import Arrivals
 from gaia_grpc.web.feeds import Feed
 from gaia_grpc.web.messages import MAX_TEXT, Request, error_message, parse_request, to_text
+from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.signin.tokens import sign_out
 from gaia_grpc.web.site import Site
 from gaia_grpc.web.topics.alerts import AlertSubscription
 from gaia_grpc.web.topics.arrivals import ArrivalsFeed
@@ -66,15 +68,15 @@ CLOSE_TIMEOUT_S = 1.0
 Work = Callable[[], Awaitable[None]]
 Send = Callable[[Mapping[str, Any]], Awaitable[None]]
 FeedMaker = Callable[..., Feed]
-"""Gets the visitor's client, the pulse, and the values of the topic's fields."""
+"""Gets the visitor's client, the pulse, the topic's fields, and for teachers `names`."""
 TEACHER_FEEDS: Mapping[str, tuple[Sequence[str], FeedMaker]] = {
     "classroom": (
         ["classroom_id"],
-        lambda client, pulse, classroom_id: ClassroomFeed(client, classroom_id, pulse.clock),
+        lambda client, pulse, room, names: ClassroomFeed(client, room, pulse.clock, names),
     ),
     "classrooms": (
         ["teacher_id"],
-        lambda client, pulse, teacher_id: ClassroomsFeed(client, teacher_id),
+        lambda client, pulse, teacher_id, names: ClassroomsFeed(client, teacher_id, names),
     ),
     "student": (["student_id"], lambda client, pulse, who, **_: StudentFeed(client, who)),
 }
@@ -203,6 +205,7 @@ class _Conversation:
                 "heartbeat_ms": round(HEARTBEAT_S * 1000),
                 "role": visitor.role,
                 "teacher_id": visitor.teacher_id,
+                "signed_in": visitor.signed_in,
                 "cells": self._site.cells.others,
                 "also": list(self._site.also),
                 **self._cell.pulse.state(),
@@ -309,6 +312,10 @@ class _Conversation:
             client, credential = cell.client, ""
         else:
             client, credential = self._client, visitor.credential
+            # In another cell the same id may be somebody else.
+            make = partial(
+                make, names=self._site.names if cell is self._site.cells.own else Names()
+            )
         key = (credential, topic, *subject)
         return partial(self._follow, key, lambda: make(client, cell.pulse, *subject), send)
 
@@ -334,8 +341,19 @@ class _Conversation:
         task.add_done_callback(self._actions.discard)
 
     async def _act(self, visitor: Visitor, name: str, request: Request) -> None:
+        if request.text("do") == "sign_out":
+            await self._sign_out(visitor, name)
+            return
         answer = await act(self._client, visitor, request)
         await self._send({"type": "done", "id": name, **answer})
+
+    async def _sign_out(self, visitor: Visitor, name: str) -> None:
+        """Ends the visitor's token, as the process itself, and then the conversation."""
+        if not visitor.signed_in:
+            raise PermissionDeniedError("only an operator can end a link's token", reason="ROLE")
+        await sign_out(self._cell.client, visitor.credential)
+        await self._send({"type": "done", "id": name})
+        self._token_ended.set()
 
     async def _report(self, name: str, work: Work) -> None:
         """Does the work; tells the client if it fails."""

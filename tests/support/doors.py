@@ -96,11 +96,11 @@ class Doors:
         own = self.cluster.credentials
         return read_credentials(Path(own)).token if own else self.web.tokens.operator
 
-    async def start_web(self) -> WebProcess:
-        """Starts one more web process."""
+    async def start_web(self, **options: Any) -> WebProcess:
+        """Starts one more web process, with options of `WebProcess`."""
         if self.cluster.credentials and self._credentials is None:
             self._credentials = self.folder / "web.json"
-            token = await self.add("web", access_pb2.ROLE_DOOR)
+            token = await self.add("web", access_pb2.ROLE_DOOR, id_prefixes=["lms:"])
             operator = read_credentials(Path(self.cluster.credentials))
             write_credentials(self._credentials, replace(operator, token=token))
         web = await asyncio.to_thread(
@@ -108,6 +108,7 @@ class Doors:
             self.cluster.addresses,
             self.folder / "tokens.json",
             credentials=self._credentials,
+            **options,
         )
         self.webs.append(web)
         return web

@@ -1,6 +1,5 @@
 """Imports the classes that a school's information system exports.
 
-formats.py   the files and columns of OneRoster and School Data Sync; finds them in an export
 dates.py     tells whether an enrollment or a term has begun or ended
 people.py    the ids of people, and who has left
 reader.py    reads an export into rosters, and says what it left out

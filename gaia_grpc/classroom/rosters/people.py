@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from gaia_grpc.classroom.rosters.formats import (
+from gaia_grpc.files.exports import (
     DELETED,
     INACTIVE,
     STUDENT,

@@ -9,7 +9,6 @@ from typing import Final
 from gaia.classroom.v1.classroom_pb2 import Classroom, ClassroomImport
 
 from gaia_grpc.classroom.rosters.dates import Stage
-from gaia_grpc.classroom.rosters.formats import STUDENT, TEACHER
 from gaia_grpc.classroom.rosters.reader import Export, Roster
 from gaia_grpc.common.roster_limits import (
     MAX_IMPORT_CLASSROOMS,
@@ -17,6 +16,7 @@ from gaia_grpc.common.roster_limits import (
     MAX_STUDENTS,
     MAX_TEACHERS,
 )
+from gaia_grpc.files.exports import STUDENT, TEACHER
 from gaia_grpc.files.rows import MAX_EXAMPLES
 
 MAX_IMPORT_BYTES: Final = 15 << 20

@@ -9,7 +9,8 @@ from pathlib import Path
 from typing import Final
 
 from gaia_grpc.classroom.rosters.dates import Dates, Stage, joined
-from gaia_grpc.classroom.rosters.formats import (
+from gaia_grpc.classroom.rosters.people import People
+from gaia_grpc.files.exports import (
     DELETED,
     INACTIVE,
     STUDENT,
@@ -18,7 +19,6 @@ from gaia_grpc.classroom.rosters.formats import (
     Members,
     word,
 )
-from gaia_grpc.classroom.rosters.people import People
 from gaia_grpc.files.rows import CellError, Row, RowCounts, checked_id
 from gaia_grpc.files.tables import Table
 

@@ -142,7 +142,9 @@ class Entrance:
         if self._tokens is not None:
             is_app = _open_principal(self._tokens, token).role == access_pb2.ROLE_APP
             return Caller(connection, token, is_app or found is not None, user, found)
-        caller = Caller(connection.with_token(token), token, found is not None, user, found)
+        if found is None or found.token:
+            connection = connection.with_token(token)
+        caller = Caller(connection, token, found is not None, user, found)
         if found is None:
             await self.principal(caller, common_pb2.CONSISTENCY_LOCAL)
         return caller

@@ -29,6 +29,7 @@ class Pass:
 
     holder: str
     token: str = field(repr=False)
+    """The app's; empty in a pass from an LMS, for which the web process calls with its own."""
     student_id: str
     classroom_id: str
     app_name: str

@@ -1,14 +1,14 @@
 """Which path leads to which door, and the headers that its answers have.
 
-Any site may call the doors with CORS: they take no cookie, so a page gets only what the credential
-that it sends itself allows. No door redirects, since a preflight may not.
+Any site may call the doors for apps with CORS: they take no cookie, so a page gets only what the
+credential that it sends itself allows. None of them redirects, since a preflight may not.
 """
 
 from __future__ import annotations
 
 import asyncio
 import re
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from typing import Final
 
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
@@ -48,8 +48,13 @@ class Routes:
     """The ASGI app of a web process: the doors, and the pages for all other paths."""
 
     def __init__(
-        self, entrance: Entrance, pages: ASGIApp, page_headers: Sequence[tuple[str, str]]
+        self,
+        entrance: Entrance,
+        pages: ASGIApp,
+        page_headers: Sequence[tuple[str, str]],
+        more: Mapping[str, Route] | None = None,
     ) -> None:
+        """`more` has further doors, by the first segment of their paths."""
         self._pages = pages
         self._page_headers = raw_headers(page_headers)
         self._room = Room()
@@ -59,6 +64,7 @@ class Routes:
             "passes": Route(PassDoor(entrance), (*PRIVATE, ("Cache-Control", "no-store"))),
             "sdk": Route(ScriptDoor(), (*SHARED, ("Cross-Origin-Resource-Policy", "cross-origin"))),
             "xapi": Route(XapiDoor(entrance), (*SHARED, *XAPI_HEADERS)),
+            **(more or {}),
         }
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:

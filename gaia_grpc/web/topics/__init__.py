@@ -3,6 +3,7 @@
     alerts.py        events of alerts, each once and in order
     arrivals.py      what apps sent to the doors of this process
     classroom.py     the students of one class
+    seats.py         its seating plan
     classrooms.py    the classes, and whether they have a lesson now
     cluster.py       the peers, the queue, and hour.py: figures and events of the last hour
     failures.py      why tasks of one type failed

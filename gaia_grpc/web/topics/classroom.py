@@ -16,7 +16,9 @@ from gaia_grpc.errors import FailedPreconditionError, NotFoundError
 from gaia_grpc.web.feeds import Feed, Shape, insist, repeat
 from gaia_grpc.web.messages import plain
 from gaia_grpc.web.pulse import LogClock
+from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.classrooms import closed_schools
+from gaia_grpc.web.topics.seats import read_seats
 
 WATCH_INTERVAL_S = 2.0
 POLL_INTERVAL_S = 5.0
@@ -50,10 +52,13 @@ class ClassroomFeed(Feed):
         "aggregates": Shape.LIST,
         "lessons": Shape.BY_KEY,
         "visits": Shape.BY_KEY,
+        "names": Shape.BY_KEY,
+        "seats": Shape.ONE,
     }
 
-    def __init__(self, client: Client, classroom_id: str, clock: LogClock) -> None:
+    def __init__(self, client: Client, classroom_id: str, clock: LogClock, names: Names) -> None:
         super().__init__()
+        self._names = names
         self._client = client
         self._classroom_id = classroom_id
         self._clock = clock
@@ -64,7 +69,7 @@ class ClassroomFeed(Feed):
         async with asyncio.TaskGroup() as group:
             windows = asyncio.Event()
             group.create_task(self._follow_windows(windows))
-            often = (self._read_classroom, self._read_visits)
+            often = (self._read_classroom, self._read_seats, self._read_visits)
             # The first snapshot has all sections.
             for read in (*often, self._read_lessons):
                 await insist(read)
@@ -96,12 +101,19 @@ class ClassroomFeed(Feed):
         except NotFoundError:
             self._roster = ()
             self.replace("classroom", {})  # metrics may name a class that nobody has made
+            self.replace("names", {})
             return
         self._roster = answer.classroom.student_ids
         record, school_id = plain(answer.classroom), answer.classroom.school_id
         if school_id and school_id in await closed_schools(self._client):
             record["school_left"] = True
+        roster = answer.classroom
+        self.replace("names", await self._names.of(roster.teacher_ids, roster.student_ids))
         self.replace("classroom", {self._classroom_id: record})
+
+    async def _read_seats(self) -> None:
+        seats = await read_seats(self._client, self._classroom_id, LOCAL)
+        self.replace("seats", {} if seats is None else {self._classroom_id: seats})
 
     async def _read_lessons(self) -> None:
         now_ms = self._clock.now_ms()

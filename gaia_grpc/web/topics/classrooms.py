@@ -10,6 +10,7 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.web.feeds import Feed, Shape, repeat
 from gaia_grpc.web.messages import plain
+from gaia_grpc.web.signin.names import Names
 
 POLL_INTERVAL_S = 5.0
 MOST_CLASSROOMS = 1_000
@@ -26,10 +27,15 @@ class ClassroomsFeed(Feed):
     """Classes in the order of their ids. `active` names those of one teacher that have measurements
     in the window."""
 
-    sections: ClassVar[Mapping[str, Shape]] = {"classrooms": Shape.LIST, "active": Shape.LIST}
+    sections: ClassVar[Mapping[str, Shape]] = {
+        "classrooms": Shape.LIST,
+        "active": Shape.LIST,
+        "names": Shape.BY_KEY,
+    }
 
-    def __init__(self, client: Client, teacher_id: str) -> None:
+    def __init__(self, client: Client, teacher_id: str, names: Names) -> None:
         super().__init__()
+        self._names = names
         self._client = client
         self._teacher_id = teacher_id
 
@@ -49,6 +55,8 @@ class ClassroomsFeed(Feed):
             found[each.classroom_id] = plain(each)
             if len(found) == MOST_CLASSROOMS:
                 break
+        teacher_ids = {one for each in found.values() for one in each.get("teacherIds", ())}
+        self.replace("names", await self._names.of(teacher_ids))
         self.replace("classrooms", found)
         if self._teacher_id:  # all classes of a cluster would be too many questions
             self.replace("active", {each: each for each in found if await self._is_active(each)})

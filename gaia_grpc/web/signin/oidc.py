@@ -1,0 +1,187 @@
+"""/signin: teachers sign in by OpenID Connect, with the code flow and PKCE.
+
+/signin           leads to /signin/start at the public address, which must get the cookie
+/signin/start     sends the browser to the provider
+/signin/done      takes the provider's answer, and sends the browser to /#TOKEN
+/signin/offered   tells the pages whether there is a provider
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import math
+import secrets
+import time
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+from typing import Final
+from urllib.parse import quote_plus
+
+from gaia_grpc.client import Client
+from gaia_grpc.common.ids import normalize_school_id
+from gaia_grpc.errors import AlreadyExistsError, NotFoundError
+from gaia_grpc.web.doors.exchange import Exchange
+from gaia_grpc.web.signin import browser
+from gaia_grpc.web.signin.config import DoorsConfig, Provider
+from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.signin.pages import Page, RefusalError
+from gaia_grpc.web.signin.provider import Issuer, Json, Remote, text_in
+from gaia_grpc.web.signin.tokens import sign_in
+
+DISCOVERY_LIFETIME_S: Final = 3_600
+ADDRESS_CLAIMS: Final = ("email", "preferred_username", "upn")
+"""Claims whose case means nothing."""
+_ENDPOINTS: Final = ("authorization_endpoint", "token_endpoint", "jwks_uri")
+
+
+class SignInDoor:
+    """See the module."""
+
+    def __init__(
+        self, config: DoorsConfig, door: Client, names: Names, remote: Remote, secret: str
+    ) -> None:
+        self._public_url = config.public_url
+        self._style = (Path(__file__).parent / "page.css").read_bytes()
+        self._flow: _Flow | None = None
+        if config.provider is not None:
+            self._flow = _Flow(config, config.provider, door, names, remote, secret)
+
+    async def __call__(self, exchange: Exchange) -> None:
+        exchange.require_method("GET")
+        page, flow = Page(exchange), self._flow
+        path = exchange.path.rstrip("/")
+        if path == "/signin/offered":
+            await exchange.answer(200, json.dumps({"offered": flow is not None}).encode())
+        elif path == "/signin/page.css":
+            await exchange.answer(200, self._style, "text/css")
+        elif flow is None:
+            await page.show(page.words("refused"), f"<p>{page.words('not_offered')}</p>", 404)
+        elif path in ("/signin/start", "/signin/done"):
+            step = flow.start if path == "/signin/start" else partial(flow.finish, exchange)
+            await page.explaining(partial(step, page), "refused", page.link("/signin", "again"))
+        else:
+            await page.send_to(f"{self._public_url}/signin/start")
+
+
+class _Flow:
+    def __init__(
+        self,
+        config: DoorsConfig,
+        provider: Provider,
+        door: Client,
+        names: Names,
+        remote: Remote,
+        secret: str,
+    ) -> None:
+        self._provider = provider
+        self._door = door
+        self._names = names
+        self._remote = remote
+        self._issuer = Issuer(remote, provider.issuer, provider.client_id)
+        self._states = browser.States(secret, "signin")
+        self._redirect_uri = f"{config.public_url}/signin/done"
+        self._lms_prefixes = tuple(f"{each.name}:" for each in config.platforms)
+        # With this prefix, no other host of the school's domain can set the cookie.
+        self._has_tls = config.public_url.startswith("https:")
+        self._cookie = "__Host-gaia-signin" if self._has_tls else "gaia-signin"
+        self._discovery: Json = {}
+        self._discovered_s = -math.inf
+
+    async def start(self, page: Page) -> None:
+        state = {name: secrets.token_hex(24) for name in ("state", "nonce", "verifier")}
+        query = {
+            "response_type": "code",
+            "client_id": self._provider.client_id,
+            "scope": "openid email" if self._provider.claim == "email" else "openid email profile",
+            "redirect_uri": self._redirect_uri,
+            "state": state["state"],
+            "nonce": state["nonce"],
+            "code_challenge": browser.digest(state["verifier"]),
+            "code_challenge_method": "S256",
+        }
+        if self._provider.domain:
+            query["hd"] = self._provider.domain  # Google then offers only these accounts
+        url = browser.with_query((await self._discover())["authorization_endpoint"], query)
+        await page.send_to(url, [self._set_cookie(self._states.close(state), browser.LIFETIME_S)])
+
+    async def finish(self, exchange: Exchange, page: Page) -> None:
+        fields = await browser.fields_of(exchange)
+        state = self._states.open(browser.cookie_of(exchange, self._cookie))
+        if state is None or fields.get("state") != state["state"]:
+            raise RefusalError("stale")
+        if "code" not in fields:
+            raise RefusalError("denied", f"the provider answered {fields.get('error', '')[:40]!r}")
+        claims = await self._claims(fields["code"], state)
+        token = await self._token(self._identity(claims), state["nonce"])
+        await page.send_to(f"/#{token}", [self._set_cookie("", 0)])
+
+    def _set_cookie(self, value: str, age_s: int) -> tuple[str, str]:
+        rules = f"Max-Age={age_s}; Path=/; HttpOnly; SameSite=Lax{'; Secure' * self._has_tls}"
+        return "Set-Cookie", f"{self._cookie}={value}; {rules}"
+
+    async def _discover(self) -> Json:
+        if time.monotonic() - self._discovered_s >= DISCOVERY_LIFETIME_S:
+            issuer = self._provider.issuer
+            url = f"{issuer.rstrip('/')}/.well-known/openid-configuration"
+            found = (await self._remote.ask(url)).json
+            if (named := text_in(found, "issuer")) != issuer:
+                raise RefusalError("setup", f"signin.issuer differs from {named[:200]!r}")
+            if not all(text_in(found, each) for each in _ENDPOINTS):
+                raise RefusalError("setup", f"the provider lacks one of {', '.join(_ENDPOINTS)}")
+            self._discovery, self._discovered_s = found, time.monotonic()
+        return self._discovery
+
+    async def _claims(self, code: str, state: dict[str, str]) -> Json:
+        provider, found = self._provider, await self._discover()
+        form = {
+            "grant_type": "authorization_code",
+            "code": code,
+            "redirect_uri": self._redirect_uri,
+            "code_verifier": state["verifier"],
+        }
+        headers = {}
+        if "client_secret_basic" in str(
+            found.get("token_endpoint_auth_methods_supported", "client_secret_basic")
+        ):
+            pair = f"{quote_plus(provider.client_id)}:{quote_plus(provider.client_secret)}"
+            headers["authorization"] = f"Basic {base64.b64encode(pair.encode()).decode()}"
+        else:
+            form |= {"client_id": provider.client_id, "client_secret": provider.client_secret}
+        given = (await self._remote.ask(found["token_endpoint"], form, **headers)).json
+        id_token = text_in(given, "id_token")
+        claims = await self._issuer.claims(id_token, found["jwks_uri"], state["nonce"])
+        if provider.claim not in claims and (url := text_in(found, "userinfo_endpoint")):
+            # A provider that follows the standard strictly has it only there.
+            bearer = f"Bearer {text_in(given, 'access_token')}"
+            more = (await self._remote.ask(url, authorization=bearer)).json
+            if more.get("sub") != claims["sub"]:
+                raise RefusalError("invalid", "userinfo is about another subject")
+            claims |= more
+        return claims
+
+    def _identity(self, claims: Json) -> str:
+        claim, domain = self._provider.claim, self._provider.domain
+        identity = text_in(claims, claim)
+        if not identity:
+            raise RefusalError("setup", f"the provider sends no claim {claim}")
+        if domain and text_in(claims, "hd").lower() != domain.lower():
+            raise RefusalError("other_domain")
+        if claim == "email" and claims.get("email_verified") not in (True, "true"):
+            raise RefusalError("unverified", "the claim email_verified is not true")
+        return identity.lower() if claim in ADDRESS_CLAIMS else identity
+
+    async def _token(self, identity: str, nonce: str) -> str:
+        """Signs in the teacher with this id, or the one who has this address in the names' file."""
+        for attempt, teacher_id in enumerate((await self._names.id_of(identity), identity)):
+            # Only an LMS says who its people are.
+            if teacher_id.startswith(self._lms_prefixes):
+                continue
+            try:
+                with suppress(ValueError, NotFoundError):
+                    teacher_id = normalize_school_id(teacher_id)
+                    return await sign_in(self._door, teacher_id, f"{nonce}:{attempt}")
+            except AlreadyExistsError:
+                raise RefusalError("stale", "the sign-in was used before") from None
+        raise RefusalError("stranger", who=identity)

@@ -1,0 +1,204 @@
+"""The pages and refusals of sign-in, in the browser's language. They look like the other pages."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Awaitable, Callable, Iterable, Mapping
+from html import escape
+from typing import Final
+
+import structlog
+
+from gaia_grpc.errors import GaiaError
+from gaia_grpc.web.doors.exchange import Exchange
+
+LANGUAGES: Final = ("en", "de", "es")
+WORDS: Final[Mapping[str, tuple[str, str, str]]] = {
+    "refused": ("You are not signed in", "Sie sind nicht angemeldet", "No ha iniciado sesión"),
+    "not_opened": ("GAIA did not open", "GAIA wurde nicht geöffnet", "GAIA no se ha abierto"),
+    "again": ("Try again", "Noch einmal versuchen", "Intentarlo de nuevo"),
+    "wait": ("One moment", "Einen Moment", "Un momento"),
+    "go_on": ("Continue", "Weiter", "Continuar"),
+    "open_board": ("Open the board", "Übersicht öffnen", "Abrir el panel"),
+    "new_tab": ("Open in a new tab", "In neuem Tab öffnen", "Abrir en una pestaña nueva"),
+    "for_support": ("For your school’s IT:", "Für die IT der Schule:", "Para el equipo técnico:"),
+    "board_help": (
+        "The board shows who needs help in this course. It opens in a new tab.",
+        "Die Übersicht zeigt, wer in diesem Kurs Hilfe braucht. Sie öffnet einen neuen Tab.",
+        "El panel muestra quién necesita ayuda en este curso. Se abre en una pestaña nueva.",
+    ),
+    "no_members": (
+        "The course’s list of students could not be read. Students appear when they open an "
+        "activity.",
+        "Die Teilnehmerliste des Kurses war nicht lesbar. Wer eine Aktivität öffnet, erscheint in "
+        "der Übersicht.",
+        "No se pudo leer la lista de estudiantes del curso. Aparecerán al abrir una actividad.",
+    ),
+    "no_storage": (
+        "This browser can’t open GAIA inside another page.",
+        "Dieser Browser kann GAIA nicht innerhalb einer anderen Seite öffnen.",
+        "Este navegador no puede abrir GAIA dentro de otra página.",
+    ),
+    "not_offered": (
+        "Sign-in is not set up here. Ask your school’s IT for a link.",
+        "Die Anmeldung ist hier nicht eingerichtet. Bitten Sie die IT der Schule um einen Link.",
+        "El inicio de sesión no está configurado. Pida un enlace al equipo técnico del centro.",
+    ),
+    "stale": (
+        "The sign-in took too long, or began in another browser.",
+        "Die Anmeldung hat zu lange gedauert oder in einem anderen Browser begonnen.",
+        "El inicio de sesión tardó demasiado o empezó en otro navegador.",
+    ),
+    "stale_launch": (
+        "This page was used already, or is too old. Open it again from your course.",
+        "Diese Seite wurde schon benutzt oder ist zu alt. Bitte aus dem Kurs neu öffnen.",
+        "Esta página ya se usó o ha caducado. Hay que abrirla de nuevo desde el curso.",
+    ),
+    "denied": (
+        "The sign-in was cancelled or refused.",
+        "Die Anmeldung wurde abgebrochen oder abgelehnt.",
+        "El inicio de sesión se canceló o fue rechazado.",
+    ),
+    "invalid": (
+        "GAIA could not confirm who you are.",
+        "GAIA konnte die Identität nicht bestätigen.",
+        "GAIA no pudo confirmar la identidad.",
+    ),
+    "unverified": (
+        "Your account’s e-mail address is not verified.",
+        "Die E-Mail-Adresse Ihres Kontos ist nicht bestätigt.",
+        "La dirección de correo de su cuenta no está verificada.",
+    ),
+    "other_domain": (
+        "This is not an account of your school. Sign in with your school account.",
+        "Dieses Konto gehört nicht zu Ihrer Schule. Melden Sie sich mit Ihrem Schulkonto an.",
+        "Esta cuenta no es de su centro. Inicie sesión con su cuenta del centro.",
+    ),
+    "stranger": (
+        "No class has {0} as a teacher. Use your school account, or ask your school’s IT.",
+        "Keine Klasse hat {0} als Lehrkraft. Nehmen Sie Ihr Schulkonto oder fragen Sie die IT der "
+        "Schule.",
+        "Ninguna clase tiene a {0} como docente. Use su cuenta del centro o pregunte al equipo "
+        "técnico.",
+    ),
+    "no_role": (
+        "Only teachers and students of this course can open it.",
+        "Das ist nur für Lehrkräfte und Lernende dieses Kurses möglich.",
+        "Solo pueden abrirlo docentes y estudiantes de este curso.",
+    ),
+    "no_activity": (
+        "This link leads to no activity. The course’s teacher can have it corrected.",
+        "Dieser Link führt zu keiner Aktivität. Die Lehrkraft kann ihn korrigieren lassen.",
+        "Este enlace no lleva a ninguna actividad. Quien imparte el curso puede hacerlo corregir.",
+    ),
+    "setup": (
+        "GAIA is not set up for this.",
+        "GAIA ist dafür nicht eingerichtet.",
+        "GAIA no está configurado para esto.",
+    ),
+    "unreachable": (
+        "A server does not answer. Try again in a minute.",
+        "Ein Server antwortet nicht. Bitte in einer Minute noch einmal versuchen.",
+        "Un servidor no responde. Conviene intentarlo de nuevo en un minuto.",
+    ),
+}
+_STATUSES: Final = {"not_offered": 404, "unreachable": 503}
+_POLICY: Final = "default-src 'self'; object-src 'none'; base-uri 'none'"
+_HEADERS: Final = (
+    ("X-Content-Type-Options", "nosniff"),
+    ("Cache-Control", "no-store"),
+    # With `no-referrer` a form would send no Origin, by which a launch knows its own page.
+    ("Referrer-Policy", "same-origin"),
+)
+SIGN_IN_HEADERS: Final = (
+    *_HEADERS,
+    ("Content-Security-Policy", f"{_POLICY}; frame-ancestors 'none'"),
+)
+LAUNCH_HEADERS: Final = (*_HEADERS, ("Content-Security-Policy", _POLICY))
+"""Any site may frame a launch: the address of an LMS is often not that of its issuer."""
+
+Headers = Iterable[tuple[str, str]]
+
+log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
+
+
+class RefusalError(Exception):
+    """Somebody does not get in."""
+
+    def __init__(self, why: str, detail: str = "", who: str = "") -> None:
+        """`why` is a key of `WORDS`. `detail` is logged, so only `who` may name a person."""
+        super().__init__(why)
+        self.why = why
+        self.detail = detail
+        self.who = who
+
+
+class Page:
+    """Answers one request of a person. Methods that take `html` expect it escaped."""
+
+    def __init__(self, exchange: Exchange) -> None:
+        self._exchange = exchange
+        wanted = re.findall(r"(?:^|,)\s*([a-z]+)", exchange.header("accept-language").lower())
+        self._language = next((each for each in wanted if each in LANGUAGES), LANGUAGES[0])
+
+    def words(self, key: str, who: str = "") -> str:
+        """Returns a text as HTML."""
+        return escape(WORDS[key][LANGUAGES.index(self._language)].format(who))
+
+    def form(self, action: str, fields: Mapping[str, str], label: str, attributes: str) -> str:
+        """Returns a form that shows only its button."""
+        hidden = "".join(
+            f'<input type="hidden" name="{escape(name)}" value="{escape(value)}">'
+            for name, value in fields.items()
+        )
+        button = f'<button class="main">{self.words(label)}</button>'
+        return f'<form action="{escape(action)}" {attributes}>{hidden}{button}</form>'
+
+    def link(self, url: str, label: str, attributes: str = "") -> str:
+        """Returns a link that looks like a button."""
+        text = self.words(label)
+        return f'<p><a class="button main" href="{escape(url)}" {attributes}>{text}</a></p>'
+
+    async def show(self, title: str, html: str, status: int = 200, headers: Headers = ()) -> None:
+        """Sends a page; its title is HTML too."""
+        text = (
+            f'<!doctype html><html lang="{self._language}"><meta charset="utf-8">'
+            f'<meta name="viewport" content="width=device-width"><title>{title} · GAIA</title>'
+            '<link rel="icon" href="/static/icon.svg" type="image/svg+xml">'
+            '<link rel="stylesheet" href="/static/gaia.css">'
+            '<link rel="stylesheet" href="/signin/page.css">'
+            f'<main class="plain"><h1>{title}</h1>{html}</main></html>'
+        )
+        body = text.encode(errors="replace")
+        await self._exchange.answer(status, body, "text/html; charset=utf-8", headers)
+
+    async def send_to(self, url: str, headers: Headers = ()) -> None:
+        await self._exchange.answer(303, headers=[("Location", url), *headers])
+
+    async def explaining(self, work: Callable[[], Awaitable[None]], title: str, more: str) -> None:
+        """Does the work. If it fails, shows why, followed by the HTML `more`."""
+        try:
+            await work()
+            return
+        except RefusalError as error:
+            refusal = error
+        except GaiaError as error:
+            refusal = _of_cluster(error)
+        log.warning("sign_in_refused", why=refusal.why, detail=refusal.detail)
+        html = f"<p>{self.words(refusal.why, refusal.who)}</p>{more}"
+        if refusal.detail:
+            detail = f'<span lang="en">{escape(refusal.detail)}</span>'
+            html += f'<p class="soft">{self.words("for_support")} {detail}</p>'
+        await self.show(self.words(title), html, _STATUSES.get(refusal.why, 403))
+
+
+def _of_cluster(error: GaiaError) -> RefusalError:
+    """Passes on only the reason: a message may have addresses of peers, or a person's id."""
+    reason = error.instance_reason
+    detail = {
+        "ROLE": "the token of gaia web needs the role door",
+        "NOT_YOUR_ROSTER": "the door needs the name of the LMS and a colon as its --prefix",
+        "FEATURE_LEVEL": "not every peer is upgraded yet",
+        "METHOD": error.message,
+    }.get(reason)
+    return RefusalError("setup", detail) if detail else RefusalError("unreachable", reason)

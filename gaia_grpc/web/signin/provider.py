@@ -1,0 +1,171 @@
+"""Requests to a provider or an LMS, and the check of its ID tokens. All raise `RefusalError`."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import math
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any, Final, NamedTuple
+from urllib.parse import urlsplit
+
+import httpx
+from joserfc import jwk, jws, jwt
+from joserfc.errors import JoseError
+
+from gaia_grpc.web.signin.config import is_safe_url
+from gaia_grpc.web.signin.pages import RefusalError
+
+TIMEOUT_S: Final = 10.0
+MAX_ANSWER_BYTES: Final = 8 << 20
+CLOCK_LEEWAY_S: Final = 60
+KEYS_LIFETIME_S: Final = 3_600
+"""After this time, a key that its owner has withdrawn no longer counts."""
+UNKNOWN_KEY_PAUSE_S: Final = 60
+FAILURE_PAUSE_S: Final = 2
+_REGISTRY: Final = jws.JWSRegistry(algorithms=["RS256", "ES256"], strict_check_header=False)
+_MALFORMED: Final = (JoseError, ValueError, TypeError, KeyError, RecursionError)
+
+Json = dict[str, Any]
+
+
+class Answer(NamedTuple):
+    json: Json
+    next_url: str
+    """Of the next page, by the header Link."""
+
+
+class Remote:
+    """The servers of others. It follows no redirect."""
+
+    def __init__(self) -> None:
+        self._http: httpx.AsyncClient | None = None
+
+    async def ask(self, url: str, form: Json | None = None, **headers: str) -> Answer:
+        """Gets a JSON object; with a `form` by POST."""
+        if not is_safe_url(url):
+            raise RefusalError("setup", "the server named an address without https")
+        # Made late, since it takes a moment to load the system's certificates.
+        self._http = self._http or httpx.AsyncClient(timeout=TIMEOUT_S)
+        host = urlsplit(url).hostname
+        body = bytearray()
+        try:
+            async with (
+                asyncio.timeout(TIMEOUT_S),
+                self._http.stream(
+                    "GET" if form is None else "POST",
+                    url,
+                    data=form,
+                    headers={"accept": "application/json", **headers},
+                ) as response,
+            ):
+                async for piece in response.aiter_bytes():
+                    body += piece
+                    if len(body) > MAX_ANSWER_BYTES:
+                        raise RefusalError("setup", f"the answer of {host} is too large")
+        except (httpx.HTTPError, httpx.InvalidURL, TimeoutError, ValueError) as error:
+            raise RefusalError("unreachable", f"{host}: {type(error).__name__}") from None
+        found = None
+        with suppress(ValueError, RecursionError):
+            found = json.loads(body)
+        if not response.is_success or not isinstance(found, dict):
+            what = text_in(found, "error")[:40] if isinstance(found, dict) else "no JSON object"
+            why = "unreachable" if response.is_server_error else "invalid"
+            raise RefusalError(why, f"{host} answered {response.status_code} {what}".strip())
+        return Answer(found, response.links.get("next", {}).get("url", ""))
+
+    async def close(self) -> None:
+        if self._http is not None:
+            await self._http.aclose()
+
+
+class Issuer:
+    """Checks the ID tokens that one issuer makes for one client."""
+
+    def __init__(
+        self,
+        remote: Remote,
+        issuer: str,
+        client_id: str,
+        now_s: Callable[[], float] = time.monotonic,
+    ) -> None:
+        self._remote = remote
+        self._issuer = issuer
+        self._client_id = client_id
+        self._now_s = now_s
+        self._keys: list[jwk.Key] = []
+        self._fetched_s = -math.inf
+        self._failure: tuple[RefusalError, float] | None = None
+        self._fetching = asyncio.Lock()
+
+    async def claims(self, id_token: str, keys_url: str, nonce: str) -> Json:
+        """Returns the claims, if signature, issuer, audience, times and nonce are right."""
+        try:
+            header = jws.extract_compact(id_token.encode(), registry=_REGISTRY).headers()
+            key = await self._key(header.get("kid"), keys_url)
+            claims = jwt.decode(id_token, key, registry=_REGISTRY).claims
+        except _MALFORMED:
+            raise RefusalError("invalid", "the ID token has no valid signature") from None
+        audiences = (
+            claims.get("aud") if isinstance(claims.get("aud"), list) else [claims.get("aud")]
+        )
+        sole = self._client_id if audiences == [self._client_id] else None
+        now_s = time.time()
+        checks = {
+            "issuer": claims.get("iss") == self._issuer,
+            "audience": self._client_id in (audiences or ())
+            and claims.get("azp", sole) == self._client_id,
+            "nonce": claims.get("nonce") == nonce,
+            "subject": bool(text_in(claims, "sub")),
+            "time; check the clocks": _seconds(claims.get("exp")) > now_s - CLOCK_LEEWAY_S
+            and _seconds(claims.get("nbf", 0)) < now_s + CLOCK_LEEWAY_S,
+        }
+        for what, is_right in checks.items():
+            if not is_right:
+                raise RefusalError("invalid", f"the ID token has a wrong {what}")
+        return claims
+
+    async def _key(self, key_id: object, keys_url: str) -> jwk.Key:
+        # Anybody can send a token, and must not make this process flood the issuer.
+        async with self._fetching:
+            pause_s = KEYS_LIFETIME_S if self._find(key_id) else UNKNOWN_KEY_PAUSE_S
+            if self._now_s() - self._fetched_s >= pause_s:
+                await self._fetch(keys_url)
+        key = self._find(key_id)
+        if key is None:
+            raise RefusalError("invalid", "the ID token is signed with an unknown key")
+        return key
+
+    def _find(self, key_id: object) -> jwk.Key | None:
+        found = [each for each in self._keys if key_id in (None, each.kid)]
+        return found[0] if found and (key_id or len(found) == 1) else None
+
+    async def _fetch(self, keys_url: str) -> None:
+        if self._failure is not None and self._now_s() < self._failure[1]:
+            raise RefusalError(self._failure[0].why, self._failure[0].detail)
+        try:
+            listed = (await self._remote.ask(keys_url)).json.get("keys")
+        except RefusalError as error:
+            self._failure = error, self._now_s() + FAILURE_PAUSE_S
+            raise
+        self._keys, self._fetched_s = [], self._now_s()
+        for each in listed if isinstance(listed, list) else ():
+            # A key of a kind that is unknown here must not spoil the others.
+            with suppress(*_MALFORMED):
+                if each["kty"] in ("RSA", "EC") and each.get("use", "sig") == "sig":
+                    self._keys.append(jwk.import_key(each))
+
+
+def text_in(found: object, *path: str) -> str:
+    """Returns the text at a path in JSON; empty if there is none."""
+    for key in path:
+        found = found.get(key) if isinstance(found, dict) else None
+    # JSON can hold half a character, which nothing else can encode.
+    return found.encode(errors="replace").decode() if isinstance(found, str) else ""
+
+
+def _seconds(value: object) -> float:
+    """Returns a time, or what fails each comparison."""
+    return value if isinstance(value, int | float) else math.nan
