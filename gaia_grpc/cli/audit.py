@@ -49,7 +49,7 @@ def audit(
     request = access_pb2.ListAuditEventsRequest(
         page_size=min(PAGE_SIZE, limit), principal_id=principal, target=target
     )
-    found, silent = run_async(_collect(cluster, request, since_ms, limit))
+    found, silent = run_async(collect_events(cluster, request, since_ms, limit))
     events = [event for each in found.values() for event in each.events]
     events.sort(key=lambda event: (event.time.ToNanoseconds(), event.node_id))
     answer = access_pb2.ListAuditEventsResponse(events=events[:limit])
@@ -64,7 +64,7 @@ def audit(
         raise UnavailableError(f"not complete: no answer from {', '.join(silent)}")
 
 
-async def _collect(
+async def collect_events(
     cluster: str, request: access_pb2.ListAuditEventsRequest, since_ms: int, limit: int
 ) -> tuple[dict[str, access_pb2.ListAuditEventsResponse], list[str]]:
     """Returns each peer's events by its name, and the addresses of those that did not answer."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator, Sequence
 
-from gaia.classroom.v1 import classroom_pb2
+from gaia.classroom.v1 import classroom_pb2, student_data_pb2
 from gaia.lesson.v1 import lesson_pb2
 
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
@@ -163,6 +163,19 @@ class ClassroomsApi:
             classroom_pb2.GetSeatsRequest(classroom_id=classroom_id, consistency=consistency),
             timeout=timeout,
         )
+
+    async def export_student_data(self, student_id: str) -> student_data_pb2.StudentData:
+        """Reads all data of one student from the replicated state, in as many calls as it takes."""
+        request = classroom_pb2.ExportStudentDataRequest(student_id=student_id)
+        data = student_data_pb2.StudentData()
+        while True:
+            page = await self._connection.call(
+                lambda peer: peer.classrooms.ExportStudentData, request
+            )
+            data.MergeFrom(page.data)
+            if not page.next_page_token:
+                return data
+            request.page_token = page.next_page_token
 
     async def delete_student_data(
         self, student_id: str, *, request_id: str = "", timeout: Seconds | None = None

@@ -23,6 +23,7 @@ from gaia_grpc.state.requests.table import Replay, RequestTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 from gaia_grpc.state.schools.imports import ImportTable
 from gaia_grpc.state.schools.student_data import StudentDataTable
+from gaia_grpc.state.schools.student_export import StudentExport
 from gaia_grpc.state.schools.table import SchoolTable
 from gaia_grpc.state.sessions.table import SessionTable
 from gaia_grpc.state.tasks.claims import TaskClaims
@@ -84,6 +85,9 @@ def build_tables(context: Context, requests: RequestTable) -> Tables:
             lessons,
             ImportTable(metrics, histories, alerts, classrooms, access, lessons),
             student_data,
+            StudentExport(
+                context, timelines, histories, metrics, history, alerts, classrooms, access, lessons
+            ),
             pieces,
             access,
             schools,

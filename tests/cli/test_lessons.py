@@ -1,4 +1,4 @@
-"""`gaia lessons` on a real peer."""
+"""`gaia lessons` and `gaia classrooms export-student` on a real peer."""
 
 import asyncio
 import csv
@@ -70,6 +70,7 @@ async def test_a_teacher_ends_a_lesson_and_reads_it_in_each_form(run, monkeypatc
             assert len(found["lessons"]) == count
         assert "is no time" in (await run("lessons show 5b --at noon", 2)).err
 
+        assert json.loads((await run("classrooms export-student Zoë")).out)["auditEvents"] == []
         await run("settings set lesson.max_records=10")
         assert "were dropped early" in (await run("lessons list 5b")).err
         await run("settings set lesson.retention=0ms")
@@ -84,3 +85,27 @@ def test_a_text_that_a_spreadsheet_would_change_is_marked(text):
 def test_other_texts_and_numbers_stay():
     written = csv_text(["a"], [["5b", "student-17", "mark", 'a,"b', -2.0, 0.25, None]])
     assert written == '\ufeffa\r\n5b,student-17,mark,"a,""b",-2,0.25,\r\n'
+
+
+@pytest.mark.e2e
+async def test_a_parent_gets_all_data_and_the_export_is_audited(run, monkeypatch, tmp_path):
+    async with Cluster(1, secure=True) as cluster, cluster.client() as client:
+        monkeypatch.setenv("GAIA_CLUSTER", cluster.addresses[0])
+        monkeypatch.setenv("GAIA_CREDENTIALS", str(cluster.credentials))
+        await client.classrooms.put("5b", name="<b>5b</b>", student_ids=["Zoë", "other-child"])
+        await send(client, "Zoë", ("correct", 3), ("help", 0))
+        await send(client, "other-child", ("help", 0))
+        await run("lessons show 5b")
+        page = tmp_path / "page.html"
+        await run(f"classrooms export-student Zoë --html --output {page}")
+        assert "exists" in (await run(f"classrooms export-student Zoë --output {page}", 2)).err
+        printed = (await run("classrooms export-student Zoë")).out
+        assert "no records of zoë" in (await run("classrooms export-student zoë")).err
+    data, text = json.loads(printed), page.read_text(encoding="utf-8")
+    assert (len(data["lessons"]), len(data["alerts"])) == (2, 1)
+    calls = {each["method"].rpartition("/")[2] for each in data["auditEvents"]}
+    assert {"ListLessons", "ExportStudentData"} <= calls
+    assert "other-child" not in printed + text
+    assert "<td>&lt;b&gt;5b&lt;/b&gt;</td>" in text
+    assert data["alerts"][0]["explanation"].split(".")[0] in text
+    assert page.stat().st_mode & 0o777 == 0o600

@@ -1,4 +1,4 @@
-"""`gaia classrooms`: rosters, and deleting all data of a student."""
+"""`gaia classrooms`: rosters, and exporting or deleting all data of a student."""
 
 from __future__ import annotations
 
@@ -19,6 +19,7 @@ from gaia_grpc.cli.output import (
     time_text,
 )
 from gaia_grpc.cli.schools.roster_import import import_rosters
+from gaia_grpc.cli.schools.student_export import export_student
 from gaia_grpc.errors import ConfigError, UnavailableError
 
 if TYPE_CHECKING:
@@ -33,6 +34,7 @@ app = typer.Typer(
 )
 
 app.command("import")(import_rosters)
+app.command("export-student")(export_student)
 
 TeachersOption = Annotated[
     list[str] | None, typer.Option("--teacher", metavar="ID", help="A teacher; repeatable.")

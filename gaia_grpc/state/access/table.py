@@ -242,6 +242,10 @@ class AccessTable:
             if credentials != known.credentials:
                 self._store(replace(known, credentials=credentials))
 
+    def bound_to(self, student_id: str) -> list[str]:
+        """Returns the ids of the apps that send only this student's metrics, sorted."""
+        return [each for each in self._ids if self._principals[each].student_id == student_id]
+
     def forget_student(self, student_id: str) -> None:
         """Removes the apps that send only this student's metrics."""
         bound = [each for each in self._principals.values() if each.student_id == student_id]

@@ -15,6 +15,7 @@ from gaia.command.v1 import command_pb2, metrics_record_pb2
 
 from gaia_grpc.state.alerts.app_rates import AppRates
 from gaia_grpc.state.alerts.episode_alerts import EpisodeAlerts
+from gaia_grpc.state.alerts.episode_store import Episode
 from gaia_grpc.state.alerts.episodes import AlertEpisodes
 from gaia_grpc.state.alerts.help_requests import HelpRequests
 from gaia_grpc.state.alerts.interventions import Interventions
@@ -197,6 +198,15 @@ class AlertsTable:
     def existing(self, alert_id: str) -> alert_pb2.Alert:
         """Returns the alert. Raises `Refused` (NOT_FOUND)."""
         return self._store.existing(alert_id).message()
+
+    def timelines_of(self, student_id: str) -> list[str]:
+        """Returns the timelines on which a student has alerts, sorted."""
+        own = [each for each in self._store.records.values() if each.student_id == student_id]
+        return sorted({record.message().timeline_id for record in own})
+
+    def episodes_of(self, student_id: str) -> list[Episode]:
+        """Returns a student's episodes on all timelines, oldest first."""
+        return [each for each in self._episode_alerts.episodes.all() if each.key[1] == student_id]
 
     def lost_peers(self) -> tuple[str, ...]:
         """Members with an open alert because they do not answer, sorted."""

@@ -281,6 +281,11 @@ class Histories:
         if past is not None:
             self._replayed_bytes -= past.bytes
 
+    def apps_of(self, student_id: str) -> list[tuple[str, str]]:
+        """Returns timeline and app of each packed history of a student, in no order."""
+        pasts = self._timelines.values()
+        return [(at.timeline_id, key[1]) for at in pasts for key in at.keys if key[0] == student_id]
+
     def forget_student(self, student_id: str) -> int:
         """Drops a student's records on every timeline; returns how many there were."""
         return self._forget(lambda history: history.key[0] == student_id)

@@ -101,6 +101,12 @@ class Events:
                 return
             self._drop_oldest()
 
+    def count_of(self, student_id: str) -> int:
+        """Returns how many events of a student are remembered."""
+        student = _student_hash(student_id)
+        chunks = [chunk for chunk in self._chunks if student in chunk.entries]
+        return sum([each[_SLOT_BYTES:] == student for chunk in chunks for each in _entries(chunk)])
+
     def forget_student(self, student_id: str) -> None:
         """Removes a student's events."""
         student = _student_hash(student_id)

@@ -14,7 +14,7 @@ from __future__ import annotations
 import heapq
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Callable, Collection, Iterator
-from itertools import chain
+from itertools import chain, takewhile
 from typing import Final, TypeAlias
 
 from gaia.command.v1 import metrics_record_pb2
@@ -194,6 +194,19 @@ class Timelines:
     def get(self, timeline_id: str) -> Timeline | None:
         """The timeline; None if it is unknown."""
         return self._timelines.get(timeline_id)
+
+    def windows_of(self, student_id: str) -> list[StudentWindow]:
+        """Returns the windows of a student on every timeline, sorted."""
+        found = [
+            timeline.windows[key]
+            for timeline in self._timelines.values()
+            for classroom_id in timeline.classrooms
+            for key in takewhile(
+                lambda key: key[0] == student_id,
+                timeline.keys_after(classroom_id, (student_id, "")),
+            )
+        ]
+        return sorted(found, key=lambda window: (window.timeline_id, window.key))
 
     def has_room(self, timeline_id: str, key: Key) -> bool:
         """Whether `place` would stay within the limits."""

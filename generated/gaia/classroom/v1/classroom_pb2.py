@@ -22,11 +22,12 @@ _runtime_version.ValidateProtobufRuntimeVersion(
 _sym_db = _symbol_database.Default()
 
 
+from gaia.classroom.v1 import student_data_pb2 as gaia_dot_classroom_dot_v1_dot_student__data__pb2
 from gaia.common.v1 import common_pb2 as gaia_dot_common_dot_v1_dot_common__pb2
 from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n!gaia/classroom/v1/classroom.proto\x12\x11gaia.classroom.v1\x1a\x1bgaia/common/v1/common.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x9d\x01\n\tClassroom\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x13\n\x0bteacher_ids\x18\x03 \x03(\t\x12\x13\n\x0bstudent_ids\x18\x04 \x03(\t\x12/\n\x0bupdate_time\x18\x05 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x11\n\tschool_id\x18\x06 \x01(\t\"w\n\x13PutClassroomRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x13\n\x0bteacher_ids\x18\x03 \x03(\t\x12\x13\n\x0bstudent_ids\x18\x04 \x03(\t\x12\x12\n\nrequest_id\x18\x05 \x01(\t\"l\n\x14PutClassroomResponse\x12/\n\tclassroom\x18\x01 \x01(\x0b\x32\x1c.gaia.classroom.v1.Classroom\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"\xac\x01\n\x16\x43hangeClassroomRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x17\n\x0f\x61\x64\x64_teacher_ids\x18\x02 \x03(\t\x12\x17\n\x0f\x61\x64\x64_student_ids\x18\x03 \x03(\t\x12\x1a\n\x12remove_teacher_ids\x18\x04 \x03(\t\x12\x1a\n\x12remove_student_ids\x18\x05 \x03(\t\x12\x12\n\nrequest_id\x18\x06 \x01(\t\"o\n\x17\x43hangeClassroomResponse\x12/\n\tclassroom\x18\x01 \x01(\x0b\x32\x1c.gaia.classroom.v1.Classroom\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"B\n\x16\x44\x65leteClassroomRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"q\n\x17\x44\x65leteClassroomResponse\x12\x31\n\x07removed\x18\x01 \x01(\x0b\x32 .gaia.classroom.v1.ClassroomData\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"e\n\x17ImportClassroomsRequest\x12\x36\n\nclassrooms\x18\x01 \x03(\x0b\x32\".gaia.classroom.v1.ClassroomImport\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"r\n\x18ImportClassroomsResponse\x12\x31\n\x07removed\x18\x01 \x01(\x0b\x32 .gaia.classroom.v1.ClassroomData\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"\xa9\x01\n\x0f\x43lassroomImport\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x13\n\x0bteacher_ids\x18\x03 \x03(\t\x12\x13\n\x0bstudent_ids\x18\x04 \x03(\t\x12\x0e\n\x06\x64\x65lete\x18\x05 \x01(\x08\x12\x38\n\x14\x65xpected_update_time\x18\x06 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"f\n\rClassroomData\x12\x0f\n\x07windows\x18\x01 \x01(\x03\x12\x0f\n\x07history\x18\x02 \x01(\x03\x12\x0e\n\x06\x61lerts\x18\x03 \x01(\x03\x12\x15\n\rinterventions\x18\x04 \x01(\x03\x12\x0c\n\x04\x61pps\x18\x05 \x01(\x03\"]\n\x13GetClassroomRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"G\n\x14GetClassroomResponse\x12/\n\tclassroom\x18\x01 \x01(\x0b\x32\x1c.gaia.classroom.v1.Classroom\"\x84\x01\n\x15ListClassroomsRequest\x12\x11\n\tpage_size\x18\x01 \x01(\x05\x12\x12\n\npage_token\x18\x02 \x01(\t\x12\x12\n\nteacher_id\x18\x03 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x04 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"c\n\x16ListClassroomsResponse\x12\x30\n\nclassrooms\x18\x01 \x03(\x0b\x32\x1c.gaia.classroom.v1.Classroom\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\")\n\x04Seat\x12\r\n\x05place\x18\x01 \x01(\x05\x12\x12\n\nstudent_id\x18\x02 \x01(\t\"[\n\x0bSeatingPlan\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12&\n\x05seats\x18\x02 \x03(\x0b\x32\x17.gaia.classroom.v1.Seat\x12\x0e\n\x06turned\x18\x03 \x01(\x08\"s\n\x0fPutSeatsRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12&\n\x05seats\x18\x02 \x03(\x0b\x32\x17.gaia.classroom.v1.Seat\x12\x0e\n\x06turned\x18\x03 \x01(\x08\x12\x12\n\nrequest_id\x18\x04 \x01(\t\"7\n\x10PutSeatsResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x15\n\rapplied_index\x18\x02 \x01(\x03\"Y\n\x0fGetSeatsRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"@\n\x10GetSeatsResponse\x12,\n\x04plan\x18\x01 \x01(\x0b\x32\x1e.gaia.classroom.v1.SeatingPlan\"B\n\x18\x44\x65leteStudentDataRequest\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"\xfd\x01\n\x19\x44\x65leteStudentDataResponse\x12\x17\n\x0fremoved_windows\x18\x01 \x01(\x03\x12\x16\n\x0eremoved_alerts\x18\x02 \x01(\x03\x12\x1d\n\x15\x63ompact_through_index\x18\x03 \x01(\x03\x12\x0c\n\x04term\x18\x04 \x01(\x03\x12\x15\n\rapplied_index\x18\x05 \x01(\x03\x12\x17\n\x0fremoved_history\x18\x06 \x01(\x03\x12\x1c\n\x14removed_alert_events\x18\x07 \x01(\x03\x12\x1b\n\x13removed_memberships\x18\x08 \x01(\x03\x12\x17\n\x0fremoved_lessons\x18\t \x01(\x03\x32\x96\x07\n\x10\x43lassroomService\x12_\n\x0cPutClassroom\x12&.gaia.classroom.v1.PutClassroomRequest\x1a\'.gaia.classroom.v1.PutClassroomResponse\x12h\n\x0f\x43hangeClassroom\x12).gaia.classroom.v1.ChangeClassroomRequest\x1a*.gaia.classroom.v1.ChangeClassroomResponse\x12h\n\x0f\x44\x65leteClassroom\x12).gaia.classroom.v1.DeleteClassroomRequest\x1a*.gaia.classroom.v1.DeleteClassroomResponse\x12k\n\x10ImportClassrooms\x12*.gaia.classroom.v1.ImportClassroomsRequest\x1a+.gaia.classroom.v1.ImportClassroomsResponse\x12_\n\x0cGetClassroom\x12&.gaia.classroom.v1.GetClassroomRequest\x1a\'.gaia.classroom.v1.GetClassroomResponse\x12\x65\n\x0eListClassrooms\x12(.gaia.classroom.v1.ListClassroomsRequest\x1a).gaia.classroom.v1.ListClassroomsResponse\x12S\n\x08PutSeats\x12\".gaia.classroom.v1.PutSeatsRequest\x1a#.gaia.classroom.v1.PutSeatsResponse\x12S\n\x08GetSeats\x12\".gaia.classroom.v1.GetSeatsRequest\x1a#.gaia.classroom.v1.GetSeatsResponse\x12n\n\x11\x44\x65leteStudentData\x12+.gaia.classroom.v1.DeleteStudentDataRequest\x1a,.gaia.classroom.v1.DeleteStudentDataResponseB\x1fZ\x1dgaia/classroom/v1;classroomv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n!gaia/classroom/v1/classroom.proto\x12\x11gaia.classroom.v1\x1a$gaia/classroom/v1/student_data.proto\x1a\x1bgaia/common/v1/common.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x9d\x01\n\tClassroom\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x13\n\x0bteacher_ids\x18\x03 \x03(\t\x12\x13\n\x0bstudent_ids\x18\x04 \x03(\t\x12/\n\x0bupdate_time\x18\x05 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x11\n\tschool_id\x18\x06 \x01(\t\"w\n\x13PutClassroomRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x13\n\x0bteacher_ids\x18\x03 \x03(\t\x12\x13\n\x0bstudent_ids\x18\x04 \x03(\t\x12\x12\n\nrequest_id\x18\x05 \x01(\t\"l\n\x14PutClassroomResponse\x12/\n\tclassroom\x18\x01 \x01(\x0b\x32\x1c.gaia.classroom.v1.Classroom\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"\xac\x01\n\x16\x43hangeClassroomRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x17\n\x0f\x61\x64\x64_teacher_ids\x18\x02 \x03(\t\x12\x17\n\x0f\x61\x64\x64_student_ids\x18\x03 \x03(\t\x12\x1a\n\x12remove_teacher_ids\x18\x04 \x03(\t\x12\x1a\n\x12remove_student_ids\x18\x05 \x03(\t\x12\x12\n\nrequest_id\x18\x06 \x01(\t\"o\n\x17\x43hangeClassroomResponse\x12/\n\tclassroom\x18\x01 \x01(\x0b\x32\x1c.gaia.classroom.v1.Classroom\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"B\n\x16\x44\x65leteClassroomRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"q\n\x17\x44\x65leteClassroomResponse\x12\x31\n\x07removed\x18\x01 \x01(\x0b\x32 .gaia.classroom.v1.ClassroomData\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"e\n\x17ImportClassroomsRequest\x12\x36\n\nclassrooms\x18\x01 \x03(\x0b\x32\".gaia.classroom.v1.ClassroomImport\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"r\n\x18ImportClassroomsResponse\x12\x31\n\x07removed\x18\x01 \x01(\x0b\x32 .gaia.classroom.v1.ClassroomData\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"\xa9\x01\n\x0f\x43lassroomImport\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x13\n\x0bteacher_ids\x18\x03 \x03(\t\x12\x13\n\x0bstudent_ids\x18\x04 \x03(\t\x12\x0e\n\x06\x64\x65lete\x18\x05 \x01(\x08\x12\x38\n\x14\x65xpected_update_time\x18\x06 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"f\n\rClassroomData\x12\x0f\n\x07windows\x18\x01 \x01(\x03\x12\x0f\n\x07history\x18\x02 \x01(\x03\x12\x0e\n\x06\x61lerts\x18\x03 \x01(\x03\x12\x15\n\rinterventions\x18\x04 \x01(\x03\x12\x0c\n\x04\x61pps\x18\x05 \x01(\x03\"]\n\x13GetClassroomRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"G\n\x14GetClassroomResponse\x12/\n\tclassroom\x18\x01 \x01(\x0b\x32\x1c.gaia.classroom.v1.Classroom\"\x84\x01\n\x15ListClassroomsRequest\x12\x11\n\tpage_size\x18\x01 \x01(\x05\x12\x12\n\npage_token\x18\x02 \x01(\t\x12\x12\n\nteacher_id\x18\x03 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x04 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"c\n\x16ListClassroomsResponse\x12\x30\n\nclassrooms\x18\x01 \x03(\x0b\x32\x1c.gaia.classroom.v1.Classroom\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\")\n\x04Seat\x12\r\n\x05place\x18\x01 \x01(\x05\x12\x12\n\nstudent_id\x18\x02 \x01(\t\"[\n\x0bSeatingPlan\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12&\n\x05seats\x18\x02 \x03(\x0b\x32\x17.gaia.classroom.v1.Seat\x12\x0e\n\x06turned\x18\x03 \x01(\x08\"s\n\x0fPutSeatsRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12&\n\x05seats\x18\x02 \x03(\x0b\x32\x17.gaia.classroom.v1.Seat\x12\x0e\n\x06turned\x18\x03 \x01(\x08\x12\x12\n\nrequest_id\x18\x04 \x01(\t\"7\n\x10PutSeatsResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x15\n\rapplied_index\x18\x02 \x01(\x03\"Y\n\x0fGetSeatsRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"@\n\x10GetSeatsResponse\x12,\n\x04plan\x18\x01 \x01(\x0b\x32\x1e.gaia.classroom.v1.SeatingPlan\"t\n\x18\x45xportStudentDataRequest\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x12\n\npage_token\x18\x02 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x03 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"b\n\x19\x45xportStudentDataResponse\x12,\n\x04\x64\x61ta\x18\x01 \x01(\x0b\x32\x1e.gaia.classroom.v1.StudentData\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\"B\n\x18\x44\x65leteStudentDataRequest\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"\xfd\x01\n\x19\x44\x65leteStudentDataResponse\x12\x17\n\x0fremoved_windows\x18\x01 \x01(\x03\x12\x16\n\x0eremoved_alerts\x18\x02 \x01(\x03\x12\x1d\n\x15\x63ompact_through_index\x18\x03 \x01(\x03\x12\x0c\n\x04term\x18\x04 \x01(\x03\x12\x15\n\rapplied_index\x18\x05 \x01(\x03\x12\x17\n\x0fremoved_history\x18\x06 \x01(\x03\x12\x1c\n\x14removed_alert_events\x18\x07 \x01(\x03\x12\x1b\n\x13removed_memberships\x18\x08 \x01(\x03\x12\x17\n\x0fremoved_lessons\x18\t \x01(\x03\x32\x86\x08\n\x10\x43lassroomService\x12_\n\x0cPutClassroom\x12&.gaia.classroom.v1.PutClassroomRequest\x1a\'.gaia.classroom.v1.PutClassroomResponse\x12h\n\x0f\x43hangeClassroom\x12).gaia.classroom.v1.ChangeClassroomRequest\x1a*.gaia.classroom.v1.ChangeClassroomResponse\x12h\n\x0f\x44\x65leteClassroom\x12).gaia.classroom.v1.DeleteClassroomRequest\x1a*.gaia.classroom.v1.DeleteClassroomResponse\x12k\n\x10ImportClassrooms\x12*.gaia.classroom.v1.ImportClassroomsRequest\x1a+.gaia.classroom.v1.ImportClassroomsResponse\x12_\n\x0cGetClassroom\x12&.gaia.classroom.v1.GetClassroomRequest\x1a\'.gaia.classroom.v1.GetClassroomResponse\x12\x65\n\x0eListClassrooms\x12(.gaia.classroom.v1.ListClassroomsRequest\x1a).gaia.classroom.v1.ListClassroomsResponse\x12S\n\x08PutSeats\x12\".gaia.classroom.v1.PutSeatsRequest\x1a#.gaia.classroom.v1.PutSeatsResponse\x12S\n\x08GetSeats\x12\".gaia.classroom.v1.GetSeatsRequest\x1a#.gaia.classroom.v1.GetSeatsResponse\x12n\n\x11\x45xportStudentData\x12+.gaia.classroom.v1.ExportStudentDataRequest\x1a,.gaia.classroom.v1.ExportStudentDataResponse\x12n\n\x11\x44\x65leteStudentData\x12+.gaia.classroom.v1.DeleteStudentDataRequest\x1a,.gaia.classroom.v1.DeleteStudentDataResponseB\x1fZ\x1dgaia/classroom/v1;classroomv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -34,52 +35,56 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'gaia.classroom.v1.classroom
 if not _descriptor._USE_C_DESCRIPTORS:
   _globals['DESCRIPTOR']._loaded_options = None
   _globals['DESCRIPTOR']._serialized_options = b'Z\035gaia/classroom/v1;classroomv1'
-  _globals['_CLASSROOM']._serialized_start=119
-  _globals['_CLASSROOM']._serialized_end=276
-  _globals['_PUTCLASSROOMREQUEST']._serialized_start=278
-  _globals['_PUTCLASSROOMREQUEST']._serialized_end=397
-  _globals['_PUTCLASSROOMRESPONSE']._serialized_start=399
-  _globals['_PUTCLASSROOMRESPONSE']._serialized_end=507
-  _globals['_CHANGECLASSROOMREQUEST']._serialized_start=510
-  _globals['_CHANGECLASSROOMREQUEST']._serialized_end=682
-  _globals['_CHANGECLASSROOMRESPONSE']._serialized_start=684
-  _globals['_CHANGECLASSROOMRESPONSE']._serialized_end=795
-  _globals['_DELETECLASSROOMREQUEST']._serialized_start=797
-  _globals['_DELETECLASSROOMREQUEST']._serialized_end=863
-  _globals['_DELETECLASSROOMRESPONSE']._serialized_start=865
-  _globals['_DELETECLASSROOMRESPONSE']._serialized_end=978
-  _globals['_IMPORTCLASSROOMSREQUEST']._serialized_start=980
-  _globals['_IMPORTCLASSROOMSREQUEST']._serialized_end=1081
-  _globals['_IMPORTCLASSROOMSRESPONSE']._serialized_start=1083
-  _globals['_IMPORTCLASSROOMSRESPONSE']._serialized_end=1197
-  _globals['_CLASSROOMIMPORT']._serialized_start=1200
-  _globals['_CLASSROOMIMPORT']._serialized_end=1369
-  _globals['_CLASSROOMDATA']._serialized_start=1371
-  _globals['_CLASSROOMDATA']._serialized_end=1473
-  _globals['_GETCLASSROOMREQUEST']._serialized_start=1475
-  _globals['_GETCLASSROOMREQUEST']._serialized_end=1568
-  _globals['_GETCLASSROOMRESPONSE']._serialized_start=1570
-  _globals['_GETCLASSROOMRESPONSE']._serialized_end=1641
-  _globals['_LISTCLASSROOMSREQUEST']._serialized_start=1644
-  _globals['_LISTCLASSROOMSREQUEST']._serialized_end=1776
-  _globals['_LISTCLASSROOMSRESPONSE']._serialized_start=1778
-  _globals['_LISTCLASSROOMSRESPONSE']._serialized_end=1877
-  _globals['_SEAT']._serialized_start=1879
-  _globals['_SEAT']._serialized_end=1920
-  _globals['_SEATINGPLAN']._serialized_start=1922
-  _globals['_SEATINGPLAN']._serialized_end=2013
-  _globals['_PUTSEATSREQUEST']._serialized_start=2015
-  _globals['_PUTSEATSREQUEST']._serialized_end=2130
-  _globals['_PUTSEATSRESPONSE']._serialized_start=2132
-  _globals['_PUTSEATSRESPONSE']._serialized_end=2187
-  _globals['_GETSEATSREQUEST']._serialized_start=2189
-  _globals['_GETSEATSREQUEST']._serialized_end=2278
-  _globals['_GETSEATSRESPONSE']._serialized_start=2280
-  _globals['_GETSEATSRESPONSE']._serialized_end=2344
-  _globals['_DELETESTUDENTDATAREQUEST']._serialized_start=2346
-  _globals['_DELETESTUDENTDATAREQUEST']._serialized_end=2412
-  _globals['_DELETESTUDENTDATARESPONSE']._serialized_start=2415
-  _globals['_DELETESTUDENTDATARESPONSE']._serialized_end=2668
-  _globals['_CLASSROOMSERVICE']._serialized_start=2671
-  _globals['_CLASSROOMSERVICE']._serialized_end=3589
+  _globals['_CLASSROOM']._serialized_start=157
+  _globals['_CLASSROOM']._serialized_end=314
+  _globals['_PUTCLASSROOMREQUEST']._serialized_start=316
+  _globals['_PUTCLASSROOMREQUEST']._serialized_end=435
+  _globals['_PUTCLASSROOMRESPONSE']._serialized_start=437
+  _globals['_PUTCLASSROOMRESPONSE']._serialized_end=545
+  _globals['_CHANGECLASSROOMREQUEST']._serialized_start=548
+  _globals['_CHANGECLASSROOMREQUEST']._serialized_end=720
+  _globals['_CHANGECLASSROOMRESPONSE']._serialized_start=722
+  _globals['_CHANGECLASSROOMRESPONSE']._serialized_end=833
+  _globals['_DELETECLASSROOMREQUEST']._serialized_start=835
+  _globals['_DELETECLASSROOMREQUEST']._serialized_end=901
+  _globals['_DELETECLASSROOMRESPONSE']._serialized_start=903
+  _globals['_DELETECLASSROOMRESPONSE']._serialized_end=1016
+  _globals['_IMPORTCLASSROOMSREQUEST']._serialized_start=1018
+  _globals['_IMPORTCLASSROOMSREQUEST']._serialized_end=1119
+  _globals['_IMPORTCLASSROOMSRESPONSE']._serialized_start=1121
+  _globals['_IMPORTCLASSROOMSRESPONSE']._serialized_end=1235
+  _globals['_CLASSROOMIMPORT']._serialized_start=1238
+  _globals['_CLASSROOMIMPORT']._serialized_end=1407
+  _globals['_CLASSROOMDATA']._serialized_start=1409
+  _globals['_CLASSROOMDATA']._serialized_end=1511
+  _globals['_GETCLASSROOMREQUEST']._serialized_start=1513
+  _globals['_GETCLASSROOMREQUEST']._serialized_end=1606
+  _globals['_GETCLASSROOMRESPONSE']._serialized_start=1608
+  _globals['_GETCLASSROOMRESPONSE']._serialized_end=1679
+  _globals['_LISTCLASSROOMSREQUEST']._serialized_start=1682
+  _globals['_LISTCLASSROOMSREQUEST']._serialized_end=1814
+  _globals['_LISTCLASSROOMSRESPONSE']._serialized_start=1816
+  _globals['_LISTCLASSROOMSRESPONSE']._serialized_end=1915
+  _globals['_SEAT']._serialized_start=1917
+  _globals['_SEAT']._serialized_end=1958
+  _globals['_SEATINGPLAN']._serialized_start=1960
+  _globals['_SEATINGPLAN']._serialized_end=2051
+  _globals['_PUTSEATSREQUEST']._serialized_start=2053
+  _globals['_PUTSEATSREQUEST']._serialized_end=2168
+  _globals['_PUTSEATSRESPONSE']._serialized_start=2170
+  _globals['_PUTSEATSRESPONSE']._serialized_end=2225
+  _globals['_GETSEATSREQUEST']._serialized_start=2227
+  _globals['_GETSEATSREQUEST']._serialized_end=2316
+  _globals['_GETSEATSRESPONSE']._serialized_start=2318
+  _globals['_GETSEATSRESPONSE']._serialized_end=2382
+  _globals['_EXPORTSTUDENTDATAREQUEST']._serialized_start=2384
+  _globals['_EXPORTSTUDENTDATAREQUEST']._serialized_end=2500
+  _globals['_EXPORTSTUDENTDATARESPONSE']._serialized_start=2502
+  _globals['_EXPORTSTUDENTDATARESPONSE']._serialized_end=2600
+  _globals['_DELETESTUDENTDATAREQUEST']._serialized_start=2602
+  _globals['_DELETESTUDENTDATAREQUEST']._serialized_end=2668
+  _globals['_DELETESTUDENTDATARESPONSE']._serialized_start=2671
+  _globals['_DELETESTUDENTDATARESPONSE']._serialized_end=2924
+  _globals['_CLASSROOMSERVICE']._serialized_start=2927
+  _globals['_CLASSROOMSERVICE']._serialized_end=3957
 # @@protoc_insertion_point(module_scope)

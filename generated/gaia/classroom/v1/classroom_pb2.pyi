@@ -4,6 +4,7 @@ isort:skip_file
 """
 
 from collections import abc as _abc
+from gaia.classroom.v1 import student_data_pb2 as _student_data_pb2
 from gaia.common.v1 import common_pb2 as _common_pb2
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
@@ -713,6 +714,64 @@ class GetSeatsResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___GetSeatsResponse: _TypeAlias = GetSeatsResponse  # noqa: Y015
+
+@_typing.final
+class ExportStudentDataRequest(_message.Message):
+    """ExportStudentDataRequest names a student."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    student_id: _builtins.str
+    """The student."""
+    page_token: _builtins.str
+    """next_page_token of the page before; empty for the first page."""
+    consistency: _common_pb2.Consistency.ValueType
+    """Freshness of the answer; linearizable by default."""
+    def __init__(
+        self,
+        *,
+        student_id: _builtins.str = ...,
+        page_token: _builtins.str = ...,
+        consistency: _common_pb2.Consistency.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["consistency", b"consistency", "page_token", b"page_token", "student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ExportStudentDataRequest: _TypeAlias = ExportStudentDataRequest  # noqa: Y015
+
+@_typing.final
+class ExportStudentDataResponse(_message.Message):
+    """ExportStudentDataResponse is one page."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    DATA_FIELD_NUMBER: _builtins.int
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    next_page_token: _builtins.str
+    """Token of the next page; empty on the last."""
+    @_builtins.property
+    def data(self) -> _student_data_pb2.StudentData:
+        """A part of the data."""
+
+    def __init__(
+        self,
+        *,
+        data: _student_data_pb2.StudentData | None = ...,
+        next_page_token: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["data", b"data", "next_page_token", b"next_page_token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ExportStudentDataResponse: _TypeAlias = ExportStudentDataResponse  # noqa: Y015
 
 @_typing.final
 class DeleteStudentDataRequest(_message.Message):

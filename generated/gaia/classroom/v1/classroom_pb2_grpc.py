@@ -85,6 +85,11 @@ class ClassroomServiceStub(object):
                 request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsRequest.SerializeToString,
                 response_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsResponse.FromString,
                 _registered_method=True)
+        self.ExportStudentData = channel.unary_unary(
+                '/gaia.classroom.v1.ClassroomService/ExportStudentData',
+                request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ExportStudentDataRequest.SerializeToString,
+                response_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ExportStudentDataResponse.FromString,
+                _registered_method=True)
         self.DeleteStudentData = channel.unary_unary(
                 '/gaia.classroom.v1.ClassroomService/DeleteStudentData',
                 request_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.DeleteStudentDataRequest.SerializeToString,
@@ -176,6 +181,15 @@ class ClassroomServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def ExportStudentData(self, request, context):
+        """ExportStudentData reads all that the state holds of one student, on every timeline. Merge the
+        pages; some are empty although more follow. AccessService.ListAuditEvents has the calls that
+        concerned the student. It needs feature level 17.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def DeleteStudentData(self, request, context):
         """DeleteStudentData removes one student from the state: windows, history and detector inputs on
         every timeline, alerts, records of lessons, seats, and memberships in classrooms. Later batches
@@ -243,6 +257,11 @@ def add_ClassroomServiceServicer_to_server(servicer, server):
                     servicer.GetSeats,
                     request_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsRequest.FromString,
                     response_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsResponse.SerializeToString,
+            ),
+            'ExportStudentData': grpc.unary_unary_rpc_method_handler(
+                    servicer.ExportStudentData,
+                    request_deserializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ExportStudentDataRequest.FromString,
+                    response_serializer=gaia_dot_classroom_dot_v1_dot_classroom__pb2.ExportStudentDataResponse.SerializeToString,
             ),
             'DeleteStudentData': grpc.unary_unary_rpc_method_handler(
                     servicer.DeleteStudentData,
@@ -477,6 +496,33 @@ class ClassroomService(object):
             '/gaia.classroom.v1.ClassroomService/GetSeats',
             gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsRequest.SerializeToString,
             gaia_dot_classroom_dot_v1_dot_classroom__pb2.GetSeatsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ExportStudentData(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.classroom.v1.ClassroomService/ExportStudentData',
+            gaia_dot_classroom_dot_v1_dot_classroom__pb2.ExportStudentDataRequest.SerializeToString,
+            gaia_dot_classroom_dot_v1_dot_classroom__pb2.ExportStudentDataResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -79,6 +79,11 @@ class ClassroomServiceStub:
     """
     GetSeats: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.GetSeatsRequest, _classroom_pb2.GetSeatsResponse]
     """GetSeats reads the seating plan of a classroom, without the students who have left its roster."""
+    ExportStudentData: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.ExportStudentDataRequest, _classroom_pb2.ExportStudentDataResponse]
+    """ExportStudentData reads all that the state holds of one student, on every timeline. Merge the
+    pages; some are empty although more follow. AccessService.ListAuditEvents has the calls that
+    concerned the student. It needs feature level 17.
+    """
     DeleteStudentData: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.DeleteStudentDataRequest, _classroom_pb2.DeleteStudentDataResponse]
     """DeleteStudentData removes one student from the state: windows, history and detector inputs on
     every timeline, alerts, records of lessons, seats, and memberships in classrooms. Later batches
@@ -152,6 +157,11 @@ class ClassroomServiceAsyncStub(ClassroomServiceStub):
     """
     GetSeats: _aio.UnaryUnaryMultiCallable[_classroom_pb2.GetSeatsRequest, _classroom_pb2.GetSeatsResponse]  # type: ignore[assignment]
     """GetSeats reads the seating plan of a classroom, without the students who have left its roster."""
+    ExportStudentData: _aio.UnaryUnaryMultiCallable[_classroom_pb2.ExportStudentDataRequest, _classroom_pb2.ExportStudentDataResponse]  # type: ignore[assignment]
+    """ExportStudentData reads all that the state holds of one student, on every timeline. Merge the
+    pages; some are empty although more follow. AccessService.ListAuditEvents has the calls that
+    concerned the student. It needs feature level 17.
+    """
     DeleteStudentData: _aio.UnaryUnaryMultiCallable[_classroom_pb2.DeleteStudentDataRequest, _classroom_pb2.DeleteStudentDataResponse]  # type: ignore[assignment]
     """DeleteStudentData removes one student from the state: windows, history and detector inputs on
     every timeline, alerts, records of lessons, seats, and memberships in classrooms. Later batches
@@ -262,6 +272,16 @@ class ClassroomServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_classroom_pb2.GetSeatsResponse, _abc.Awaitable[_classroom_pb2.GetSeatsResponse]]:
         """GetSeats reads the seating plan of a classroom, without the students who have left its roster."""
+
+    def ExportStudentData(
+        self,
+        request: _classroom_pb2.ExportStudentDataRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_classroom_pb2.ExportStudentDataResponse, _abc.Awaitable[_classroom_pb2.ExportStudentDataResponse]]:
+        """ExportStudentData reads all that the state holds of one student, on every timeline. Merge the
+        pages; some are empty although more follow. AccessService.ListAuditEvents has the calls that
+        concerned the student. It needs feature level 17.
+        """
 
     def DeleteStudentData(
         self,

@@ -1,0 +1,151 @@
+"""A student's data as one HTML page for a parent: plain words, no scripts, made for printing."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from html import escape
+from typing import Final
+
+from gaia.access.v1.access_pb2 import AuditEvent
+from gaia.alert.v1.alert_pb2 import AlertChange, Severity
+from gaia.classroom.v1.student_data_pb2 import StudentData
+from gaia.metrics.v1.metrics_pb2 import Aggregate
+
+from gaia_grpc.cli.output import counted, enum_word, moment_text, time_text
+from gaia_grpc.cli.schools.lessons import Cells, cell_text, student_row
+
+STYLE: Final = """
+body { font: 11pt/1.4 system-ui, sans-serif; color: #111; background: #fff; max-width: 60rem;
+  margin: 2rem auto; padding: 0 1rem }
+h2 { margin: 1.6em 0 .2em; font-size: 1.2em } h2, h2 + p { break-after: avoid }
+p { margin: .3em 0 } tr { break-inside: avoid }
+table { border-collapse: collapse; width: 100%; font-size: 9pt; font-variant-numeric: tabular-nums }
+th, td { text-align: left; vertical-align: top; padding: .2em .5em; border-bottom: 1px solid #bbb;
+  overflow-wrap: break-word }
+@media print { body { margin: 0; max-width: none } }
+"""
+ELSEWHERE: Final = (
+    "GAIA knows the student only by this id. The school keeps names, backups, and what its "
+    "learning apps store. GAIA keeps no answers as texts, only numbers. The same export as JSON "
+    "also has each single metric and all figures behind the alerts."
+)
+
+
+def page_of(data: StudentData, events: Sequence[AuditEvent], made: str) -> str:
+    """Returns the whole page; `made` is the time of the export."""
+    title = escape(f"Data of {data.student_id}")
+    sections = "".join([*_about_school(data), *_about_work(data), *_about_access(data, events)])
+    return (
+        '<!doctype html>\n<html lang="en"><head><meta charset="utf-8">'
+        '<meta name="viewport" content="width=device-width">'
+        f"<title>{title}</title><style>{STYLE}</style></head>\n<body><main><h1>{title}</h1>"
+        f"<p>Exported from GAIA on {made}. All times are UTC.</p><p>{ELSEWHERE}</p>\n"
+        f"{sections}</main></body></html>\n"
+    )
+
+
+def _section(title: str, meaning: str, columns: str, rows: Iterable[Cells]) -> str:
+    """`columns` are separated by commas."""
+    lines = ["".join(f"<td>{escape(cell_text(cell))}</td>" for cell in row) for row in rows]
+    if not lines:
+        return f"<h2>{title}</h2><p>None.</p>\n"
+    head = "".join(f"<th>{column}</th>" for column in columns.split(", "))
+    body = "".join(f"<tr>{line}</tr>\n" for line in lines)
+    table = f"<table><thead><tr>{head}</tr></thead><tbody>\n{body}</tbody></table>"
+    return f"<h2>{title}</h2><p>{meaning}</p>{table}\n"
+
+
+def _app(app_name: str, timeline_id: str) -> str:
+    return f"{app_name} (replay {timeline_id})" if timeline_id else app_name
+
+
+def _about_school(data: StudentData) -> Iterator[str]:
+    yield _section(
+        "Classes", "Classes whose lists name the student.", "Class, Name, Seat",
+        (
+            (each.classroom_id, each.name, each.seat + 1 if each.HasField("seat") else None)
+            for each in data.memberships
+        ),
+    )  # fmt: skip
+    rows = [student_row(lesson, each) for lesson in data.lessons for each in lesson.students]
+    yield _section(
+        "Lessons",
+        "Stuck means that an alert asked for a teacher, or that the student did.",
+        "Start, Class, Minutes at work, Right, Wrong, Hints, Alerts, Stuck, "
+        "Seconds until a visit, Waited in vain, Visits",
+        ((*row[:2], *row[3:]) for row in rows),
+    )
+    changes: dict[str, list[str]] = {}
+    for event in data.alert_events:
+        word = enum_word(AlertChange.Name, event.change, "ALERT_CHANGE").replace("_", " ")
+        changes.setdefault(event.alert.alert_id, []).append(word)
+    yield _section(
+        "Alerts",
+        "A program raises them to tell teachers who may need help. They are no marks.",
+        "Time, Class, App, Severity, Reason, What happened, Note",
+        (
+            (
+                moment_text(each.detected_at_ms), each.classroom_id,
+                _app(each.app_name, each.timeline_id),
+                enum_word(Severity.Name, each.severity, "SEVERITY"), each.explanation,
+                ", ".join(changes.get(each.alert_id, ())), each.resolution_note,
+            )
+            for each in data.alerts
+        ),
+    )  # fmt: skip
+    yield _section(
+        "Help by teachers", "What teachers have noted.", "Time, Class, Teacher, Kind, Note",
+        (
+            (time_text(each.create_time), each.classroom_id, each.teacher_id, each.kind, each.note)
+            for each in data.interventions
+        ),
+    )  # fmt: skip
+
+
+def _about_work(data: StudentData) -> Iterator[str]:
+    yield _section(
+        "Usual share of wrong answers", "Alerts take it into account.", "App, Class, Share",
+        (
+            (_app(each.app_name, each.timeline_id), each.classroom_id, f"{each.error_rate:.0%}")
+            for each in data.usual_rates
+        ),
+    )  # fmt: skip
+    yield _section(
+        "Recent work",
+        "What the apps have reported: each kind of metric, and how often.",
+        "From, To, App, Metrics",
+        map(_window_row, [*(each.aggregate for each in data.history), *data.windows]),
+    )
+    single = sum(len(each.metrics) for each in data.metrics)
+    yield (
+        "<h2>Short-lived working data</h2>"
+        f"<p>{counted(single, 'single metric')}; {counted(len(data.detector_inputs), 'window')} of "
+        f"the same work in steps of 5 seconds; {counted(len(data.episodes), 'current episode')} of "
+        f"alerts; {counted(data.remembered_events, 'fingerprint')} of answers, so that none counts "
+        "twice.</p>\n"
+    )
+
+
+def _window_row(window: Aggregate) -> Cells:
+    return (
+        moment_text(window.window_start_ms),
+        moment_text(window.window_end_ms),
+        _app(window.app_name, window.timeline_id),
+        ", ".join(f"{each.metric_type}: {each.count}" for each in window.metrics) or None,
+    )
+
+
+def _about_access(data: StudentData, events: Sequence[AuditEvent]) -> Iterator[str]:
+    yield _section(
+        "Devices", "Programs that may send only this student's work.", "Name, Classes",
+        ((each.principal_id, ", ".join(each.classroom_ids)) for each in data.principals),
+    )  # fmt: skip
+    days: dict[tuple[str, str], set[str]] = {}
+    for event in events:
+        if event.code == "OK":
+            who = (time_text(event.time)[:10], event.principal_id)
+            days.setdefault(who, set()).add(event.method.rpartition("/")[2])
+    yield _section(
+        "Recorded access to this data", "From the audit log, by day.", "Day, Who, Calls",
+        ((*who, ", ".join(sorted(calls))) for who, calls in days.items()),
+    )  # fmt: skip

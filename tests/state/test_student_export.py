@@ -1,0 +1,112 @@
+"""ExportStudentData has all that any table knows of a student, and nothing of others."""
+
+import pytest
+from gaia.classroom.v1.student_data_pb2 import StudentData
+
+from gaia_grpc.state.schools import student_export
+from tests.state.access.school import APP, with_class
+from tests.state.metrics.lessons import ROOM
+
+STUDENT, OTHER = "pupil-7f3a91", "pupil-2c58d4"
+EXPORTED_AS = {
+    "classroom": "memberships", "seats": "memberships", "principal": "principals",
+    "window": "windows metrics", "history": "history detector_inputs",
+    "events": "remembered_events", "alert_events": "alerts alert_events", "alert": "alerts",
+    "episode": "episodes", "struggle": "alerts", "intervention": "interventions",
+    "lessons": "lessons", "usual": "usual_rates",
+    # Answers that are kept for a retry are copies.
+    "request": "alerts interventions", "series": "alerts interventions",
+}  # fmt: skip
+"""Section of a snapshot -> the fields of the export that have its content."""
+ABOUT_NOBODY = {
+    "request_sweeps", "piece", "session_counters", "session", "task_counters", "task",
+    "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks",
+    "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "school",
+    "deletions", "invitation", "source", "timeline", "history_timeline", "alert_counters",
+    "push_budget", "operational", "app_rate", "alert_day", "dropped_lessons",
+}  # fmt: skip
+
+
+@pytest.fixture(scope="module")
+def school():
+    """Two students with records in every table."""
+    school, both = with_class(), [STUDENT, OTHER]
+    school.do(put_classroom={"classroom_id": ROOM, "teacher_ids": ["kim"], "student_ids": both})
+    school.do(
+        put_seats={
+            "classroom_id": ROOM,
+            "seats": [{"student_id": OTHER}, {"student_id": STUDENT, "place": 3}],
+        }
+    )
+    for app in ("math", "reading"):
+        school.advance(3_600_000)
+        school.do(advance_time={})
+        for step in range(30):
+            for number, student in enumerate(both):
+                fields = {"student": student, "app": app, "source_id": f"t{number}"}
+                school.errors(0, 1, **fields)
+                school.publish([("correct", step % 5 == 0, school.now_ms)], **fields)
+            school.advance(20_000)
+    for number, student in enumerate(both):
+        school.add(f"tablet-{number}", APP, classroom_ids=[ROOM], student_id=student)
+        school.errors(*range(5), student=student, timeline_id="replay", source_id="r")
+        event = {"event_id": "e", "source_id": "", "source_epoch": 0, "sequence": 0}
+        school.errors(0, student=student, **event)
+        visit = {"student_id": student, "teacher_id": "kim", "kind": "help", "app_name": "reading"}
+        school.do(record_intervention=visit, request_id=f"r{number}")
+    return school
+
+
+def export(school, student_id=STUDENT):
+    data, token = StudentData(), ""
+    while not data.student_id or token:
+        asked = {"student_id": student_id, "page_token": token}
+        page = school.ask(export_student_data=asked).export_student_data
+        data.MergeFrom(page.data)
+        token = page.next_page_token
+    return data
+
+
+def sections(school):
+    found = {}
+    for part in school.machine.parts:
+        found[part.name] = b"".join(part.freeze())
+        part.thaw()
+    return found
+
+
+def test_every_table_that_knows_the_student_is_in_the_export(school):
+    stored, data = sections(school), export(school)
+    assert stored.keys() == EXPORTED_AS.keys() | ABOUT_NOBODY, "decide what a new section exports"
+    assert not [name for name in ABOUT_NOBODY if STUDENT.encode() in stored[name]]
+    fields = {field for each in EXPORTED_AS.values() for field in each.split()}
+    assert {field.name for field, _ in data.ListFields()} == {"student_id", *fields}
+    assert {field.name for field in StudentData.DESCRIPTOR.fields} == {"student_id", *fields}
+
+
+def test_it_has_all_apps_and_timelines_and_nobody_else(school):
+    data = export(school)
+    assert OTHER.encode() not in data.SerializeToString()
+    assert [(each.classroom_id, each.seat) for each in data.memberships] == [(ROOM, 3)]
+    assert {each.app_name for each in data.usual_rates} == {"math", "reading"}
+    assert {each.aggregate.app_name for each in data.history} == {"math", "reading"}
+    assert sum(each.totals.wrong for each in data.lessons) == 121
+    assert list(data.alerts) == [
+        alert
+        for timeline_id in ("", "replay")
+        for alert in school.alerts(student_id=STUDENT, timeline_id=timeline_id)
+    ]
+    assert [len(each.metrics) for each in data.metrics if each.timeline_id] == [5]
+    assert export(school, "nobody") == StudentData(student_id="nobody")
+
+
+def test_small_pages_lose_and_repeat_nothing(school, monkeypatch):
+    def flat(data):
+        metrics = [metric for each in data.metrics for metric in each.metrics]
+        data.ClearField("metrics")
+        return data, metrics
+
+    whole = flat(export(school))
+    monkeypatch.setattr(student_export, "PAGE", 1)
+    monkeypatch.setattr(student_export, "PAGE_METRICS", 3)
+    assert flat(export(school)) == whole
