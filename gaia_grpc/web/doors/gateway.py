@@ -53,8 +53,8 @@ from gaia_grpc.web.doors.refusals import (
 
 PREFIX: Final = "/api"
 PACKAGES: Final = (
-    "access", "alert", "batch", "classroom", "cluster", "lock", "metrics", "school", "session",
-    "task",
+    "access", "alert", "batch", "classroom", "cluster", "lesson", "lock", "metrics", "school",
+    "session", "task",
 )  # fmt: skip
 LEFT_OUT: Final = {
     "/gaia.access.v1.AccessService/JoinPeer": "it is for machines that join, over gRPC",
