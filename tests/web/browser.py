@@ -72,8 +72,6 @@ class Visitor:
         self.loads += 1
 
     def _note(self, message: ConsoleMessage) -> None:
-        if message.location["url"].endswith("/signin/offered"):
-            return  # a server without sign-in need not answer it
         # A browser also calls a connection to a killed server an error.
         if message.type in {"error", "warning"} and "WebSocket connection to" not in message.text:
             self.errors.append(message.text)

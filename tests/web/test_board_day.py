@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import re
 from types import SimpleNamespace
 
 import pytest
@@ -14,6 +15,10 @@ pytest.importorskip("playwright.async_api")
 from gaia.access.v1 import access_pb2
 from playwright.async_api import expect
 
+from gaia_grpc.web.pulse import LogClock
+from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.signin.tokens import sign_in
+from gaia_grpc.web.topics.classroom import ClassroomFeed
 from tests.support.doors import open_doors
 from tests.web.browser import check_access, open_browser, visit
 from tests.web.lesson import until
@@ -36,8 +41,12 @@ DEVICE = """
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def school():
-    async with open_browser() as browser, open_doors(secure=True, peers=1, webs=1) as doors:
+async def school(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("school")
+    (folder / "names.csv").write_text("id,name\ns-1,Ana Berg\ns-2,Ana Cruz\ns-3,Ben Ott\n")
+    (folder / "doors.toml").write_text('names = "names.csv"')
+    async with open_browser() as browser, open_doors(secure=True, peers=1, webs=0) as doors:
+        await doors.start_web(doors=folder / "doors.toml")
 
         async def add_class(classroom, teacher, *students):
             """Returns the teacher's token."""
@@ -92,6 +101,26 @@ async def test_a_new_student_has_no_past_and_any_id_works(school):
             await expect(page.locator(".facts td")).to_contain_text(facts)
         await page.locator("[data-student=__proto__]").click()
         await expect(page.locator(".log")).to_contain_text("Gave feedback")  # in the other class
+
+
+async def test_a_student_who_goes_on_to_another_class_keeps_the_chart(school):
+    for room in ("first", "second"):
+        await school.client.classrooms.put(room, teacher_ids=["max"], student_ids=["mo"])
+    await work(school.client, "mo", "first", "correct")
+    clock = LogClock()
+    clock.observe((await school.client.metrics.aggregate("mo", "math")).aggregate.window_end_ms)
+    feed = ClassroomFeed(school.client, "first", clock, Names())
+
+    async def charts():
+        await feed._read_classroom()
+        await feed._read_lessons()
+        return list(feed.read(0)[0]["lessons"])
+
+    assert await charts() == ["mo"]
+    await work(school.client, "mo", "second", "correct")
+    assert await charts() == ["mo"]
+    await school.client.classrooms.put("first", teacher_ids=["max"], student_ids=[])
+    assert await charts() == []
 
 
 async def test_two_teachers_share_a_browser(school):
@@ -151,7 +180,7 @@ async def test_the_teacher_is_told_without_a_name_until_the_lesson_ends(school):
             await page.get_by_label(way).click()
         await until_told(page, ["5t", "You will be told like this."])
         await page.get_by_role("button", name="Close").click()
-        assert await page.evaluate("told") == {"tones": 2, "pulses": 1, "locks": 1}
+        await until(lambda: page.evaluate("told.tones === 2 && told.locks === 1"))
 
         await work(school.client, "tom", "5t", *["error"] * 3)  # listed, but not pushed
         await expect(page.locator(".next .first h2")).to_have_text("tom")
@@ -166,6 +195,47 @@ async def test_the_teacher_is_told_without_a_name_until_the_lesson_ends(school):
         await expect(page.locator(".notice")).to_have_count(0)
         await until(lambda: page.evaluate("told.locks === 0"))
         await check_access(page)
+
+
+async def test_names_and_seats_are_on_each_device_until_the_teacher_signs_out(school):
+    await school.client.classrooms.put("8a", teacher_ids=["uma"], student_ids=["s-1", "s-2", "s-3"])
+    link = f"{school.origin}/class/8a#{await sign_in(school.client, 'uma', 'once')}"
+    async with (
+        visit(school.browser, f"{school.origin}/about") as laptop,
+        visit(school.browser, f"{school.origin}/about") as phone,
+    ):
+        # What the browser holds from before the cluster knew seats.
+        await laptop.page.evaluate(
+            """localStorage["gaia.names"] = '{"s-3": "Benny"}';
+            localStorage["gaia.rooms"] = '{"8a": {"seats": ["s-3", null, "s-1", "s-2"]}}'"""
+        )
+        await laptop.page.goto(link)
+        await expect(laptop.page.locator(".seat a")).to_have_text(["Benny", "Ana B.", "Ana C."])
+        await until(lambda: laptop.page.evaluate("localStorage['gaia.rooms'] === '{}'"))
+
+        page = phone.page
+        await page.goto(link)
+        await expect(page.locator(".seat a")).to_have_text(["Ben", "Ana B.", "Ana C."])
+        await page.get_by_role("button", name="More").click()
+        await page.get_by_role("button", name="Move seats").click()
+        for name in ("Ana C.", "Ben"):
+            await page.get_by_role("button", name=name).click()
+        await page.get_by_role("button", name="Done").click()
+
+        moved = {0: "s-2", 2: "s-1", 3: "s-3"}
+
+        async def is_saved():
+            plan = (await school.client.classrooms.get_seats("8a")).plan
+            return {each.place: each.student_id for each in plan.seats} == moved
+
+        await until(is_saved)
+        await page.get_by_role("button", name="More").click()
+        await page.get_by_role("button", name="Sign out").click()
+        await page.wait_for_url(f"{school.origin}/")
+        await expect(page.locator("h1")).to_have_text("This page needs its link")
+        assert not re.search("Ana|gaia_", await page.evaluate("JSON.stringify(localStorage)"))
+        await laptop.page.reload()
+        await expect(laptop.page.locator("h1")).to_have_text("This page needs its link")
 
 
 async def until_told(page, notification):

@@ -10,7 +10,7 @@ import pytest_asyncio
 
 pytest.importorskip("playwright.async_api")
 
-from playwright.async_api import Page
+from playwright.async_api import Page, expect
 
 from gaia_grpc.common.metric_kinds import metric_kind
 from tests.web.browser import open_browser, visit
@@ -259,3 +259,14 @@ async def test_the_browser_chooses_the_language(page, locale, expected):
                 [document.documentElement.lang, board.hints(1), board.hints(12000)])"""
         )
         assert [*found, title] == expected
+
+
+async def test_a_page_that_is_refused_behind_a_proxy_says_so(page):
+    async def refuse(route):
+        await route.close(code=4403)
+
+    async with visit(page.context.browser, page.url) as visitor:
+        await visitor.page.route_web_socket("**/ws", refuse)
+        await visitor.page.goto(page.url.replace("/about", "/#any token/of+a=link"))
+        await expect(visitor.page.locator("h1")).to_have_text("GAIA refused this page")
+        assert "#" not in visitor.page.url

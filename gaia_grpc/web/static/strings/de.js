@@ -3,7 +3,7 @@ import { formats } from "./formats.js";
 
 const { and, clipped, duration, minutes, number, pick, plural, short, size, span } = formats("de");
 const list = clipped((names, more) => `${names} und ${more} weitere`);
-const inMinutes = (ms) => plural(minutes(ms), "Minute", "Minuten");
+const inMinutes = (ms) => (ms < 60000 ? "weniger als einer Minute" : plural(minutes(ms), "Minute", "Minuten"));
 const place = (row, ms) => (row ? `Reihe ${row}, seit ${inMinutes(ms)}.` : `Seit ${inMinutes(ms)}.`);
 
 export const common = {

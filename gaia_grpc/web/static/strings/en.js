@@ -4,7 +4,7 @@ import { formats } from "./formats.js";
 
 const { and, clipped, duration, minutes, number, pick, plural, short, size, span } = formats("en");
 const list = clipped((names, more) => `${names} and ${more} more`);
-const inMinutes = (ms) => plural(minutes(ms), "minute", "minutes");
+const inMinutes = (ms) => (ms < 60000 ? "under a minute" : plural(minutes(ms), "minute", "minutes"));
 const place = (row, ms) => (row ? `Row ${row}, for ${inMinutes(ms)}.` : `For ${inMinutes(ms)}.`);
 
 export const common = {

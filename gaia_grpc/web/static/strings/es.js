@@ -3,7 +3,7 @@ import { formats } from "./formats.js";
 
 const { and, clipped, duration, minutes, number, pick, plural, short, size, span } = formats("es");
 const list = clipped((names, more) => `${names} y ${more} más`);
-const inMinutes = (ms) => plural(minutes(ms), "minuto", "minutos");
+const inMinutes = (ms) => (ms < 60000 ? "menos de un minuto" : plural(minutes(ms), "minuto", "minutos"));
 const place = (row, ms) => (row ? `Fila ${row}, desde hace ${inMinutes(ms)}.` : `Desde hace ${inMinutes(ms)}.`);
 const the = (time) => `${/^0?1:/.test(time) ? "la" : "las"} ${time}`; // la 1:30, las 2:30
 
