@@ -105,8 +105,9 @@ class LtiDoor:
             and fields.get("client_id") in (None, each.client_id)
         ]
         if len(fitting) != 1:
-            named = f"{fields.get('iss', '')[:200]!r} and {fields.get('client_id', '')[:100]!r}"
-            raise RefusalError("setup", f"no single LMS has the issuer and client_id {named}")
+            sent = [name for name in ("iss", "client_id") if name in fields]
+            named = " and ".join(f"{name} {fields[name][:200]!r}" for name in sent) or "no iss"
+            raise RefusalError("setup", f"no single [lti] table fits a login with {named}")
         [platform] = fitting
         nonce, proof = secrets.token_hex(24), secrets.token_hex(24)
         hints = {name: fields[name] for name in HINTS if name in fields}
@@ -152,7 +153,7 @@ class LtiDoor:
         if exchange.header("sec-fetch-dest") == "document" and not trouble:
             await page.send_to(board, used)
             return
-        # No page with a teacher's token can be framed.
+        # The board lets no site frame it.
         html = f"<p>{page.words('board_help')}</p>"
         html += page.link(board, "open_board", 'target="_blank" rel="noopener"')
         if trouble:

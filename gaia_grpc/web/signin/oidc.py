@@ -31,6 +31,8 @@ from gaia_grpc.web.signin.provider import Issuer, Json, Remote, text_in
 from gaia_grpc.web.signin.tokens import sign_in
 
 DISCOVERY_LIFETIME_S: Final = 3_600
+GOOGLE: Final = "https://accounts.google.com"
+"""It documents no `prompt=login`."""
 ADDRESS_CLAIMS: Final = ("email", "preferred_username", "upn")
 """Claims whose case means nothing."""
 _ENDPOINTS: Final = ("authorization_endpoint", "token_endpoint", "jwks_uri")
@@ -59,8 +61,9 @@ class SignInDoor:
         elif flow is None:
             await page.show(page.words("refused"), f"<p>{page.words('not_offered')}</p>", 404)
         elif path in ("/signin/start", "/signin/done"):
-            step = flow.start if path == "/signin/start" else partial(flow.finish, exchange)
-            await page.explaining(partial(step, page), "refused", page.link("/signin", "again"))
+            step = flow.start if path == "/signin/start" else flow.finish
+            again = page.link(f"{self._public_url}/signin/start?again=1", "again")
+            await page.explaining(partial(step, exchange, page), "refused", again)
         else:
             await page.send_to(f"{self._public_url}/signin/start")
 
@@ -89,7 +92,7 @@ class _Flow:
         self._discovery: Json = {}
         self._discovered_s = -math.inf
 
-    async def start(self, page: Page) -> None:
+    async def start(self, exchange: Exchange, page: Page) -> None:
         state = {name: secrets.token_hex(24) for name in ("state", "nonce", "verifier")}
         query = {
             "response_type": "code",
@@ -103,6 +106,9 @@ class _Flow:
         }
         if self._provider.domain:
             query["hd"] = self._provider.domain  # Google then offers only these accounts
+        if "again" in await browser.fields_of(exchange):
+            # Else the provider's session would bring the refused account back at once.
+            query["prompt"] = "select_account" if self._provider.issuer == GOOGLE else "login"
         url = browser.with_query((await self._discover())["authorization_endpoint"], query)
         await page.send_to(url, [self._set_cookie(self._states.close(state), browser.LIFETIME_S)])
 

@@ -14,7 +14,7 @@ from gaia_grpc.web.doors.exchange import Exchange
 
 LANGUAGES: Final = ("en", "de", "es")
 WORDS: Final[Mapping[str, tuple[str, str, str]]] = {
-    "refused": ("You are not signed in", "Sie sind nicht angemeldet", "No ha iniciado sesión"),
+    "refused": ("Not signed in", "Nicht angemeldet", "Sesión no iniciada"),
     "not_opened": ("GAIA did not open", "GAIA wurde nicht geöffnet", "GAIA no se ha abierto"),
     "again": ("Try again", "Noch einmal versuchen", "Intentarlo de nuevo"),
     "wait": ("One moment", "Einen Moment", "Un momento"),
@@ -92,9 +92,9 @@ WORDS: Final[Mapping[str, tuple[str, str, str]]] = {
         "Este enlace no lleva a ninguna actividad. Quien imparte el curso puede hacerlo corregir.",
     ),
     "setup": (
-        "GAIA is not set up for this.",
-        "GAIA ist dafür nicht eingerichtet.",
-        "GAIA no está configurado para esto.",
+        "GAIA is not set up for this yet. Your school’s IT can correct that.",
+        "GAIA ist dafür noch nicht eingerichtet. Die IT der Schule kann das ändern.",
+        "GAIA aún no está configurado para esto. El equipo técnico puede corregirlo.",
     ),
     "unreachable": (
         "A server does not answer. Try again in a minute.",

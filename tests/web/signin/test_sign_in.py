@@ -158,20 +158,19 @@ async def test_a_teacher_signs_in_and_sees_only_own_classes_with_names(school):
         assert await socket.closed_with() == 4401
 
 
-@pytest.mark.parametrize(
-    ("email", "sentence"),
-    [
-        ("<i>who</i>@elm.example", "No class has <i>who</i>@elm.example as a teacher."),
-        ("unverified@oak.example", "e-mail address is not verified"),
-    ],
-)
-async def test_others_are_refused_with_a_sentence(school, email, sentence):
+async def test_others_are_refused_with_a_sentence_and_may_try_another_account(school):
     async with new_browser(school, f"{school.web.origin}/signin") as page:
-        await log_in(page, email)
-        await expect(page.get_by_text(sentence)).to_be_visible()
-        if "unverified" in email:
-            await check_access(page)
-    assert email not in school.web.log()
+        for email, sentence in (
+            ("<i>who</i>@elm.example", "No class has <i>who</i>@elm.example as a teacher."),
+            ("ana@oak.example", "No class has ana@oak.example as a teacher."),
+            ("unverified@oak.example", "e-mail address is not verified"),
+        ):
+            if "/signin/done" in page.url:
+                await page.get_by_role("link", name="Try again").click()
+            await log_in(page, email)
+            await expect(page.get_by_text(sentence)).to_be_visible()
+            assert email not in school.web.log()
+        await check_access(page)
 
 
 async def test_a_sign_in_with_another_nonce_or_from_another_browser_is_refused(school):
@@ -344,6 +343,13 @@ async def test_an_xapi_activity_gets_a_pass_for_its_own_metrics_only(school):
     auth = {"Authorization": given["auth"]}
     sent = await fetch(school.web, PUBLISH, batch(), headers=auth)
     assert sent.json["results"][0]["status"] == "BATCH_STATUS_ACCEPTED"
+    statement = {
+        "actor": json.loads(given["actor"]),
+        "verb": {"id": "http://adlnet.gov/expapi/verbs/answered"},
+        "object": {"id": "https://oak.example/quiz/1"},
+        "result": {"success": False},
+    }
+    assert (await fetch(school.web, "/xapi/statements", statement, headers=auth)).status == 200
     other = await fetch(school.web, PUBLISH, batch(2, studentId="s-1"), headers=auth)
     assert other.refusal == (403, "NOT_YOUR_PASS")
     for path in ("/api/gaia.access.v1.AccessService/SignIn", "/passes"):
