@@ -27,7 +27,7 @@ COMMANDS = {
     "schools": ("schools.commands", "Schools and their cells."),
     "access": ("access", "People and programs that may use a secure cluster."),
     "audit": ("audit", "Show the audit log: who read or changed what, oldest first."),
-    "web": ("web", "Serve web pages for teachers and operators until Ctrl-C."),
+    "web": ("web", "Serve the web pages and the HTTP API until Ctrl-C."),
     "backup": ("upkeep.backup", "Write all data of the running cluster to one file."),
     "restore": ("upkeep.backup", "Create a new cluster of one peer with the data of a backup."),
     "doctor": ("upkeep.doctor", "Check a cluster and this machine, and say what to do."),

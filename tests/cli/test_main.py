@@ -33,6 +33,7 @@ NAMES = [
     "access",
     "alerts",
     "audit",
+    "lessons",
     "locks",
     "classrooms",
     "settings",
