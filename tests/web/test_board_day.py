@@ -184,6 +184,8 @@ async def test_the_teacher_is_told_without_a_name_until_the_lesson_ends(school):
 
         await work(school.client, "tom", "5t", *["error"] * 3)  # listed, but not pushed
         await expect(page.locator(".next .first h2")).to_have_text("tom")
+        # Timers fire in order, so a signal for that alert would have come before this one.
+        await page.evaluate("new Promise((resolve) => setTimeout(resolve, 300))")
         await work(school.client, "tia", "5t", "help")
         await until_told(page, ["5t", "A student has asked for help."])
         assert await page.evaluate("told") == {"tones": 4, "pulses": 2, "locks": 1}
