@@ -183,6 +183,8 @@ class BlockingClassrooms(Facade[ClassroomsApi]):
     import_all = blocking(ClassroomsApi.import_all)
     get = blocking(ClassroomsApi.get)
     list = listing(ClassroomsApi.list)
+    get_seats = blocking(ClassroomsApi.get_seats)
+    put_seats = blocking(ClassroomsApi.put_seats)
     export_student_data = blocking(ClassroomsApi.export_student_data)
     delete_student_data = blocking(ClassroomsApi.delete_student_data)
 

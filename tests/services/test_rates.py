@@ -132,7 +132,7 @@ async def test_a_call_that_the_peer_could_not_store_costs_nothing(monkeypatch):
 
     async with serve_school(FakeNode({"access.source_calls": "1"})) as school:
         with monkeypatch.context() as patch:
-            patch.setattr(school.port.services._publisher, "publish", unavailable)
+            patch.setattr("gaia_grpc.services.metrics.publishing.propose", unavailable)
             failed = await failure_of(publish_as(school, "tablets", "s", *range(1, 101)))
         assert failed.code is grpc.StatusCode.UNAVAILABLE
         await publish_as(school, "tablets", "s", *range(1, 101))
