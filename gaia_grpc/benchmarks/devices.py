@@ -20,7 +20,7 @@ WARM_UP_BATCHES = 4
 BATCHES = 10
 """Batches of each device, one a second."""
 FLUSH_SHARE = 0.9
-"""Of the interval: the SDK's timer sends each batch before the next one begins."""
+"""Share of the interval after which the SDK's timer sends a batch: before the next one begins."""
 ALERTS = 200
 CLASS_SIZE = 30
 WAIT_S = 120.0

@@ -1,4 +1,4 @@
-"""What a metric type says about a student, for those who may not import the detector.
+"""The meaning of metric types, for those who may not import the detector.
 
 The types and spellings are those of state/windows/spellings.py and state/detector/channels.py. A
 test keeps them equal.

@@ -7,7 +7,7 @@ from typing import Final
 MAX_TEACHERS: Final = 1_000
 MAX_STUDENTS: Final = 10_000
 MAX_PLACES: Final = 1_000
-"""Of a seating plan."""
+"""Places in a seating plan."""
 
 # An import is applied without a pause.
 MAX_IMPORT_CLASSROOMS: Final = 20_000

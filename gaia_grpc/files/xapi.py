@@ -1,4 +1,4 @@
-"""What one xAPI statement means: its metrics, its student and its time.
+"""Reads one xAPI statement: its metrics, its student and its time.
 
 `gaia replay` and the door `/xapi/` both use this. A statement may be any JSON value; whatever is
 missing or has the wrong type counts as not given. docs/xapi.md has the rules as a table.

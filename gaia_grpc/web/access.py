@@ -36,7 +36,7 @@ ROLES_OF_PAGES = {
     access_pb2.ROLE_OPERATOR: OPERATOR,
     access_pb2.ROLE_READER: OPERATOR,
 }
-"""Who has a page. A reader can't act there."""
+"""The roles that have a page. A reader can't act there."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,7 +32,7 @@ class BoundedHttp(HttpToolsProtocol):
     """See the module."""
 
     _head_bytes = 0
-    """What has arrived of the present request, without its body."""
+    """Bytes of the present request so far, without its body."""
     _overdue: asyncio.TimerHandle | None = None
 
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]

@@ -1,4 +1,4 @@
-"""What all sockets of one web process share: the cells, the tokens and the entrance."""
+"""The parts that all sockets of one web process share: the cells, the tokens and the entrance."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ from gaia_grpc.testing.web_process import SocketAlerts, WebProcess
 
 BROWSERS = 2_000
 CALLS = 20
-"""Of each browser, one a second."""
+"""Calls of each browser, one a second."""
 ALERTS = 200
 CLASS_SIZE = 25
 AT_ONCE = 50
@@ -112,7 +112,7 @@ class Browser(asyncio.Protocol):
 
 @dataclass(slots=True)
 class _Lesson:
-    """What one run has measured. Delays count from the plan, so a slow server can't hide."""
+    """The measurements of one run. Delays count from the plan, so a slow server can't hide."""
 
     calls_s: list[float] = field(default_factory=list)
     alerts_s: list[float] = field(default_factory=list)

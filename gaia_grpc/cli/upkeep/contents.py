@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from gaia_grpc.recovery import Contents, Principal
 
 MAX_NAMES = 50
-"""Of one role. A school may have a principal for each tablet."""
+"""Names shown for one role. A school may have a principal for each tablet."""
 DOUBT = (
     "this backup is empty. If the cluster was in use, it may have lost its data: look for an "
     "earlier backup"

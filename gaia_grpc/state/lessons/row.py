@@ -29,7 +29,7 @@ class RowAlert:
 
 @dataclass(slots=True)
 class Row:
-    """What a student did. Answers and hints are in millionths."""
+    """The figures of one student. Answers and hints are in millionths."""
 
     first_ms: int
     last_ms: int

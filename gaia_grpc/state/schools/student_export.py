@@ -36,7 +36,7 @@ SEPARATOR: Final = "\n"
 """Separates the parts of a page token; no id can hold it."""
 
 Subject: TypeAlias = tuple[str, str, str]
-"""What one list is about: timeline, app and type of metric, as far as its kind has them."""
+"""The subject of one list: timeline, app and type of metric, as far as its kind has them."""
 WHOLE: Final[Subject] = ("", "", "")
 
 
@@ -47,7 +47,7 @@ class Page(NamedTuple):
     student_id: str
     subject: Subject
     place: str
-    """Where it begins; empty at the start of the list."""
+    """Its first position; empty at the start of the list."""
     now_ms: int
 
 

@@ -1,4 +1,4 @@
-"""What all doors share: who calls, and publishing that caller's metrics.
+"""The common part of all doors: finds the caller, and publishes its metrics.
 
 In a secure cluster each call has the caller's own token, so the cluster decides and audits. What is
 remembered here about a token only keeps strangers from having their bodies read. An open cluster
@@ -44,7 +44,7 @@ MAX_PASS_BODY_BYTES: Final = 1 << 20
 MAX_BATCHES: Final = 10_000
 """More than any peer takes in a call. Each costs time here before a peer can refuse it."""
 MAX_SOURCE_CHARACTERS: Final = 100
-"""Of a `source_id` under a pass; the holder takes the rest of the cluster's 128."""
+"""Length of a `source_id` under a pass; the holder takes the rest of the cluster's 128."""
 _OPEN_ROLES: Final = {OPERATOR: access_pb2.ROLE_OPERATOR, APP: access_pb2.ROLE_APP}
 _OUTCOMES: Final = {
     metrics_pb2.BATCH_STATUS_ACCEPTED: COUNTED,

@@ -33,7 +33,7 @@ _DERIVED_IDS: Final = uuid.UUID("0f6b1d52-7c3e-4a89-b1f4-2e9d6a50c7b3")
 
 @dataclass(frozen=True, slots=True)
 class Sender:
-    """What the credential and the address say about all statements of a request."""
+    """The sender of all statements of a request, as its credential and address tell."""
 
     app_name: str
     classroom_id: str = ""

@@ -1,4 +1,4 @@
-"""Who people are, by the school's own systems. The cluster gets ids and never a name.
+"""Identifies people by the school's own systems. The cluster gets ids and never a name.
 
 config.py     the file of `--doors`
 names.py      names from the roster's file and from an LMS; tells equal ones apart

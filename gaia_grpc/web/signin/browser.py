@@ -1,4 +1,4 @@
-"""What a browser sends and keeps during a sign-in. No process stores it, so any may go on."""
+"""The state of a sign-in, which the browser keeps. No process stores it, so any may go on."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from starlette.requests import cookie_parser
 from gaia_grpc.web.doors.exchange import Exchange
 
 LIFETIME_S: Final = 600
-"""Of a sign-in. The cluster knows its nonce for longer, so no replay comes too late to be seen."""
+"""Time for a sign-in. The cluster knows its nonce for longer, so it sees every replay."""
 MAX_FORM_BYTES: Final = 128 << 10
 
 

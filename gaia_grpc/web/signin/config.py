@@ -30,7 +30,7 @@ class Provider:
     claim: str = "email"
     """The claim that has a teacher's id."""
     domain: str = ""
-    """What Google's claim `hd` must be."""
+    """The required value of Google's claim `hd`."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -43,7 +43,7 @@ MEMBERS_CLAIM: Final = "https://purl.imsglobal.org/spec/lti-nrps/claim/namesrole
 PASS_LIFETIME_S: Final = 4 * 3_600
 MEMBERS_TIMEOUT_S: Final = 30.0
 HINTS: Final[tuple[str, ...]] = ("login_hint", "lti_message_hint")
-"""What the LMS wants back as it sent it."""
+"""Parameters that the LMS wants back as it sent them."""
 SCRIPT: Final = '<script type="module" src="/lti/launch.js"></script>'
 
 log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")

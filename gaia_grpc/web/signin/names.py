@@ -93,7 +93,7 @@ def _shared_letters(first: str, second: str) -> int:
 
 @dataclass(slots=True)
 class People:
-    """What a file says. Students and teachers with files of their own may share an id."""
+    """The people of a file. Students and teachers with files of their own may share an id."""
 
     students: dict[str, Name] = field(default_factory=dict)
     teachers: dict[str, Name] = field(default_factory=dict)

@@ -34,7 +34,7 @@ Json = dict[str, Any]
 class Answer(NamedTuple):
     json: Json
     next_url: str
-    """Of the next page, by the header Link."""
+    """Address of the next page, by the header Link."""
 
 
 class Remote:

@@ -1,4 +1,4 @@
-"""What arrived at the doors of this web process, by app, and why not."""
+"""Counts by app of what arrived at the doors of this web process, and why not."""
 
 from __future__ import annotations
 

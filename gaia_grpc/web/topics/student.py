@@ -1,4 +1,4 @@
-"""What teachers did for one student, in any class that the visitor may see."""
+"""The interventions for one student, in any class that the visitor may see."""
 
 from __future__ import annotations
 
