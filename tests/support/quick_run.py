@@ -11,7 +11,7 @@ SLOW_FOLDERS = frozenset(
     TESTS / name
     for name in (
         "benchmarks", "chaos", "classroom", "cli", "compat", "e2e", "evaluation", "mutants",
-        "node/stream", "report", "server", "sim", "testing", "web", "year",
+        "node/stream", "report", "rosters", "server", "sim", "testing", "web", "year",
     )
 )  # fmt: skip
 """All tests in these are slow, without a marker of their own."""

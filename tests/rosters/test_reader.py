@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from gaia_grpc.classroom.rosters.dates import Stage
-from gaia_grpc.classroom.rosters.reader import Roster, read_export
 from gaia_grpc.errors import InvalidArgumentError
+from gaia_grpc.rosters.dates import Stage
+from gaia_grpc.rosters.reader import Roster, read_export
 from tests.support.saved_files import saved_forms, to_zip
 
 TODAY_MS = round(datetime(2026, 3, 2, 9, 30, tzinfo=UTC).timestamp() * 1_000)

@@ -8,12 +8,12 @@ from tempfile import mkdtemp
 
 import pytest
 
-from gaia_grpc.classroom.rosters import plan as planning
-from gaia_grpc.classroom.rosters.plan import Policy
-from gaia_grpc.classroom.rosters.reader import read_export
-from gaia_grpc.classroom.rosters.writer import IMPORT_LEVEL, preview, run_import
 from gaia_grpc.client import Client
 from gaia_grpc.errors import FailedPreconditionError, UnavailableError
+from gaia_grpc.rosters import plan as planning
+from gaia_grpc.rosters.plan import Policy
+from gaia_grpc.rosters.reader import read_export
+from gaia_grpc.rosters.writer import IMPORT_LEVEL, preview, run_import
 from gaia_grpc.state.base.commands import ROSTERS_LEVEL
 from tests.support import fake_node
 from tests.support.served_peer import serve_peer
