@@ -1,4 +1,4 @@
-# Generates clients in other languages, with the names that are usual there: docs/other-languages.md.
+# Generates clients in other languages, with the names that are usual there: docs/apps/other-languages.md.
 # Run it in the folder of buf.yaml. Every generator that is named here must be installed.
 version: v2
 inputs:

@@ -29,7 +29,7 @@ spec:
   replicas: 3
   # A new cluster needs all of its peers at once.
   podManagementPolicy: Parallel
-  # A changed pod starts only when you delete the old one; docs/containers.md has the loop. With
+  # A changed pod starts only when you delete the old one; docs/operators/containers.md has the loop. With
   # `Parallel`, a rolling update would stop a second peer while one is down.
   updateStrategy:
     type: OnDelete

@@ -11,7 +11,7 @@ In the output `...` stands for any text, also for several lines. Times, terms, p
 hashes and the choice of the leader may differ from run to run. Pages write the addresses of a
 cluster of `gaia up`: 127.0.0.1:50051 to 50053 for clients, 50151 to 50153 between peers.
 
-The examples of docs/security.md run on a secure cluster, as its operator.
+The examples of docs/operators/security.md run on a secure cluster, as its operator.
 
 Blocks in other languages are not run. Use `sh` for commands that need a cluster of their own.
 """
@@ -37,7 +37,7 @@ pytestmark = pytest.mark.e2e
 
 PAGES = {name_of(page): page for page in pages() if examples(page.read_text(encoding="utf-8"))}
 
-SECURE = ("docs/security.md",)
+SECURE = ("docs/operators/security.md",)
 VARYING = (
     (r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?", "TIME"),
     (r"\b[0-9a-f]{16,64}\b", "HASH"),

@@ -1,4 +1,4 @@
-"""Docker Compose and Kubernetes read their files as docs/containers.md says. No container runs.
+"""Compose and Kubernetes read their files as docs/operators/containers.md says. No container runs.
 
 The tests with their programs need `GAIA_LONG=1`.
 """

@@ -181,7 +181,7 @@ def test_buf_curl_calls_a_method_through_reflection(cluster3: Cluster) -> None:
     assert health["status"] == "SERVING"
 
 
-# --- the examples of docs/other-languages.md and docs/security.md ---------------------------------
+# --- the examples of docs/apps/other-languages.md and docs/operators/security.md ------------------
 
 JAVA_LIBRARIES = "/usr/share/java"
 GO_LIBRARIES = "/usr/share/gocode"
@@ -269,7 +269,7 @@ def example(name: str, language: str) -> tuple[str, str]:
 def test_examples_in_other_languages(
     cluster3: Cluster, language: str, tmp_path: Path, request: pytest.FixtureRequest
 ) -> None:
-    page, code = example("other-languages.md", language)
+    page, code = example("apps/other-languages.md", language)
     shown = page.partition(code)[2].partition("```text\n")[2].partition("```")[0]
     code = code.replace("127.0.0.1:50051", cluster3.addresses[0])
     match language:
@@ -292,8 +292,8 @@ def credentials() -> Iterator[str]:
 def test_a_node_client_uses_a_secure_cluster(
     credentials: str, tmp_path: Path, node_modules: Path
 ) -> None:
-    _, code = example("other-languages.md", "javascript")
-    _, secure = example("security.md", "javascript")
+    _, code = example("apps/other-languages.md", "javascript")
+    _, secure = example("operators/security.md", "javascript")
     lines = [secure if "createInsecure" in line else line for line in code.splitlines()]
     assert secure in lines
     printed = run_node("\n".join(lines), tmp_path, node_modules, GAIA_CREDENTIALS=credentials)

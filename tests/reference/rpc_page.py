@@ -12,11 +12,11 @@ HEAD = """\
 <!-- `make reference` writes this page from protos/ and the declarations of the RPCs. -->
 
 This page has every public RPC. `gaia call TaskService/FailTask --help` shows the same for one
-method. [Other languages](../other-languages.md) says how to get a client, and has the rules for
-addresses, deadlines and lists.
+method. [Other languages](../apps/other-languages.md) says how to get a client, and has the rules
+for addresses, deadlines and lists.
 
-- **Roles** and **Audited** apply to a [secure cluster](../security.md). An open cluster serves
-  everybody and has no audit log. A caller with the role teacher may leave out a required
+- **Roles** and **Audited** apply to a [secure cluster](../operators/security.md). An open cluster
+  serves everybody and has no audit log. A caller with the role teacher may leave out a required
   `teacher_id`.
 - **Retry** says how to repeat a call that got no answer. The client chooses the `request_id`, a new
   one for each change. The cluster remembers it for 15 minutes (the setting `request.retention`).

@@ -29,9 +29,9 @@ HEAD = """\
 <!-- `make reference` writes this page from the docstrings. -->
 <!-- fmt:off -->
 
-This page has the public names of the SDK. [Python SDK](../python-sdk.md) and
-[Test your app](../test-your-app.md) show how to use them. Types such as `task_pb2.Task` are the
-messages of the [gRPC API](rpc.md#messages-and-enums). A class such as `BlockingTasks` has the
+This page has the public names of the SDK. [Python SDK](../workers/python-sdk.md) and
+[Test your app](../apps/test-your-app.md) show how to use them. Types such as `task_pb2.Task` are
+the messages of the [gRPC API](rpc.md#messages-and-enums). A class such as `BlockingTasks` has the
 methods of `TasksApi`, without `await`.
 """
 

@@ -1,4 +1,4 @@
-"""Reads the pages of the manual: README.md, TESTING.md and docs/."""
+"""Reads the pages of the manual: docs/ and the few pages outside it."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+OUTSIDE_DOCS = ("README.md", "CHANGELOG.md", "TESTING.md", "tests/README.md")
 
 FENCED = re.compile(r"^```(\w*)\n(.*?)^```$", re.M | re.S)
 
@@ -23,7 +24,7 @@ class Example:
 
 def pages() -> list[Path]:
     """Every page, also one that was added a minute ago."""
-    found = [ROOT / "README.md", ROOT / "TESTING.md", *sorted((ROOT / "docs").rglob("*.md"))]
+    found = [*(ROOT / name for name in OUTSIDE_DOCS), *sorted((ROOT / "docs").rglob("*.md"))]
     return [page for page in found if page.exists()]
 
 

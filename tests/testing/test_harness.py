@@ -29,7 +29,7 @@ from gaia_grpc.testing import (
 from tests.support.pages import ROOT
 from tests.support.patience import PATIENCE_S
 
-PAGE = ROOT / "docs" / "test-your-app.md"
+PAGE = ROOT / "docs/apps/test-your-app.md"
 
 
 # --- students, sessions and tasks -----------------------------------------------------------------

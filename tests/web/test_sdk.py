@@ -429,7 +429,7 @@ async def test_a_refused_answer_says_why_and_is_not_sent_again(lesson):
 async def test_the_manuals_form_shows_a_mark(lesson):
     client, room = lesson.doors.client, lesson.classroom
     await client.questions.put(room, "float", "Why?", ["Density."], hint="<i>Weigh</i> it.")
-    manual = (ROOT / "docs/browsers.md").read_text(encoding="utf-8")
+    manual = (ROOT / "docs/apps/browsers.md").read_text(encoding="utf-8")
     [code] = [code for _, code in FENCED.findall(manual) if "<form" in code]
     code = code.replace("http://127.0.0.1:8080", lesson.doors.web.origin)
     page = await lesson.visit(lesson.serve(code.replace("PASS", await lesson.get_pass(lesson.ana))))
@@ -490,7 +490,7 @@ async def test_wrong_arguments_are_counted_and_never_throw(lesson):
 
 
 async def test_the_pages_of_the_manual_send_an_answer(lesson):
-    manual = (ROOT / "docs" / "browsers.md").read_text(encoding="utf-8")
+    manual = (ROOT / "docs/apps/browsers.md").read_text(encoding="utf-8")
     examples = [code for kind, code in FENCED.findall(manual) if "<button" in code]
     assert len(examples) == 2  # the script tag and the module
     lesson.files["/my/gaia-pass"] = "text/plain", await lesson.get_pass(lesson.ana)

@@ -168,7 +168,7 @@ def _print(
         through = moment_text(found.dropped_through_ms)
         print_note(f"lessons up to {through} UTC were dropped early: raise lesson.max_records")
     if any(lesson.incomplete for lesson in found.lessons):
-        print_note("some lessons are incomplete: they exceeded a limit (docs/lessons.md)")
+        print_note("some lessons are incomplete: they exceeded a limit (docs/reference/lessons.md)")
 
 
 def print_rows(columns: Sequence[str], rows: Sequence[Cells], empty: str, *, as_csv: bool) -> None:
