@@ -8,7 +8,7 @@ from pathlib import Path
 
 from gaia.common.v1.common_pb2 import ErrorReason
 
-from gaia_grpc.services.port.error_table import ERROR_TABLE
+from tests.support.error_codes import CODES
 
 PACKAGE = Path(__file__).resolve().parents[2] / "gaia_grpc"
 BETWEEN_PEERS = {"ALREADY_FOUNDED", "OTHER_CLUSTER", "PIECES_LOST", "STALE_TERM"}
@@ -35,7 +35,7 @@ def words(folder: str) -> set[str]:
 
 
 def test_every_reason_is_in_the_contracts() -> None:
-    sent = {error.reason for error in ERROR_TABLE}
+    sent = {error.reason for error in CODES}
     for folder in ("node", "services", "state"):
         sent |= words(folder)
     listed = {name.removeprefix("ERROR_REASON_") for name in ErrorReason.DESCRIPTOR.values_by_name}

@@ -20,10 +20,11 @@ from gaia_grpc import errors
 from gaia_grpc.config import ConsensusConfig, LimitsConfig
 from gaia_grpc.services.port.calls import Calls
 from gaia_grpc.services.port.drain import Drain
-from gaia_grpc.services.port.error_table import ERROR_TABLE, find_row, refusal_error
+from gaia_grpc.services.port.error_table import find_row, refusal_error, row_of
 from gaia_grpc.services.port.interceptor import CallInterceptor
 from gaia_grpc.services.port.reading import LARGE_BYTES
 from gaia_grpc.services.port.refusal_log import RefusalLog
+from tests.support.error_codes import CODES
 from tests.support.served_peer import TIMEOUT_S, Failure, eventually, failure_of, read_failure
 
 Message = alert_pb2.SubscribeAlertsResponse
@@ -246,14 +247,14 @@ async def test_a_bug_says_nothing_but_an_error_id_that_is_logged(method: str) ->
         assert line["log_level"] == "error"
 
 
-@pytest.mark.parametrize("kind", list(ERROR_TABLE), ids=lambda kind: kind.__name__)
+@pytest.mark.parametrize("kind", CODES, ids=lambda kind: kind.__name__)
 async def test_every_row_of_the_table_goes_over_the_wire(kind: type[errors.GaiaError]) -> None:
-    row = ERROR_TABLE[kind]
+    row = row_of(kind)
     async with serve() as served:
         served.probe.behave = raising(kind("said"))
         with capture_logs() as logs:
             failure = await failure_of(served.call("UnaryUnary"))
-    assert failure.code is row.code
+    assert failure.code.name == CODES[kind]
     assert (failure.domain, failure.reason, failure.message) == ("gaia", kind.reason, "said")
     needs_retry = row.code in (
         grpc.StatusCode.UNAVAILABLE,
@@ -291,7 +292,9 @@ def test_a_subclass_takes_the_row_of_its_nearest_ancestor() -> None:
     class LocalError(errors.DrainingError):
         pass
 
-    assert find_row(LocalError("x")) is ERROR_TABLE[errors.DrainingError]
+    assert (
+        find_row(LocalError("x")) == row_of(errors.DrainingError) != row_of(errors.UnavailableError)
+    )
     assert find_row(errors.InvariantError("x")) is None
     assert find_row(ValueError("x")) is None
 

@@ -9,5 +9,5 @@ etcd.py         three members of etcd
 jetstream.py    three NATS servers with a replicated stream
 celery.py       Celery with one Redis server, which is not replicated
 celery_app.py   its task
-lines.py        the price of limits and lines, beside the code before them; it runs apply_cost.py
+lines.py        the price of many lines of tasks, beside few
 """

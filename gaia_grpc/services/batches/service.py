@@ -18,7 +18,7 @@ from gaia_grpc.services.methods import Service, rpc
 from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
 from gaia_grpc.services.port.calls import Calls, UnaryCall
 from gaia_grpc.services.port.deadlines import Context
-from gaia_grpc.services.port.error_table import ERROR_TABLE, to_wire
+from gaia_grpc.services.port.error_table import row_of, to_wire
 from gaia_grpc.services.port.validation import NOT_NEGATIVE, Items, Part, optional_id
 from gaia_grpc.state.base.commands import MERGING_LEVEL
 
@@ -37,7 +37,7 @@ def _not_done() -> batch_pb2.BatchedResult:
         "other calls of the batch are done and this one is not: repeat it with the same request_id",
         retry_after_ms=50,
     )
-    return failed(to_wire(error, ERROR_TABLE[OutcomeUnknownError]))
+    return failed(to_wire(error, row_of(OutcomeUnknownError)))
 
 
 NOT_DONE = _not_done()
