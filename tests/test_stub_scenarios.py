@@ -1,4 +1,4 @@
-"""One scenario of each subject, and a whole class, on three real peers through generated stubs.
+"""Coordination, task queue, metrics and a whole class, on three real peers through generated stubs.
 
 No test here uses the SDK, so they show what a client in any language gets. tests/e2e has the
 variants of each scenario.
@@ -14,6 +14,7 @@ from itertools import islice
 import grpc
 import pytest
 from gaia.alert.v1 import alert_pb2, alert_pb2_grpc
+from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
 from gaia.metrics.v1 import metrics_pb2, metrics_pb2_grpc
 from gaia.session.v1 import session_pb2, session_pb2_grpc
 from gaia.task.v1 import task_pb2, task_pb2_grpc
@@ -26,12 +27,14 @@ __all__ = ["_shared_clusters"]
 pytestmark = [pytest.mark.e2e, pytest.mark.uncounted]
 
 APPS = ("math", "reading", "typing")
+START_MS = 1_790_000_000_000
 
 
 class Stubs:
     """The stubs of one peer."""
 
     def __init__(self, channel):
+        self.cluster = cluster_pb2_grpc.ClusterServiceStub(channel)
         self.sessions = session_pb2_grpc.SessionServiceStub(channel)
         self.tasks = task_pb2_grpc.TaskServiceStub(channel)
         self.metrics = metrics_pb2_grpc.MetricsServiceStub(channel)
@@ -59,9 +62,25 @@ def call(method, request):
     return method(request, timeout=PATIENCE_S)
 
 
-def register(peer, name, tier=session_pb2.TIER_WORKER, provider=""):
+@contextmanager
+def settings(peer, changed):
+    """Shortens timers for one scenario. tests/services/test_true_times.py checks the real times."""
+
+    def update(values):
+        changes = [{"name": name, "value": value} for name, value in values.items()]
+        call(peer.cluster.UpdateSettings, cluster_pb2.UpdateSettingsRequest(changes=changes))
+
+    before = call(peer.cluster.GetSettings, cluster_pb2.GetSettingsRequest()).settings.settings
+    update(changed)
+    try:
+        yield
+    finally:
+        update({each.name: each.value for each in before if each.name in changed})
+
+
+def register(peer, name, tier=session_pb2.TIER_WORKER, **more):
     request = session_pb2.RegisterSessionRequest(
-        name=name, tier=tier, provider=provider, max_concurrent_tasks=1, request_id=name
+        name=name, tier=tier, max_concurrent_tasks=1, **{"request_id": name} | more
     )
     return call(peer.sessions.RegisterSession, request).session
 
@@ -73,13 +92,14 @@ def enqueue(peer, task_type, number):
     return call(peer.tasks.EnqueueTask, request)
 
 
-def claim(peer, session, task_type, number):
+def claim(peer, session, task_type, number, **more):
     """Returns a list with the next task, or an empty one."""
     request = task_pb2.ClaimTasksRequest(
         session_id=session.session_id,
         max_tasks=1,
         task_types=[task_type],
         request_id=f"{session.name}-{number}",
+        **more,
     )
     return call(peer.tasks.ClaimTasks, request).tasks
 
@@ -109,9 +129,8 @@ def check_results(peer, task_ids):
         assert (task.state, task.result) == (task_pb2.TASK_STATE_COMPLETED, b"graded %d" % number)
 
 
-def publish(peer, classroom, student, app, metric_type, values, sequence=1):
-    """Returns the status of the batch."""
-    batch = metrics_pb2.MetricBatch(
+def batch(classroom, student, app, metric_type, values, sequence=1):
+    return metrics_pb2.MetricBatch(
         source_id=f"{student}-{app}",
         source_epoch=1,
         sequence=sequence,
@@ -120,7 +139,11 @@ def publish(peer, classroom, student, app, metric_type, values, sequence=1):
         app_name=app,
         metrics=[metrics_pb2.Metric(metric_type=metric_type, value=value) for value in values],
     )
-    request = metrics_pb2.PublishMetricsRequest(batches=[batch])
+
+
+def publish(peer, *described):
+    """Returns the status of the batch."""
+    request = metrics_pb2.PublishMetricsRequest(batches=[batch(*described)])
     return call(peer.metrics.PublishMetrics, request).results[0].status
 
 
@@ -153,7 +176,7 @@ def test_stubs_sessions_outlive_a_killed_leader(cluster3, peers):
     term = cluster3.status(leader).term
     tiers = [session_pb2.TIER_MANAGER] * 2 + [session_pb2.TIER_WORKER] * 3
     sessions = [
-        register(peers[leader], f"session-{number}", tier, "coordination")
+        register(peers[leader], f"session-{number}", tier, provider="coordination")
         for number, tier in enumerate(tiers)
     ]
 
@@ -178,12 +201,45 @@ def test_stubs_sessions_outlive_a_killed_leader(cluster3, peers):
     cluster3.assert_equal_logs_and_hashes(PATIENCE_S)
 
 
+@pytest.mark.coordination
+def test_stubs_a_silent_session_degrades_and_then_fails(peers):
+    first, second, _ = peers.values()
+    session = register(first, "silent", provider="health")
+    request = session_pb2.WatchSessionsRequest(provider="health")
+    stream = second.sessions.WatchSessions(request, timeout=PATIENCE_S)
+    told = (one.health for each in stream for one in (each.session, *each.sessions) if one.name)
+    try:
+        assert next(told) == session_pb2.HEALTH_HEALTHY
+        with settings(first, {"session.degraded_after": "100ms"}):
+            assert next(told) == session_pb2.HEALTH_DEGRADED
+            with settings(first, {"session.failed_after": "200ms"}):
+                assert next(told) == session_pb2.HEALTH_FAILED
+    finally:
+        stream.cancel()
+    again = register(first, "silent", provider="health", request_id="again")
+    assert (again.session_id, again.incarnation) == (session.session_id, session.incarnation + 1)
+
+
+@pytest.mark.coordination
+def test_stubs_affinity_is_one_for_the_specialty_a_half_for_general_and_else_zero(peers):
+    first, second, _ = peers.values()
+    names = ("math", "reading", "general")
+    for name in names:
+        register(first, name, specialty=name)
+
+    def scores(affinity):
+        request = session_pb2.ScoreSessionsRequest(affinity=affinity)
+        found = call(second.sessions.ScoreSessions, request).scores
+        by_name = {each.session.name: each.affinity_score for each in found}
+        return [by_name[name] for name in names]
+
+    assert [scores(name) for name in names] == [[1, 0, 0.5], [0, 1, 0.5], [0.5, 0.5, 1]]
+
+
 @pytest.mark.task_queue
 def test_stubs_ten_workers_complete_each_of_fifty_tasks_once(peers):
     stubs = list(peers.values())
     ids = [enqueue(stubs[0], "quiz", number).task.task_id for number in range(50)]
-    again = enqueue(stubs[1], "quiz", 0)
-    assert (again.existing, again.task.task_id) == (True, ids[0])
     workers = [register(stubs[0], f"quiz-{number}") for number in range(10)]
 
     with ThreadPoolExecutor(10) as pool:
@@ -193,15 +249,84 @@ def test_stubs_ten_workers_complete_each_of_fifty_tasks_once(peers):
     check_results(stubs[2], ids)
 
 
+@pytest.mark.task_queue
+def test_stubs_an_idempotency_key_makes_one_task_on_any_peer(peers):
+    answers = [enqueue(peer, "job", 123) for peer in peers.values()]
+
+    assert [each.existing for each in answers] == [False, True, True]
+    for peer in peers.values():
+        [task] = call(peer.tasks.ListTasks, task_pb2.ListTasksRequest(task_type="job")).tasks
+        assert {each.task.task_id for each in answers} == {task.task_id}
+
+
+@pytest.mark.task_queue
+def test_stubs_three_retries_wait_twice_as_long_each_and_the_fourth_failure_is_final(peers):
+    peer = next(iter(peers.values()))
+    session, failed = register(peer, "failing"), []
+    with settings(peer, {"task.retry_base": "100ms"}):
+        enqueue(peer, "flaky", 0)
+        for attempt in range(4):
+            [task] = claim(peer, session, "flaky", attempt, wait={"seconds": 20})
+            due_ms = failed[-1].available_time.ToMilliseconds() if failed else 0
+            assert task.update_time.ToMilliseconds() >= due_ms
+            request = task_pb2.FailTaskRequest(
+                task_id=task.task_id,
+                claim_token=task.claim_token,
+                session_id=session.session_id,
+                error="the model is busy",
+            )
+            failed.append(call(peer.tasks.FailTask, request).task)
+
+    *retried, last = failed
+    waits_ms = [t.available_time.ToMilliseconds() - t.update_time.ToMilliseconds() for t in retried]
+    assert waits_ms == [100, 200, 400]
+    assert (last.state, last.last_error) == (task_pb2.TASK_STATE_FAILED, "the model is busy")
+
+
+@pytest.mark.metrics
+def test_stubs_a_stream_takes_a_full_buffer_and_then_its_rest(peers):
+    first, second, _ = peers.values()
+    requests = [
+        metrics_pb2.StreamMetricsRequest(batch=batch("buffer", "eve", "typing", "keystroke", *each))
+        for each in (([1] * 100, 1), ([1] * 50, 2))
+    ]
+
+    answers = first.metrics.StreamMetrics(iter(requests), timeout=PATIENCE_S)
+
+    assert sorted((a.result.sequence, a.result.accepted_count) for a in answers) == [
+        (1, 100),
+        (2, 50),
+    ]
+    assert windows(second, "buffer") == {("eve", "typing", "keystroke"): (150, 150)}
+
+
+@pytest.mark.metrics
+def test_stubs_ten_minutes_of_metrics_fall_into_two_windows_without_overlap(peers):
+    """A batch with a timeline brings its own clock, so the ten minutes take no time."""
+    first, second, _ = peers.values()
+    who = {"student_id": "fay", "app_name": "math", "timeline_id": "recorded"}
+    counted = []
+    for minute in range(1, 11):
+        one = batch("windows", "fay", "math", "response_time", [minute], minute)
+        one.timeline_id = "recorded"
+        one.sent_at_ms = one.metrics[0].event_time_ms = START_MS + minute * 60_000
+        call(first.metrics.PublishMetrics, metrics_pb2.PublishMetricsRequest(batches=[one]))
+        if minute % 5 == 0:
+            window = call(second.metrics.GetAggregate, metrics_pb2.GetAggregateRequest(**who))
+            counted += [(each.count, each.min, each.max) for each in window.aggregate.metrics]
+
+    assert counted == [(5, 1, 5), (5, 6, 10)]
+
+
 @pytest.mark.metrics
 def test_stubs_metrics_count_once_for_their_student_and_app_on_every_peer(peers):
     stubs = list(peers.values())
     expected = {}
     for number, (student, app) in enumerate((s, a) for s in ("ada", "bob") for a in APPS):
         values = [100 * number + each for each in range(1, 21)]
-        batch = ("metrics", student, app, "response_time", values)
-        assert publish(stubs[number % 3], *batch) == metrics_pb2.BATCH_STATUS_ACCEPTED
-        assert publish(stubs[(number + 1) % 3], *batch) == metrics_pb2.BATCH_STATUS_DUPLICATE
+        sent = ("metrics", student, app, "response_time", values)
+        assert publish(stubs[number % 3], *sent) == metrics_pb2.BATCH_STATUS_ACCEPTED
+        assert publish(stubs[(number + 1) % 3], *sent) == metrics_pb2.BATCH_STATUS_DUPLICATE
         expected[student, app, "response_time"] = (20, sum(values))
 
     for peer in stubs:
@@ -209,6 +334,7 @@ def test_stubs_metrics_count_once_for_their_student_and_app_on_every_peer(peers)
 
 
 @pytest.mark.alerts
+@pytest.mark.full_system
 def test_stubs_a_teacher_gets_each_alert_once_also_after_being_away(peers):
     first, second, third = peers.values()
     with opened_alerts(first, "alerts") as events:
