@@ -72,6 +72,7 @@ def test_the_length_counts_in_the_one_form() -> None:
     assert normalize_school_id(unicodedata.normalize("NFD", longest)) == longest
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @given(st.text(max_size=20))
 def test_a_normal_id_stays_the_same(text: str) -> None:

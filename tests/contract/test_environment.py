@@ -15,7 +15,14 @@ ROOT = Path(__file__).resolve().parents[2]
 PROJECT = """
 [project]
 dependencies = ["{needed}"]
-optional-dependencies = {{dev = [], anthropic = [], nats = [], openai = [], traces = [], web = []}}
+[project.optional-dependencies]
+test = []
+dev = []
+anthropic = []
+nats = []
+openai = []
+traces = []
+web = []
 [tool.pytest.ini_options]
 addopts = ["--import-mode=importlib"]
 markers = ["slow", "alerts"]
@@ -53,7 +60,7 @@ def make_clone(folder, needed, setup, venv_python=""):
     shutil.copy(ROOT / "conftest.py", folder)
     files = {
         "pyproject.toml": PROJECT.format(needed=needed),
-        "Makefile": f"setup:\n\t@echo run >> setups; {setup}\n",
+        "Makefile": f"setup setup-quick:\n\t@echo $@ >> setups; {setup}\n",
         ".venv/bin/python": f"#!/bin/sh\n{venv_python}\n",
         "tests/test_some.py": TESTS,
     }
@@ -87,7 +94,28 @@ def test_a_set_up_that_does_not_help_is_tried_once(tmp_path, setup, cause):
     done = run_pytest(tmp_path)
     assert done.returncode == pytest.ExitCode.USAGE_ERROR
     assert cause in done.stderr.strip().splitlines()[-1]
-    assert (tmp_path / "setups").read_text() == "run\n"
+    assert (tmp_path / "setups").read_text() == "setup-quick\n"
+
+
+@pytest.mark.parametrize(
+    ("folder", "arguments", "needs_tools"),
+    [
+        ("", "", False),
+        ("", "-q -x --maxfail 2", False),
+        ("", "--all", True),
+        ("", "-malerts", True),
+        ("", "tests/test_some.py", True),
+        ("tests", "", True),
+    ],
+)
+def test_only_a_run_that_may_have_slow_tests_installs_all_tools(
+    tmp_path, folder, arguments, needs_tools
+):
+    make_clone(tmp_path, "pytest", "true", "exit 7")
+    project = tmp_path / "pyproject.toml"
+    project.write_text(project.read_text().replace("dev = []", 'dev = ["absent"]'))
+    assert run_pytest(tmp_path / folder, *arguments.split()).returncode == (7 if needs_tools else 0)
+    assert not needs_tools or (tmp_path / "setups").read_text() == "setup\n"
 
 
 def test_without_make_pytest_says_so(tmp_path):
@@ -121,7 +149,6 @@ def suite(tmp_path):
     return tmp_path
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("folder", "arguments", "expected"),
     [
@@ -139,10 +166,38 @@ def suite(tmp_path):
 def test_slow_tests_run_if_they_are_named(suite, folder, arguments, expected):
     lines = run_pytest(suite / folder, "-rp", *arguments).stdout.splitlines()
     assert {line.partition("::test_")[2] for line in lines if "PASSED" in line} == expected
-    assert ("pytest --all" in lines[-1]) == (expected == {"quick"})
+    assert any("pytest --all" in line for line in lines) == (expected == {"quick"})
 
 
-@pytest.mark.slow
+SCENARIOS = """
+import pytest
+@pytest.fixture
+def breaks_at_the_end():
+    yield
+    raise OSError
+@pytest.mark.coordination
+@pytest.mark.parametrize("number", [1, 2])
+def test_a(number): pass
+@pytest.mark.task_queue
+@pytest.mark.parametrize("number", [1, 2])
+def test_b(number): assert number == 1
+@pytest.mark.metrics
+def test_c(breaks_at_the_end): pass
+"""
+
+
+@pytest.mark.parametrize("arguments", ["", "-p xdist.plugin"])
+def test_the_quick_run_ends_with_a_line_for_each_category(suite, arguments):
+    write(suite, {"tests/test_stub_scenarios.py": SCENARIOS})
+    lines = run_pytest(suite, *arguments.split()).stdout.splitlines()
+    assert [" ".join(line.split()) for line in lines[-4:]] == [
+        "coordination ok 2 of 2 scenarios passed",
+        "task queue FAILED 1 of 2 scenarios passed",
+        "metrics flow FAILED 0 of 1 scenarios passed",
+        "full system not run 0 of 0 scenarios passed",
+    ]
+
+
 @pytest.mark.parametrize("arguments", ["", "-s", "--pdb", "-n0", "tests/test_some.py"])
 def test_only_a_plain_run_starts_workers(suite, arguments):
     done = run_pytest(suite, "-p", "xdist.plugin", *arguments.split())

@@ -394,6 +394,7 @@ def with_outages(entries, draw):
     return changed
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("make", [busy_log, mixed_log])
 @pytest.mark.parametrize("seed", range(3))

@@ -209,6 +209,7 @@ def test_the_risk_of_a_student_goes_with_the_classroom():
     assert lesson.alerts() == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_deletions_amid_lessons_leave_a_state_that_snapshots_restore(seed):
     draw = random.Random(seed)

@@ -2,19 +2,35 @@
 
 from __future__ import annotations
 
+import fcntl
+import gc
+import sys
 from pathlib import Path
 
 import pytest
 
 TESTS = Path(__file__).resolve().parents[1]
-SLOW_FOLDERS = frozenset(
+SLOW = frozenset(
     TESTS / name
     for name in (
-        "benchmarks", "chaos", "classroom", "cli", "compat", "e2e", "evaluation", "mutants",
-        "node/stream", "report", "rosters", "server", "sim", "testing", "web", "year",
+        "benchmarks", "chaos", "classroom", "cli", "compat", "deploy", "e2e", "evaluation",
+        "grading", "limits", "mutants", "node", "report", "rosters", "server",
+        "services/two_worlds", "sim", "testing", "web", "year",
+        # These read the whole source or manual, or need more than the extra `test`.
+        "contract/test_architecture.py", "contract/test_code_map.py",
+        "contract/test_environment.py", "contract/test_pages.py", "contract/test_reference.py",
+        "contract/test_scenarios.py", "services/test_calls_without_grpc.py",
     )
 )  # fmt: skip
-"""All tests in these are slow, without a marker of their own."""
+"""All tests in these folders and files are slow, without a marker of their own."""
+SCENARIOS = "tests/test_stub_scenarios.py"
+CATEGORIES = {
+    "coordination": "coordination",
+    "task_queue": "task queue",
+    "metrics": "metrics flow",
+    "full_system": "full system",
+}
+"""The markers of its tests, each of which gets a line at the end of the quick run."""
 WORKERS = 3
 """Tests often wait for timers, so three processes keep two cores busy."""
 THE_REST = "These were the quick tests. `pytest --all` adds the slow ones; `make test` runs CI."
@@ -51,26 +67,64 @@ def pytest_cmdline_main(config):
 
 
 def pytest_ignore_collect(collection_path, config):
-    """Saves the time that the slow folders need to import."""
-    return True if collection_path in SLOW_FOLDERS and is_quick(config) else None
+    """Saves the time that slow tests need to import."""
+    return True if collection_path in SLOW and is_quick(config) else None
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(collector):
+    """Lets one worker rewrite the assertions of a file, and the others load its byte code.
+
+    Each worker collects all files, and in a new clone the rewriting is most of that time.
+    """
+    if not isinstance(collector, pytest.Module) or not hasattr(collector.config, "workerinput"):
+        return (yield)
+    with collector.path.open("rb") as file, pytest.MonkeyPatch.context() as patch:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        patch.setattr(sys, "dont_write_bytecode", False)
+        gc.disable()  # it would walk the growing syntax tree again and again
+        try:
+            return (yield)
+        finally:
+            gc.enable()
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
     for item in items:
-        if not SLOW_FOLDERS.isdisjoint(item.path.parents):
+        if not SLOW.isdisjoint((item.path, *item.path.parents)):
             item.add_marker(pytest.mark.slow)
     if is_quick(config):
         config.hook.pytest_deselected(items=[i for i in items if i.get_closest_marker("slow")])
         items[:] = [item for item in items if not item.get_closest_marker("slow")]
 
 
+def category_lines(stats):
+    """Returns for each category how its scenarios ended; `stats` has the reports by outcome."""
+    tests = {}
+    for outcome in ("passed", "skipped", "failed", "error"):  # the last that applies counts
+        for report in stats.get(outcome, ()):
+            if report.nodeid.startswith(f"{SCENARIOS}::"):
+                tests[report.nodeid] = (report.keywords, outcome)
+    lines = []
+    for marker, name in CATEGORIES.items():
+        outcomes = [outcome for keywords, outcome in tests.values() if marker in keywords]
+        passed = outcomes.count("passed")
+        verdict = "not run" if not outcomes else "ok" if passed == len(outcomes) else "FAILED"
+        lines.append(f"  {name:<13} {verdict:<7} {passed} of {len(outcomes)} scenarios passed")
+    return lines
+
+
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_sessionfinish(session):
-    """Says, below pytest's summary, how to run the rest."""
+    """Says, below pytest's summary, how to run the rest, and how each category ended."""
     result = yield
     config = session.config
     terminal = config.pluginmanager.get_plugin("terminalreporter")
     if terminal and is_quick(config) and not hasattr(config, "workerinput"):
         terminal.write_line(THE_REST)
+        if not config.option.collectonly:
+            terminal.write_line(f"On three real peers, through the generated stubs ({SCENARIOS}):")
+            for line in category_lines(terminal.stats):
+                terminal.write_line(line)
     return result

@@ -121,6 +121,7 @@ def test_sections_look_at_the_state_when_the_snapshot_begins() -> None:
     assert [list(records) for records in frozen] == [[b"\x01\x02", b"\x03"], [b"\x01\x02\x03"]]
 
 
+@pytest.mark.slow
 def test_only_the_store_sets_the_fields_of_a_task() -> None:
     # A field that is set in another module would bypass the snapshot that is being taken.
     fields = {name for name in Task.__slots__ if name != "timer"}

@@ -56,6 +56,7 @@ def test_a_window_comes_back_as_it_was(
     assert history_codec.encode(decoded) == packed
 
 
+@pytest.mark.slow
 @given(st.lists(METRICS, min_size=1, max_size=5), st.randoms())
 def test_exact_figures_do_not_depend_on_the_order_of_adding(
     parts: list[list[tuple[int, int]]], shuffle: object

@@ -139,6 +139,7 @@ def test_a_visit_soon_after_an_alert_has_ended_by_itself_was_worth_the_wait(afte
     assert lesson.totals.visited == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(5))
 def test_each_figure_is_right_however_late_the_batches_come(seed):
     draw, log = random.Random(seed), Lesson()

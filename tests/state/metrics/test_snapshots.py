@@ -122,6 +122,7 @@ def test_a_restored_machine_goes_on_as_if_it_never_was(name: str) -> None:
         assert whole_snapshot(machine) == seen[-1][1]
 
 
+@pytest.mark.slow
 def test_restored_from_tiny_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
     entries = log("mixed-2")
     make_tiny_pieces(monkeypatch)
