@@ -4,6 +4,8 @@ import { type Metric, type Omission, randomSourceId } from "./batch.js";
 import { follow, type H5PDispatcher } from "./h5p.js";
 import { type Counters, MAX_PENDING, Outbox } from "./outbox.js";
 import type { PassSource } from "./pass.js";
+import { publish } from "./publish.js";
+import { BrowserStore } from "./store.js";
 import { Written, type WrittenAnswer } from "./written.js";
 
 const METRIC_TYPE = /^[\w.:-]{1,128}$/;
@@ -65,7 +67,11 @@ export interface App {
 export function connect({ url, pass }: Options): App {
   if (typeof url !== "string") throw new TypeError("GAIA: `url` must be the address of gaia web");
   const root = url.replace(/\/+$/, "");
-  const outbox = new Outbox(root, pass);
+  const outbox = new Outbox(
+    (text, batches, keepalive) => publish(root, text, batches, keepalive),
+    (holder) => new BrowserStore(holder),
+    pass,
+  );
   const written = new Written(root, outbox);
   const buffer = new Buffer(outbox);
   const followed = new WeakSet<H5PDispatcher>();

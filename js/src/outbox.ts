@@ -4,8 +4,8 @@ import { type Batch, isExpired, keyOf } from "./batch.js";
 import { pauseAfter } from "./call.js";
 import { askForPass, type Pass, type PassSource, parsePass } from "./pass.js";
 import { asProblem, Problem } from "./problem.js";
-import { type BatchResult, fitting, isFinal, publish } from "./publish.js";
-import { Store } from "./store.js";
+import { type BatchResult, fitting, isFinal, type Transport } from "./publish.js";
+import type { Store } from "./store.js";
 import { within } from "./wait.js";
 
 export const MAX_PENDING = 10_000;
@@ -63,7 +63,8 @@ export class Outbox {
   private retry: ReturnType<typeof setTimeout> | undefined;
 
   constructor(
-    private readonly url: string,
+    private readonly transport: Transport,
+    private readonly openStore: (holder: string) => Store,
     private readonly passSource: PassSource,
   ) {
     const pass = parsePass(passSource);
@@ -195,7 +196,7 @@ export class Outbox {
 
   private use(pass: Pass): Pass {
     if (!this.store) {
-      this.store = new Store(pass.holder);
+      this.store = this.openStore(pass.holder);
       if (this.stopped) return pass;
       for (const batch of this.queue.values()) this.store.put(batch);
       this.recover();
@@ -240,7 +241,7 @@ export class Outbox {
   }
 
   private async call(pass: Pass, batches: Batch[], keepalive: boolean): Promise<void> {
-    const results = await publish(this.url, pass.text, batches, keepalive);
+    const results = await this.transport(pass.text, batches, keepalive);
     for (const [place, batch] of batches.entries()) {
       const result = results[place];
       if (result && isFinal(result)) this.settle(batch, result);

@@ -22,6 +22,13 @@ export interface BatchResult {
   message?: string;
 }
 
+/** Returns a result for each batch. Throws a `Problem` if they must all be sent again. */
+export type Transport = (
+  pass: string,
+  batches: Batch[],
+  keepalive: boolean,
+) => Promise<BatchResult[]>;
+
 export function isFinal(result: BatchResult): boolean {
   return !result.reason || FINAL.includes(result.reason);
 }
@@ -38,7 +45,7 @@ export function fitting(batches: Iterable<Batch>, keepalive: boolean): Batch[] {
   return taken;
 }
 
-/** Returns a result for each batch. Throws a `Problem` if they must all be sent again. */
+/** The `Transport` to the `gaia web` at `url`. */
 export async function publish(
   url: string,
   pass: string,

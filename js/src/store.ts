@@ -13,8 +13,22 @@ interface Entry extends Batch {
   holder: string;
 }
 
-/** The stored batches of one holder: one student in one classroom and app. */
-export class Store {
+/** The stored batches of one holder: one student in one classroom and app. No method throws. */
+export interface Store {
+  readonly holder: string;
+  put(batch: Batch): void;
+  remove(batch: Batch): void;
+  /** Saves the last batches at once. A page that closes may lose the writes of `put`. */
+  stash(): void;
+  /** Passes the holder's batches to `take`, in two parts. Deletes the expired ones of everybody. */
+  read(take: (batches: Batch[]) => void): Promise<void>;
+  /** Deletes all batches of the holder, also those of other tabs. */
+  clear(): Promise<void>;
+  close(): void;
+}
+
+/** Keeps the batches in IndexedDB, and the stash in localStorage. */
+export class BrowserStore implements Store {
   private database: IDBDatabase | undefined;
   private opening: Promise<void> | undefined;
   /** Entries that IndexedDB has not confirmed. */
@@ -38,14 +52,12 @@ export class Store {
     void this.transact("readwrite", (table) => table.delete(key));
   }
 
-  /** Saves the last batches at once. A page that closes may lose its writes to IndexedDB. */
   stash(): void {
     for (const [key, entry] of [...this.unwritten].slice(-MAX_STASHED)) {
       attempt(() => localStorage.setItem(PREFIX + key, JSON.stringify(entry)));
     }
   }
 
-  /** Passes the holder's batches to `take`, in two parts. Deletes the expired ones of everybody. */
   async read(take: (batches: Batch[]) => void): Promise<void> {
     const removed = new Set<string>();
     const sort = (found: unknown[]) => {
@@ -63,7 +75,6 @@ export class Store {
     this.reads.delete(removed);
   }
 
-  /** Deletes all batches of the holder, also those of other tabs. */
   async clear(): Promise<void> {
     this.unwritten.clear();
     await this.read((batches) => {
