@@ -10,6 +10,10 @@ import { buildSync } from "esbuild";
 
 const SERVED = "../gaia_grpc/web/sdk";
 
+/**
+ * @param {string} entry
+ * @param {"iife" | "esm"} format
+ */
 function bundle(entry, format) {
   const { outputFiles } = buildSync({
     entryPoints: [entry],
@@ -21,7 +25,7 @@ function bundle(entry, format) {
     banner: { js: "/* GAIA's JavaScript SDK, Apache-2.0. Built from js/src by `make js`. */" },
     write: false,
   });
-  return outputFiles[0].text;
+  return outputFiles.map((file) => file.text).join("");
 }
 
 const files = {

@@ -28,10 +28,11 @@ def search_path() -> str:
     return os.pathsep.join([str(MODULES / ".bin"), os.environ.get("PATH", ""), str(OWN_NODE)])
 
 
-def run_tool(*command: str | Path, cwd: Path) -> str:
+def run_tool(*command: str | Path, cwd: Path, fails: bool = False) -> str:
     """Runs a program that needs Node.js or the packages, and returns what it printed.
 
-    The packages' programs are on its PATH, and esbuild finds the packages from any folder.
+    The packages' programs are on its PATH, and esbuild finds the packages from any folder. With
+    `fails` it must fail, and its errors are returned too.
     """
     environment = os.environ | {"PATH": search_path(), "NODE_PATH": str(node_modules())}
     done = subprocess.run(
@@ -43,5 +44,6 @@ def run_tool(*command: str | Path, cwd: Path) -> str:
         timeout=4 * PATIENCE_S,
         check=False,
     )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    printed = done.stdout + done.stderr
+    assert (done.returncode != 0) == fails, printed
+    return printed if fails else done.stdout
