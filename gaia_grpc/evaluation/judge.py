@@ -364,7 +364,7 @@ def _properties(report: Report) -> None:
     report.say(
         "## T5 Properties\n",
         "Monotone in each evidence; order of arrival; sums equal to brute force on 20,000 events;"
-        " no alert on fewer than 3 answers; one alert an episode; replay deterministic; the"
-        f" original's eight defects; 1,000 normal and 1,000 injected traces: {last}\n",
+        " no alert on fewer than 3 answers; one alert an episode; replay deterministic;"
+        f" eight common defects of detectors; 1,000 normal and 1,000 injected traces: {last}\n",
     )
     report.expect("T5", "properties", "all", last, met=ended.returncode == 0)

@@ -42,7 +42,7 @@ class Result(NamedTuple):
     model: Score
     rule: Score
     claimed: float
-    """Mean confidence of an earlier system's rule when it fires."""
+    """Mean confidence of the simple rule when it fires."""
     right: float
     """Share of these cases in which it is right."""
     labels: np.ndarray
@@ -105,7 +105,7 @@ def features(answers: Sequence[Answer]) -> list[float]:
 
 
 def rule(answers: Sequence[Answer]) -> float:
-    """Confidence of an earlier system's rule on the errors so far."""
+    """Confidence of a simple rule with fixed thresholds on the errors so far."""
     wrong = sum(not count(answer["correct"]) for answer in answers)
     return 0.95 if wrong >= 5 else 0.85 if wrong >= 3 else 0.0
 

@@ -370,7 +370,7 @@ async def test_alert_a4_interventions_are_stored_linked_and_found(
 
 
 async def test_defect_25_interventions_of_one_second_are_all_kept(client3: Client) -> None:
-    """In an earlier system, interventions of one second overwrote each other, and none was stored.
+    """The defect: interventions of one second overwrite each other, or are not stored.
 
     Here several come at once, each repeated with its request_id, and each has one record.
     """
@@ -391,7 +391,7 @@ async def test_defect_25_interventions_of_one_second_are_all_kept(client3: Clien
 
 
 async def test_defect_16_a_storm_of_metrics_is_no_storm_of_alerts(client3: Client) -> None:
-    """An earlier system sent everybody an event for every further metric in the window."""
+    """The defect: everybody gets an event for every further metric in the window."""
     async with client3.alerts.listen(classroom_id="d16", progress_interval=1) as listener:
         for _ in range(30):
             await frustrate(client3, "d16", "d16", errors=20)
@@ -410,8 +410,7 @@ async def test_defect_16_a_storm_of_metrics_is_no_storm_of_alerts(client3: Clien
 async def test_defect_17_events_of_a_burst_reach_a_slow_reader_over_a_stop(
     cluster3: Cluster, client3: Client
 ) -> None:
-    """An earlier system dropped events when its buffers were full, and crashed when they were
-    closed.
+    """The defect: a full buffer drops events, and a closed one crashes the sender.
 
     Here a slow reader gets 600 alerts at once, while the peer that serves them stops.
     """

@@ -1,7 +1,6 @@
-"""The most frequent complaints about other task queues, by number, on real peers and workers.
+"""The most frequent complaints about other task queues, on real peers and workers.
 
-test_workers.py has complaint 4, a paused worker. tests/client has the SDK's part of 1, 2, 4, 5 and
-8.
+test_workers.py has the late result of a paused worker. tests/client has the SDK's part.
 """
 
 from __future__ import annotations

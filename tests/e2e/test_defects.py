@@ -1,4 +1,4 @@
-"""Defects 8 to 10, 12, 13 and 24 of an earlier system must not appear here. Runs on real peers.
+"""Common defects of replicated services must not appear here. Runs on real peers.
 
 tests/state/test_original_defects.py has those that need only one state machine.
 """
@@ -42,7 +42,7 @@ AREAS = ("session", "task", "lock", "metrics", "alert", "cluster", "classroom")
 async def test_defect_8_snapshots_bound_the_log_and_hold_everything(
     gaia_cluster: MakeCluster,
 ) -> None:
-    """The earlier system could not encode its snapshots, and its log grew without limit."""
+    """The defect: snapshots can't be encoded, so the log grows without limit."""
     cluster: Cluster = await asyncio.to_thread(
         gaia_cluster, 3, environment=SNAPSHOTS, settings=PATIENT
     )
@@ -75,7 +75,7 @@ async def test_defect_8_snapshots_bound_the_log_and_hold_everything(
 
 
 def test_defect_9_the_times_fit_and_those_that_do_not_are_named(tmp_path: Path) -> None:
-    """In the earlier system, the Raft library rejected its own defaults and did not say why."""
+    """The defect: the default times of Raft contradict each other, so no peer starts."""
     times = ConsensusConfig()
     assert times.heartbeat_interval_ms == 150
     assert (times.election_timeout_min_ms, times.election_timeout_max_ms) == (300, 500)
@@ -100,7 +100,7 @@ def test_defect_9_the_times_fit_and_those_that_do_not_are_named(tmp_path: Path) 
 async def test_defect_10_every_peer_is_founded_under_its_own_name_and_address(
     cluster3: Cluster,
 ) -> None:
-    """The earlier system gave every peer the local address, and a name that no peer had."""
+    """The defect: every peer gets the local address, and a name that no peer has."""
     expected = {
         node_id: (cluster3.peer(node_id).peer_address, cluster3.address(node_id), True)
         for node_id in cluster3.node_ids
@@ -127,7 +127,7 @@ async def test_defect_10_every_peer_is_founded_under_its_own_name_and_address(
 async def test_defect_12_a_refusal_reaches_the_caller_through_every_peer(
     cluster3: Cluster, client3: Client
 ) -> None:
-    """The earlier system reported success for commands that its state machine had rejected."""
+    """The defect: a command that the state machine rejects is reported as a success."""
     await client3.sessions.register("taken")
     task = (await client3.tasks.enqueue("refused")).task
     foreign = task_pb2.Task(task_id=task.task_id, claim_token=99, claimed_by="s-1")
@@ -149,7 +149,7 @@ async def test_defect_12_a_refusal_reaches_the_caller_through_every_peer(
 async def test_defect_13_all_peers_have_one_opinion_of_a_sessions_health(
     short_cluster: Cluster,
 ) -> None:
-    """In the earlier system, only the node that got a heartbeat knew of it."""
+    """The defect: only the peer that gets a heartbeat knows of it."""
     async with short_cluster.client() as client:
         silent = (await client.sessions.register("silent")).session
         follower = await short_cluster.aio.follower()
@@ -196,7 +196,7 @@ def unary_methods() -> Iterator[str]:
 
 
 async def test_defect_24_no_bytes_stop_a_peer(cluster3: Cluster, client3: Client) -> None:
-    """In the earlier system, one malformed command reached every log and stopped every node."""
+    """The defect: one malformed command reaches every log and stops every peer."""
     methods = list(unary_methods())
     assert len(methods) > 30
     for address in cluster3.addresses:

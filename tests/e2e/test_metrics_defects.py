@@ -1,4 +1,4 @@
-"""Defects 17 to 20 of an earlier system must not appear here. Runs on real peers.
+"""Common defects of metric buffers and windows must not appear here. Runs on real peers.
 
 They concern metrics on their way and in their windows; 17 also concerns subscribers.
 """
@@ -26,7 +26,7 @@ from tests.support.twin_cluster import Served
 pytestmark = pytest.mark.both_logs
 
 SLOTS = 256
-"""Size of the earlier system's buffers, which dropped all further events."""
+"""A common size of a buffer that drops all further events."""
 
 
 def make_batch(
@@ -50,7 +50,7 @@ def make_batch(
 async def test_defect_17_who_listens_slowly_misses_nothing(
     cluster3: Served, client3: Client
 ) -> None:
-    """Twice as many events and windows as the earlier system could hold wait for a slow reader."""
+    """The defect: a full buffer drops events. Twice its size waits here for a slow reader."""
     count = 2 * SLOTS
     students = [f"d17-{number}" for number in range(count)]
     address = cluster3.addresses[1]
@@ -229,7 +229,7 @@ async def test_defect_19_no_classroom_is_shown_anothers_students(
 
 
 async def test_defect_20_percentiles_are_ranks_of_the_sorted_values(client3: Client) -> None:
-    """The earlier system returned the mean of the first values, in their order of arrival."""
+    """The defect: a percentile is the mean of the first values, in their order of arrival."""
     values = [float(value) for value in range(1_000, 0, -1)]
     orders = {"falling": values, "rising": values[::-1]}
     orders["mixed"] = random.Random(20).sample(values, len(values))

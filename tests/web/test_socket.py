@@ -170,7 +170,7 @@ async def test_alert_a2_reaches_three_teachers_while_a_fourth_reads_nothing(
 async def test_defect_21_clients_that_leave_during_a_burst_disturb_nobody(
     cluster3: Cluster, web: WebProcess
 ) -> None:
-    """The original closed a channel into which others still wrote."""
+    """The defect: a client that leaves closes a queue into which others still write."""
     students = [f"burst-{number}" for number in range(8)]
     async with Client.connect(cluster3.addresses) as client, open_socket(web) as stays:
         await subscribe(stays, topic="alerts", classroom_id="burst")
@@ -194,7 +194,7 @@ async def test_defect_21_clients_that_leave_during_a_burst_disturb_nobody(
 async def test_defect_22_a_silent_client_gets_events_and_pings(
     cluster3: Cluster, web: WebProcess
 ) -> None:
-    """The original could not write while it waited for the client's next message."""
+    """The defect: the server can't write while it waits for the client's next message."""
     async with Client.connect(cluster3.addresses) as client, open_socket(web) as socket:
         await subscribe(socket, topic="alerts", classroom_id="silent")
         pong = await socket.connection.ping()

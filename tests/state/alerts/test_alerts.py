@@ -156,7 +156,7 @@ def test_a_finding_ahead_of_the_clock_is_judged_at_its_own_time() -> None:
 
 
 def test_defect_16_one_alert_an_episode_however_many_metrics() -> None:
-    """An earlier system sent an event for every further metric in the window."""
+    """The defect: every further metric in the window makes an event."""
     lesson = Lesson()
     for _ in range(200):
         lesson.errors(0)
@@ -467,7 +467,7 @@ def test_fewer_retained_events_hold_at_once() -> None:
 
 
 def test_defect_17_nobody_s_slowness_drops_an_event() -> None:
-    """An earlier system dropped events when its buffer of 100 was full. Here a reader that starts
+    """The defect: a buffer of 100 events drops all further ones. Here a reader that starts
     after 1,000 events reads every one."""
     lesson = Lesson()
     for number in range(500):

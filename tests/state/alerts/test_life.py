@@ -69,7 +69,7 @@ def test_each_group_has_a_record_and_the_worse_of_two_becomes_mixed() -> None:
 
 
 def test_a_pause_is_cleared_after_its_minute() -> None:
-    """In an earlier system one pause made every later metric an alert."""
+    """One pause must not make every later metric an alert."""
     lesson = lesson_of()
     lesson.publish([("hesitation", 31, lesson.now_ms)])
     lesson.advance(130_000)

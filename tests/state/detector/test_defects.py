@@ -1,4 +1,4 @@
-"""The eight defects of an earlier system's detector, by number: none may return.
+"""Eight common defects of detectors: none may appear here.
 
 The tests check alerts of the whole state machine, under a clock that they move by hand.
 test_struggle_model.py checks the property behind the first defect with random evidence. The
@@ -24,7 +24,7 @@ LOW, MEDIUM, HIGH, CRITICAL = (
 )
 RESOLVED = alert_pb2.ALERT_STATE_RESOLVED
 LITERALS = {0.95, 0.85, 0.80, 0.70, 0.65, 0.99}
-"""Confidences that an earlier system wrote into its events as constants."""
+"""Confidences that a detector with fixed rules would give as constants."""
 
 
 def publish(lesson: Lesson, *samples: Sample, **fields: str) -> None:
@@ -54,7 +54,7 @@ FALL: list[Sample] = [("accuracy", 95.0 - 9.0 * at, 25_000 - 5_000 * at) for at 
 
 @pytest.mark.parametrize("order", list(permutations(range(4))))
 def test_detector_defect_1_more_evidence_never_lowers_an_alert(order: tuple[int, ...]) -> None:
-    """In an earlier system 3 errors were HIGH, but with 10 corrections MEDIUM; a pause hid both."""
+    """The defect: 3 errors are HIGH, but with 10 corrections MEDIUM; a pause hides both."""
     lesson = Lesson()
     before = 0
     for place in order:
@@ -96,7 +96,7 @@ def test_detector_defect_1_corrections_that_become_excessive_are_called_so() -> 
 
 
 def test_detector_defect_2_a_pause_is_over_when_it_is_over() -> None:
-    """In an earlier system one pause made every later metric an alert, until a restart."""
+    """The defect: one pause makes every later metric an alert, until a restart."""
     lesson = Lesson()
     publish(lesson, ("hesitation", 35.0, 0))
     assert lesson.changes() == ["OPENED"]
@@ -236,8 +236,8 @@ def test_detector_defect_7_what_is_judged_is_the_window() -> None:
 
 @pytest.mark.parametrize("pattern", TROUBLES)
 def test_detector_defect_8_a_confidence_is_computed_from_the_evidence(pattern: str) -> None:
-    """With other evidence beside it the same pattern has another confidence, and none is one of the
-    original's constants."""
+    """With other evidence beside it the same pattern has another confidence, and none is a
+    constant of a rule."""
     draw = random.Random(8)
     trouble = TROUBLES[pattern](draw)
     alone, amid = Lesson(), Lesson()

@@ -1,4 +1,4 @@
-"""Error patterns, compared with their definition, and the defects of an earlier system."""
+"""Error patterns, compared with their definition, and common defects of their detection."""
 
 from __future__ import annotations
 
@@ -139,7 +139,7 @@ def test_the_window_is_half_open(last: int, expected: int) -> None:
 
 
 def test_defect_16_a_burst_across_any_boundary_is_seen() -> None:
-    """An earlier system's fixed minutes had 4 errors on either side, and so never 5."""
+    """The defect: fixed minutes see 4 errors on either side of a boundary, and so never 5."""
     for shift in range(0, 240, 7):
         assert severity(errors(*(shift + 10 * step for step in range(5)))) == HIGH
 
@@ -173,7 +173,7 @@ def test_a_streak_of_eight_makes_it_critical() -> None:
 
 
 def test_detector_defect_5_a_correct_answer_ends_the_streak() -> None:
-    """An earlier system counted consecutive errors, never reset the count and never used it."""
+    """The defect: errors in a row are counted, but the count is never reset or used."""
     run = errors(*range(0, 80, 10))
     assert severity([*run, ("correct", 35, MICRO)]) == HIGH
     assert severity([*run, ("completion", 35, MICRO)]) == HIGH

@@ -250,7 +250,7 @@ def test_a_lone_slip_is_no_fall() -> None:
 
 
 def test_detector_defect_1_more_evidence_never_lowers_a_severity() -> None:
-    """In an earlier system 3 errors were high, and 10 corrections more made them medium."""
+    """The defect: 3 errors are high, and 10 corrections more make them medium."""
     events = [("error", at, MICRO) for at in times(5, 5)]
     before = whole(events, DEFAULT)["errors"].severity
     after = whole([*events, *(("backspace", at, MICRO) for at in times(10, 2))], DEFAULT)
@@ -267,7 +267,7 @@ def test_more_evidence_never_lowers_any_severity(events: list[Event], more: list
 
 
 def test_detector_defect_2_a_pause_is_over_when_it_is_over() -> None:
-    """In an earlier system one pause made every later metric an alarm."""
+    """The defect: one pause makes every later metric an alarm."""
     events = [("pause", 1, 35 * MICRO), ("keypress", 70_000, MICRO), ("error", 70_000, MICRO)]
     window = window_of(events)
     touched = [("keypress", 70_000, 70_000), ("error", 70_000, 70_000)]
@@ -275,5 +275,6 @@ def test_detector_defect_2_a_pause_is_over_when_it_is_over() -> None:
 
 
 def test_detector_defect_4_a_value_of_ten_is_ten() -> None:
+    """The defect: a metric counts as one, whatever its value."""
     found = whole([("backspace", 1, 10 * MICRO)], DEFAULT)["corrections"]
     assert found.amount_micro == 10 * MICRO

@@ -453,7 +453,7 @@ def test_a_list_needs_a_classroom() -> None:
 
 
 def test_defect_19_a_window_belongs_to_one_classroom_alone() -> None:
-    """An earlier system ignored the classroom id, and its window length."""
+    """The defect: a query ignores the classroom's id and the window's length."""
     lesson = Lesson()
     lesson.publish([("a", 1, 0)], student="ana", classroom_id="room-1")
     lesson.publish([("a", 1, 0)], student="bea", classroom_id="room-2")
@@ -496,7 +496,7 @@ def test_the_version_grows_with_every_change() -> None:
 
 
 def test_defect_18_what_was_stored_is_there_after_any_answer() -> None:
-    """An earlier system cleared its buffer first and then failed to write. Here an accepted batch
+    """The defect: a buffer is cleared before a write that fails. Here an accepted batch
     is in the window, and a refused one is not."""
     lesson = Lesson()
     total = 0

@@ -214,7 +214,7 @@ def test_percentiles_by_nearest_rank(percent: int, expected: int) -> None:
 
 
 def test_defect_20_percentiles_come_from_sorted_values() -> None:
-    """An earlier system took the mean of an unsorted prefix."""
+    """The defect: a percentile is the mean of an unsorted prefix."""
     window = window_of([("a", [(10, 9), (11, 1), (12, 5), (13, 7), (14, 3)])])
     (summary,) = window.summaries(20, WINDOW_MS)
     assert (summary.p50, summary.p95, summary.p99) == (5e-6, 9e-6, 9e-6)
