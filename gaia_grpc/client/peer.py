@@ -72,13 +72,17 @@ class Peer:
         self.sessions: SessionServiceAsyncStub = SessionServiceStub(calls)
         self.tasks: TaskServiceAsyncStub = TaskServiceStub(calls)
         self.batches: BatchServiceAsyncStub = BatchServiceStub(calls)
-        self.groups = CallGroups(BatchServiceStub(calls))
         self._calls = calls
 
     def signed(self, metadata: tuple[tuple[str, str], ...]) -> tuple[tuple[str, str], ...]:
         """Returns the metadata that a call gets now, with the token."""
         calls: Any = self._calls
         return metadata if calls is self.channel else tuple(calls.with_token(metadata))
+
+    @cached_property
+    def groups(self) -> CallGroups:
+        """Deprecated: call the stubs directly."""
+        return CallGroups(self.batches)
 
     @cached_property
     def answers(self) -> AnswerServiceAsyncStub:

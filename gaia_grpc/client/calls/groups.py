@@ -6,6 +6,7 @@ The SDK itself uses only `METHODS`: its small calls travel on a stream (_carrier
 from __future__ import annotations
 
 import asyncio
+import warnings
 from collections.abc import Callable, Generator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
@@ -41,6 +42,7 @@ METHODS: dict[type[Message], tuple[str, type[Message]]] = {
 Metadata = Sequence[tuple[str, str]]
 Send = Callable[..., Any]
 UNIMPLEMENTED = grpc.StatusCode.UNIMPLEMENTED.value[0]
+_DEPRECATED = "CallGroups is deprecated and groups nothing: call the stub's method directly"
 
 
 @dataclass(slots=True, eq=False)
@@ -71,11 +73,14 @@ class GroupedCall:
 
 
 class CallGroups:
-    """The calls to one peer."""
+    """Deprecated: it sends each call by itself."""
 
     def __init__(self, stub: BatchServiceAsyncStub) -> None:
         """Does not use the stub."""
+        warnings.warn(_DEPRECATED, DeprecationWarning, stacklevel=2)
 
     def start(self, send: Send, request: Message, timeout: float, metadata: Metadata) -> Any:
         """Starts a call by itself; returns it."""
+        # Python shows a warning only at the user's own line, and `Peer.groups` is none.
+        warnings.warn(_DEPRECATED, DeprecationWarning, stacklevel=2)
         return send(request, timeout=timeout, metadata=metadata)
