@@ -160,8 +160,9 @@ def _live_window(report: Report, judged: Sequence[Judged]) -> None:
             ),
             [_app_line(each) for each in scores],
         ),
-        f"Too few students struggle in {', '.join(calm)} to score it. Within a student no AUC is"
-        " much above .6: the model knows better who struggles than when.\n",
+        f"Apps in which too few students struggle for a score: {', '.join(calm) or 'none'}.\n",
+        "Within a student no AUC is much above .6: the model knows better who struggles than"
+        " when.\n",
         "The service calls 5 minutes with 5 or more answers a struggle if errors and hints are at"
         " least 1.5 x the right answers. Share of looks in which that equals the label:"
         f" {', '.join(f'{each.name} {each.agreement:.0%}' for each in scores)}.\n",

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from gaia_grpc.errors import ConfigError
 from gaia_grpc.evaluation.fitting import fit_weights, inputs_of, model_of
 from gaia_grpc.evaluation.logs import App
 from gaia_grpc.evaluation.points import GRID_MS, Classroom, Look, labelled
@@ -42,13 +43,23 @@ class Judged:
 
 
 def judge_apps(apps: Mapping[str, App]) -> list[Judged]:
-    """Looks at the students of each app with weights that were fitted to the other apps."""
+    """Looks at the students of each app with weights that were fitted to the other apps.
+
+    Raises `ConfigError` if the logs are too small for that.
+    """
     parts = {}
     for name, app in apps.items():
         looks = labelled(Classroom(name).look_at(app))
+        if not looks:
+            raise ConfigError(f"in the log of {name} no student works long enough to be judged")
         labels = np.array([look.label for look in looks], dtype=float)
-        if labels.mean() * len(labels) >= LEAST_STRUGGLES:
+        if labels.sum() >= LEAST_STRUGGLES:
             parts[name] = (inputs_of(looks), labels)
+    if len(parts) < 2:
+        raise ConfigError(
+            f"the evaluation needs two apps with {LEAST_STRUGGLES} looks that are followed by"
+            f" struggle; the logs have {len(parts)}"
+        )
     found = []
     for name, app in apps.items():
         others = [part for other, part in parts.items() if other != name]

@@ -70,8 +70,10 @@ def _metrics_of(window: metrics_pb2.DetectorInputs) -> list[RecordedMetric]:
     ]
 
 
-def fit_school(apps: Mapping[str, App]) -> tuple[np.ndarray, Interval]:
-    """The weights, and the AUC on left-out students minus that of the released weights.
+def fit_school(
+    apps: Mapping[str, App], in_use: np.ndarray = RELEASED
+) -> tuple[np.ndarray, Interval]:
+    """The weights, and the AUC on left-out students minus that of the weights in use.
 
     Raises `ConfigError` if there is too little history.
     """
@@ -97,13 +99,16 @@ def fit_school(apps: Mapping[str, App]) -> tuple[np.ndarray, Interval]:
     weights = fit_weights(list(parts.values()))
     # Apps without hints say nothing about the weight of hints.
     known = np.vstack([part[0] for part in parts.values()]).std(axis=0) > 0
-    return np.where(known, weights, RELEASED), _gain(parts, owners, sorted(students))
+    return np.where(known, weights, in_use), _gain(parts, owners, sorted(students), in_use)
 
 
 def _gain(
-    parts: Mapping[str, Part], owners: Mapping[str, np.ndarray], students: Sequence[str]
+    parts: Mapping[str, Part],
+    owners: Mapping[str, np.ndarray],
+    students: Sequence[str],
+    in_use: np.ndarray,
 ) -> Interval:
-    """AUC of fits to the other students minus that of the released weights, mean of the apps."""
+    """AUC of fits to the other students minus that of the weights in use, mean of the apps."""
     random = np.random.default_rng(1)
     fold_of = dict(zip(random.permutation(students), np.arange(len(students)) % FOLDS, strict=True))
     fitted = {name: np.zeros(len(part[1])) for name, part in parts.items()}
@@ -119,7 +124,7 @@ def _gain(
     names = list(parts)
     labels = np.concatenate([parts[name][1] for name in names])
     new = np.concatenate([fitted[name] for name in names])
-    old = np.concatenate([parts[name][0] @ RELEASED for name in names])
+    old = np.concatenate([parts[name][0] @ in_use for name in names])
     app = np.repeat(np.arange(len(names)), [len(parts[name][1]) for name in names])
 
     def gain(rows: np.ndarray) -> float:
@@ -140,14 +145,18 @@ def run(cluster: str, *, replace: bool) -> int:
 
 async def _run(cluster: str, *, replace: bool) -> int:
     async with Client.connect(cluster or None) as client:
-        weights, gain = fit_school(await read_history(client))
+        settings = (await client.cluster.settings()).settings.settings
+        values = {each.name: each.value for each in settings}
+        # Peers of an older version lack these settings.
+        in_use = [float(values.get(*pair)) for pair in zip(SETTINGS, RELEASED, strict=True)]
+        weights, gain = fit_school(await read_history(client), np.array(in_use))
         changes = {
             name: f"{min(max(weight, 0.0), MOST_WEIGHT):.4f}"
             for name, weight in zip(SETTINGS, weights, strict=True)
         }
-        print(f"AUC on left-out students minus that of the released weights: {gain}")
+        print(f"AUC on left-out students minus that of the weights in use: {gain}")
         if gain.low <= 0:
-            print("refused: the school's own weights are not clearly better")
+            print("refused: the new weights are not clearly better")
             return 1
         pairs = " ".join(f"{name}={value}" for name, value in changes.items())
         if not replace:

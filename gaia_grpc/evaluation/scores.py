@@ -63,14 +63,12 @@ def rows_of(groups: np.ndarray) -> list[np.ndarray]:
     return list(np.split(order, np.cumsum(np.bincount(codes))[:-1]))
 
 
-def bootstrap(
-    groups: np.ndarray, figure: Callable[[np.ndarray], float], draws: int = DRAWS
-) -> Interval:
+def bootstrap(groups: np.ndarray, figure: Callable[[np.ndarray], float]) -> Interval:
     """`figure` of the rows of all groups, and of groups drawn with replacement."""
     random = np.random.default_rng(20_261_122)
     parts = rows_of(groups)
     found = []
-    for _ in range(draws):
+    for _ in range(DRAWS):
         drawn = random.integers(0, len(parts), len(parts))
         value = figure(np.concatenate([parts[at] for at in drawn]))
         if not np.isnan(value):

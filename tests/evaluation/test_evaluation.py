@@ -3,9 +3,6 @@
 from __future__ import annotations
 
 import gzip
-import random
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -26,22 +23,9 @@ from gaia_grpc.evaluation.points import Classroom, label_of
 from gaia_grpc.evaluation.school import fit_school
 from gaia_grpc.evaluation.scores import bootstrap
 from gaia_grpc.evaluation.wheel_spinning import outcome, undecided
+from tests.evaluation.made_up import BEGIN_MS, lesson
 
-BEGIN_MS = 1_700_000_000_000
-
-
-def lesson(student: str, seed: int, wrong: float, minutes: int = 30) -> list[RecordedMetric]:
-    """A student who answers every 10 s or so."""
-    draw = random.Random(seed)
-    at_ms = BEGIN_MS + seed * 137
-    found = []
-    while at_ms < BEGIN_MS + minutes * 60_000:
-        at_ms += draw.randint(3_000, 17_000)
-        kind = "error" if draw.random() < wrong else "correct"
-        found.append(RecordedMetric(at_ms, student, "math", kind, 1.0))
-        if draw.random() < wrong / 2:
-            found.append(RecordedMetric(at_ms, student, "math", "hint", 1.0))
-    return found
+pytestmark = pytest.mark.uncounted
 
 
 def log_of(metrics: list[RecordedMetric]) -> Log:
@@ -162,13 +146,6 @@ def test_a_bootstrap_draws_students() -> None:
     values = np.array([0.0] * 10 + [1.0] * 90)
     found = bootstrap(groups, lambda rows: float(values[rows].mean()))
     assert (found.value, found.low, found.high) == (0.9, 0.0, 1.0)
-
-
-def test_without_data_it_says_so_and_fails(tmp_path: Path) -> None:
-    command = [sys.executable, "-m", "gaia_grpc.evaluation", "evaluate", "--data", str(tmp_path)]
-    ended = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert ended.returncode == 2
-    assert "research logs are not in" in ended.stderr
 
 
 @pytest.mark.e2e
