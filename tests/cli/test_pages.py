@@ -3,7 +3,8 @@
 Each page has a new cluster of three peers, and its examples run on it from top to bottom:
 
 - A `console` block: each line after `$ ` is a command. The lines below it are its output, errors
-  included. A command may go on in the next line after a backslash.
+  included. A command may go on in the next line after a backslash, or within quotes. One that
+  ends with `# Ctrl-C` is stopped when it has printed its output.
 - A `python` block: a whole script. A `text` block after it, with one empty line between them, is
   its output. Without such a block the script must print nothing.
 
@@ -21,13 +22,14 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-import shlex
+import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
+from gaia_grpc.services.registry import SERVICES
 from gaia_grpc.testing import Cluster
 from tests.support.pages import Example, examples, name_of, pages
 from tests.support.patience import PATIENCE_S
@@ -38,6 +40,7 @@ pytestmark = pytest.mark.e2e
 PAGES = {name_of(page): page for page in pages() if examples(page.read_text(encoding="utf-8"))}
 
 SECURE = ("docs/operators/security.md",)
+GRPCURL = shutil.which("grpcurl")
 VARYING = (
     (r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?", "TIME"),
     (r"\b[0-9a-f]{16,64}\b", "HASH"),
@@ -50,10 +53,13 @@ VARYING = (
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("name", PAGES)
 def test_examples_of_a_page_print_its_output(name: str, tmp_path: Path) -> None:
+    of_page = examples(PAGES[name].read_text(encoding="utf-8"))
+    if not GRPCURL and any(example.code.startswith("grpcurl ") for example in of_page):
+        pytest.skip("grpcurl is not installed")
     with Cluster(peers=3, settings=PATIENT, secure=name in SECURE) as cluster:
-        for example in examples(PAGES[name].read_text(encoding="utf-8")):
+        for example in of_page:
             found = run(cluster, example, tmp_path)
-            if not re.fullmatch(as_pattern(example.printed), normal(found), re.S):
+            if not matches(example.printed, found):
                 pytest.fail(
                     f"{example.code}\nprints\n\n{found}\nbut {name} says\n\n{example.printed}"
                 )
@@ -64,6 +70,12 @@ def test_examples_of_each_kind_are_found() -> None:
     for start in ("grpcurl ", "gaia call ", "gaia tasks "):
         assert any(example.code.startswith(start) for example in found), start
     assert any(example.language == "python" and example.printed for example in found)
+
+
+def test_the_page_on_grpcurl_calls_each_service() -> None:
+    code = "".join(each.code for each in examples(PAGES["docs/grpcurl.md"].read_text()))
+    services = {*SERVICES, "gaia.raft.v1.RaftService"} - {"gaia.access.v1.AccessService"}
+    assert [name for name in services if f" {name}/" not in code] == []
 
 
 def test_output_is_compared_but_for_what_varies() -> None:
@@ -84,28 +96,24 @@ def run(cluster: Cluster, example: Example, folder: Path) -> str:
     code = example.code
     for there, here in zip(shown, real, strict=True):
         code = code.replace(there, here)
-    if example.language == "python":
-        command = [sys.executable, "-c", code]
-    elif code.startswith("grpcurl "):
-        command = as_buf_curl(code)
-    else:
-        command = ["bash", "-c", code]
-    done = subprocess.run(
-        command,
-        cwd=folder,
-        env={
-            "PATH": f"{Path(sys.executable).parent}:/usr/bin:/bin",
+    command = [sys.executable if example.language == "python" else "bash", "-c", code]
+    programs = [Path(each).parent for each in (sys.executable, GRPCURL) if each]
+    options = {
+        "cwd": folder,
+        "env": {
+            "PATH": ":".join([*map(str, programs), "/usr/bin", "/bin"]),
             "GAIA_CLUSTER": ",".join(cluster.addresses),
             "GAIA_CREDENTIALS": cluster.credentials,
             "HOME": str(folder),
             "BUF_CACHE_DIR": str(folder / "buf"),
         },
-        stdout=subprocess.PIPE,
-        stderr=subprocess.PIPE if example.language == "python" else subprocess.STDOUT,
-        text=True,
-        timeout=PATIENCE_S,
-        check=False,
-    )
+        "stdout": subprocess.PIPE,
+        "stderr": subprocess.PIPE if example.language == "python" else subprocess.STDOUT,
+        "text": True,
+    }
+    if code.endswith("# Ctrl-C\n"):
+        return until_printed(command, lambda found: matches(example.printed, found), **options)
+    done = subprocess.run(command, timeout=PATIENCE_S, check=False, **options)
     if example.language == "python" and done.returncode:
         pytest.fail(f"{example.code}\nends with\n\n{done.stderr}")
     found = done.stdout
@@ -114,17 +122,18 @@ def run(cluster: Cluster, example: Example, folder: Path) -> str:
     return found
 
 
-def as_buf_curl(command: str) -> list[str]:
-    """Turns `grpcurl -plaintext [-d JSON] PEER METHOD` into `buf curl`, which is installed."""
-    words = shlex.split(command)
-    assert words[:2] == ["grpcurl", "-plaintext"]
-    words = words[2:]
-    data = ["-d", words[1]] if words[0] == "-d" else []
-    address, method = words[-2:]
-    base = ["buf", "curl", "--protocol", "grpc", "--http2-prior-knowledge"]
-    if method == "list":
-        return [*base, "--list-services", f"http://{address}"]
-    return [*base, *data, f"http://{address}/{method}"]
+def until_printed(command: list[str], is_done, **options) -> str:
+    """Runs a command that never ends by itself, until it has printed enough."""
+    found = ""
+    with subprocess.Popen(["timeout", str(PATIENCE_S), *command], **options) as process:
+        while not is_done(found) and (line := process.stdout.readline()):
+            found += line
+        process.terminate()
+    return found
+
+
+def matches(printed: str, found: str) -> bool:
+    return bool(re.fullmatch(as_pattern(printed), normal(found), re.S))
 
 
 def as_pattern(printed: str) -> str:

@@ -13,7 +13,7 @@ HEAD = """\
 
 This page has every public RPC. `gaia call TaskService/FailTask --help` shows the same for one
 method. [Other languages](../apps/other-languages.md) says how to get a client, and has the rules
-for addresses, deadlines and lists.
+for addresses, deadlines and lists. The calls between peers are in [`RaftService`](raft.md).
 
 - **Roles** and **Audited** apply to a [secure cluster](../operators/security.md). An open cluster
   serves everybody and has no audit log. A caller with the role teacher may leave out a required
@@ -28,6 +28,15 @@ for addresses, deadlines and lists.
 - `tasks[].payload` is the field `payload` in each item of `tasks`. JSON may have `task_id` or
   `taskId`.
 """
+PEER_HEAD = """\
+# RaftService reference
+
+<!-- `make reference` writes this page from protos/. -->
+
+Peers make these calls among themselves, on the peer port. Clients use the [gRPC API](rpc.md), and
+[grpcurl](../grpcurl.md#raft-on-the-peer-port) shows how to inspect this port. Sections are those of
+the Raft paper and of Ongaro's thesis.
+"""
 
 
 def escape(text: str) -> str:
@@ -39,7 +48,7 @@ def link(heading: str) -> str:
     return f"[{heading}](#{re.sub(r'[^a-z0-9_-]', '', heading.lower())})"
 
 
-def rpc_page(rpcs: Mapping[str, Any]) -> str:
+def rpc_page(rpcs: Mapping[str, Any], head: str = HEAD) -> str:
     services = {name.rpartition(".")[2]: (name, each) for name, each in rpcs["services"].items()}
     types = sorted(rpcs["types"].values(), key=lambda each: each["name"])
     names = [each["name"] for each in types]
@@ -50,9 +59,10 @@ def rpc_page(rpcs: Mapping[str, Any]) -> str:
         [link(short), ", ".join(map(link, service["methods"]))]
         for short, (_, service) in services.items()
     ]
+    terms = [[term, escape(text)] for term, text in rpcs["terms"].items()]
     parts = [
-        HEAD.rstrip(),
-        _table(["term", "meaning"], [[term, escape(text)] for term, text in rpcs["terms"].items()]),
+        head.rstrip(),
+        *([_table(["term", "meaning"], terms)] if terms else []),
         _table(["service", "methods"], index),
     ]
     for short, (name, service) in services.items():

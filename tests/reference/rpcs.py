@@ -10,6 +10,7 @@ from typing import Any
 
 from gaia.access.v1 import access_pb2
 from gaia.common.v1 import common_pb2
+from gaia.raft.v1 import raft_pb2
 from google.protobuf.descriptor import EnumDescriptor
 from google.protobuf.descriptor_pb2 import FieldDescriptorProto, FileDescriptorSet
 from google.protobuf.message_factory import GetMessageClass
@@ -61,11 +62,41 @@ def collect() -> dict[str, Any]:
     return {"terms": TERMS, "services": services, "types": dict(sorted(types.items()))}
 
 
+def collect_peer_port() -> dict[str, Any]:
+    """The same for the services between peers, which have no roles and no rules for fields."""
+    types: dict[str, Any] = {}
+    services = {
+        service.full_name: {
+            "file": service.file.name,
+            "about": _comment(service.file.name, service.full_name),
+            "methods": {each.name: _peer_method(each, types) for each in service.methods},
+        }
+        for service in raft_pb2.DESCRIPTOR.services_by_name.values()
+    }
+    return {"terms": {}, "services": services, "types": types}
+
+
+def _peer_method(rpc: Any, types: dict[str, Any]) -> dict[str, Any]:
+    fields = [field for each in (rpc.input_type, rpc.output_type) for _, field in _paths(each)]
+    used = [field.enum_type or field.message_type for field in fields]
+    types |= {each.full_name: _type(each) for each in used if _is_own(each)}
+    return {
+        **_about(rpc),
+        "facts": {"Kind": KINDS[rpc.client_streaming, rpc.server_streaming]},
+        "request": _type(rpc.input_type),
+        "response": _type(rpc.output_type),
+    }
+
+
+def _about(rpc: Any) -> dict[str, str]:
+    about = _comment(rpc.containing_service.file.name, rpc.full_name)
+    summary = re.split(r"(?<=\.)\s", about.removeprefix(f"{rpc.name} "))[0]
+    return {"summary": summary[0].upper() + summary[1:], "about": about}
+
+
 def _method(method: Method, types: dict[str, Any]) -> dict[str, Any]:
     """Describes an RPC, and adds the types that it uses to `types`."""
     rpc: Any = method.descriptor
-    about = _comment(rpc.containing_service.file.name, rpc.full_name)
-    summary = re.split(r"(?<=\.)\s", about.removeprefix(f"{rpc.name} "))[0]
     roles = sorted(access_pb2.Role.Name(role)[5:].lower() for role in method.rights.roles)
     facts = {
         "Kind": KINDS[rpc.client_streaming, rpc.server_streaming],
@@ -88,8 +119,7 @@ def _method(method: Method, types: dict[str, Any]) -> dict[str, Any]:
     uses = {each.full_name: _type(each) for each in used if _is_own(each)}
     types |= uses
     return {
-        "summary": summary[0].upper() + summary[1:],
-        "about": about,
+        **_about(rpc),
         "facts": facts,
         "request": _type(rpc.input_type) | {"fields": fields},
         "response": _type(rpc.output_type),

@@ -263,6 +263,8 @@ class Membership:
         that has the addition also has the removal of A, and does not start an election as A
         (`Core.may_campaign`).
         """
+        if not hello.from_node:
+            return "the request has no hello that names its sender"
         if hello.cluster_id != self.cluster_id:
             return f"{hello.from_node} is of cluster {hello.cluster_id}, not {self.cluster_id}"
         if hello.to_node != self.node_id or hello.to_peer_uuid not in ("", self.peer_uuid):
