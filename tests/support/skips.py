@@ -1,0 +1,52 @@
+"""In CI a skipped test fails, unless its reason is listed here.
+
+So all that `.ci/run` and `make test` install is required, however a test looks for it. The quick
+run is left alone, since it must work without those programs.
+"""
+
+import os
+import re
+import shutil
+
+import pytest
+
+from tests.support.quick_run import is_quick
+
+ALLOWED = [
+    # Too long for CI, or with data or a model that is no part of the project.
+    r"GAIA_LONG|`make long`|installs from PyPI",
+    r"GAIA_DATA|the recorded log of real students",
+    r"`make llama`",
+    # Programs that `.ci/run` does not install.
+    r"\b(go|protoc-gen-go(-grpc)?|golang-google-grpc-dev .*) is not installed",
+    r"\b(javac|protoc|grpc_java_plugin|\S+\.jar) is not installed",
+    r"no systemd-analyze",
+    r"built without discovery for Kubernetes",
+    # tests/compat has tests for parts that no recorded release may have yet.
+    r"empty parameter set for \((release|folder)\)",
+    # Rights that a container may lack.
+    r"needs a mount namespace|mounting a small file system is not allowed",
+]
+if not shutil.which("micromamba"):
+    ALLOWED.append(r"grpcurl")  # `.ci/run` gets it from conda-forge
+
+
+def fail_if_skipped(report, config):
+    if not report.skipped or hasattr(report, "wasxfail"):
+        return report
+    _, _, reason = report.longrepr
+    is_allowed = any(re.search(pattern, reason) for pattern in ALLOWED)
+    if os.environ.get("CI") and not is_quick(config) and not is_allowed:
+        report.outcome = "failed"
+        report.longrepr = f"{reason}\nCI allows only the skips in tests/support/skips.py."
+    return report
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_runtest_makereport(item):
+    return fail_if_skipped((yield), item.config)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(collector):
+    return fail_if_skipped((yield), collector.config)
