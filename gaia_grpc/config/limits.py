@@ -16,10 +16,15 @@ class ConsensusConfig:
     tick_ms: int = 10
     """Length of a tick; all other times are rounded up to ticks."""
     heartbeat_interval_ms: int = 150
+    """How often the leader sends a heartbeat to each follower."""
     election_timeout_min_ms: int = 300
+    """A follower that hears no leader begins an election after a random time of at least this."""
     election_timeout_max_ms: int = 500
+    """Upper end of that random time."""
     max_entries_per_append: int = 512
+    """Entries in one message to a follower."""
     max_append_size_bytes: int = 256 << 10
+    """The same limit for their bytes."""
     max_inflight_appends: int = 8
     """Appends under way to one follower. Heartbeats wait behind them: on a line of 100 Mbit/s,
     2 MiB take 0.2 s, and an election begins after 0.3 s."""
@@ -28,10 +33,13 @@ class ConsensusConfig:
     max_pending_proposals: int = 20_000
     """Limit for proposals that wait at one peer; beyond it OVERLOADED with a retry time."""
     max_pending_size_bytes: int = 256 << 20
+    """The same limit for their bytes."""
     max_pending_reads: int = 20_000
+    """Limit for linearizable reads that wait at one peer."""
     default_timeout_ms: int = 5_000
     """Deadline of a call that has none."""
     max_timeout_ms: int = 60_000
+    """Longest time that a call waits for the log, whatever its deadline."""
     peer_lost_rank_delay_ms: int = 25
     """After a leader's death, a follower of rank r waits r times this before its election."""
     max_feature_level: int = 0
@@ -55,19 +63,20 @@ class StreamConfig:
     """A log that comes from an external stream (`--engine`)."""
 
     resend_ms: int = 500
-    """An entry that did not come back within this time is sent again."""
+    """An entry that did not come back within this time is sent again, a large one after up to 8
+    times as long. It takes effect once."""
     stalled_ms: int = 2_000
     """The peer accepts no writes after so long without an answer."""
     silence_ms: int = 1_000
     """After so long without an entry, a peer writes one, so that log time goes on."""
     ahead_ms: int = 3_000
-    """Log time stands still so long after the last entry."""
+    """Log time stands still so long after the last entry, so an outage ends no claim or session."""
     start_ms: int = 30_000
     """A peer that starts waits so long for the servers."""
     copies: int = 3
     """Servers that hold a new stream."""
     max_size_bytes: int = 0
-    """Limit of each new stream, for accounts that demand one; 0 is none."""
+    """`max_bytes` of each new stream, for accounts that demand one; 0 is none."""
 
     def __post_init__(self) -> None:
         for limit in fields(self):
@@ -86,7 +95,9 @@ class StorageConfig:
     """
 
     snapshot_every_entries: int = 50_000
+    """A snapshot is taken after so many entries."""
     snapshot_every_size_bytes: int = 64 << 20
+    """Or after so many bytes of entries, if that comes first."""
     snapshot_keep_entries: int = 10_000
     """Entries before the snapshot that stay. A follower that lags by fewer needs no snapshot."""
     snapshot_keep_size_bytes: int = 64 << 20
@@ -109,9 +120,13 @@ class LimitsConfig:
     """Limits for the clients of one peer."""
 
     max_message_size_bytes: int = 16 << 20
+    """Size of a request."""
     max_payload_size_bytes: int = 1 << 20
+    """Size of a task's payload, result or checkpoint."""
     max_batch_items: int = 1_000
+    """Items in a call: tasks, or batches of metrics."""
     max_metrics_per_batch: int = 10_000
+    """Metrics in one batch."""
     max_metrics_in_flight: int = 100_000
     """Metrics that one peer holds from their arrival to their acknowledgement. Beyond it calls are
     rejected with a retry time, and streams are not read. A source gets a quarter, streams a
@@ -119,10 +134,12 @@ class LimitsConfig:
     max_metric_size_bytes_in_flight: int = 32 << 20
     """The same limit for the bytes of their requests."""
     max_metrics_in_log: int = 10_000
-    """Part of these that one peer may have in the log, not yet applied. So a new task waits behind
-    at most so many of each peer. A larger batch passes alone."""
+    """Metrics in flight that one peer may have in the log, not yet applied. So a new task waits
+    behind at most so many of each peer. A larger batch passes alone."""
     max_page_size: int = 1_000
+    """Most items that a page of a list may have."""
     default_page_size: int = 100
+    """Items of a page if the request names no size."""
     max_concurrent_streams: int = 5_000
     """Streams that one peer serves at once (subscriptions and watches), and as many of calls."""
     max_concurrent_calls: int = 4_000
@@ -133,12 +150,15 @@ class LimitsConfig:
     max_audit_size_bytes: int = 20 << 30
     """The oldest days are deleted to stay below it. One day may take a tenth."""
     subscriber_write_timeout_ms: int = 5_000
+    """A stream ends if its client takes no message for so long."""
     heartbeat_collect_ms: int = 20
     """Time in which heartbeats are collected, to be logged together; at most 100."""
     drain_timeout_ms: int = 5_000
     """Time that SIGTERM waits for running calls."""
     peer_max_message_size_bytes: int = 64 << 20
+    """Size of a message between peers."""
     peer_queue_frames: int = 4_096
+    """Messages of the log that may wait for one other peer; further ones are dropped."""
 
     def __post_init__(self) -> None:
         for limit in fields(self):
