@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
-from gaia_grpc.cli.commands import make_program
+from gaia_grpc.cli.commands import WITH_SCHOOL, make_program
 from gaia_grpc.cli.secure.credentials import add_option
 from gaia_grpc.client import presets
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
 from tests.support.pages import FENCED, ROOT, name_of, pages
 
 PAGES = {name_of(page): page.read_text(encoding="utf-8") for page in pages()}
@@ -19,6 +21,9 @@ MANUAL = "\n".join(PAGES.values())
 PROGRAM = add_option(make_program())
 PATH = re.compile(r"(?<![\w./-])(?:gaia_grpc|tests|protos|docs)/[\w./*-]*")
 """A path from the project's folder, in text, code or a command."""
+FORMER_PATHS = {"CHANGELOG.md": {"docs/lessons.md", "docs/browsers.md"}}
+"""Release 0.3.0 prints these, so the changelog says where they are."""
+NAMING_PAGES = ("gaia_grpc", "deploy", "protos", "js/src")
 TARGETS = re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.M)
 
 
@@ -39,7 +44,7 @@ def test_each_link_leads_to_a_file_and_heading(name: str) -> None:
 @pytest.mark.parametrize("name", PAGES)
 def test_each_path_exists(name: str) -> None:
     text = re.sub(r" +# .*", "", PAGES[name])  # a comment may name a file that is created then
-    paths = {found.rstrip(".") for found in PATH.findall(text)}
+    paths = {found.rstrip(".") for found in PATH.findall(text)} - FORMER_PATHS.get(name, set())
     assert [path for path in sorted(paths) if not any(ROOT.glob(path))] == []
 
 
@@ -48,9 +53,34 @@ def test_each_command_exists_with_its_options(name: str) -> None:
     assert [fault for command in commands(PAGES[name]) if (fault := fault_of(command))] == []
 
 
-def test_readme_links_to_each_page() -> None:
-    links = re.findall(r"\]\(([^)#\s]+)", PAGES["README.md"])
-    assert [name for name in PAGES if name not in (*links, "README.md")] == []
+def test_the_index_lists_each_page() -> None:
+    links = re.findall(r"^\| \[.+?\]\(([^)#\s]+)\)", PAGES["docs/README.md"], re.M)
+    listed = [name_of((ROOT / "docs" / link).resolve()) for link in links]
+    assert sorted(listed) == sorted(PAGES.keys() - {"README.md", "docs/README.md"})
+    assert "](docs/README.md)" in PAGES["README.md"]
+
+
+def test_each_page_that_the_product_names_exists() -> None:
+    files = [path for folder in NAMING_PAGES for path in (ROOT / folder).rglob("*")]
+    named = {
+        (name_of(path), page.decode())
+        for path in (*files, *(ROOT / "js").glob("*.*"), ROOT / "Makefile")
+        if path.is_file() and path.suffix != ".pyc"
+        for page in re.findall(rb"(?<![\w./-])docs/[\w/-]+\.md", path.read_bytes())
+    }
+    assert {".py", ".html", ".yaml"} <= {Path(file).suffix for file, _ in named}
+    assert sorted((file, page) for file, page in named if page not in PAGES) == []
+
+
+def test_the_upgrade_page_has_each_feature_level() -> None:
+    rows = re.findall(r"^\| (\d+)(?: to (\d+))? \|", PAGES["docs/operators/upgrade.md"], re.M)
+    levels = {level for low, high in rows for level in range(int(low), int(high or low) + 1)}
+    assert levels == set(range(FIRST_LEVEL, FEATURE_LEVEL + 1))
+
+
+def test_the_manual_names_each_command_that_follows_a_school() -> None:
+    [names] = re.findall(r"`GAIA_SCHOOL`, the commands (.+?) go to", " ".join(MANUAL.split()))
+    assert sorted(re.findall(r"`(\w+)`", names)) == sorted(WITH_SCHOOL)
 
 
 def test_table_of_apps_names_the_metrics_that_the_presets_send() -> None:

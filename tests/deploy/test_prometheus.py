@@ -1,4 +1,4 @@
-"""Prometheus accepts its files, and the rules fire when docs/operators/monitoring.md says so."""
+"""Prometheus accepts its files, and the rules fire when docs/reference/prometheus.md says so."""
 
 import json
 import re
@@ -138,6 +138,6 @@ def test_prometheus_accepts_each_query_of_the_dashboard(tmp_path):
 
 
 def test_the_manual_lists_each_rule():
-    page = (ROOT / "docs/operators/monitoring.md").read_text()
+    page = (ROOT / "docs/reference/prometheus.md").read_text()
     listed = re.findall(r"^\| `(Gaia\w+)`", page, re.M)
     assert sorted(listed) == sorted(re.findall(r"alert: (\w+)", RULES.read_text()))

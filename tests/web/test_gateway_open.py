@@ -75,7 +75,7 @@ async def test_an_open_cluster_has_no_free_door(doors):
         assert await socket.closed_with() == 4401
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/apps/http.md"])
+@pytest.mark.parametrize("page", ["docs/apps/http.md", "docs/apps/browsers.md"])
 async def test_the_curl_lines_of_the_manual_work(doors, page):
     if not shutil.which("curl"):
         pytest.skip("needs curl")
