@@ -8,9 +8,10 @@ import sys
 from collections.abc import Mapping
 from pathlib import Path
 
-from tests.reference.rpc_page import rpc_page
-from tests.reference.rpcs import collect
+from tests.reference.rpc_page import PEER_HEAD, rpc_page
+from tests.reference.rpcs import collect, collect_peer_port
 from tests.reference.sdk_page import sdk_page
+from tests.reference.settings_page import settings_page
 from tests.support.pages import ROOT
 
 
@@ -19,7 +20,9 @@ def files() -> dict[str, str]:
     rpcs = collect()
     return {
         "docs/reference/rpc.md": rpc_page(rpcs),
+        "docs/reference/raft.md": rpc_page(collect_peer_port(), PEER_HEAD),
         "docs/reference/python.md": sdk_page(ROOT),
+        "docs/reference/settings.md": settings_page(),
         "gaia_grpc/cli/call/reference.json": json.dumps(rpcs, indent=1) + "\n",
     }
 

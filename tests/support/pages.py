@@ -10,6 +10,8 @@ ROOT = Path(__file__).resolve().parents[2]
 OUTSIDE_DOCS = ("README.md", "CHANGELOG.md", "TESTING.md", "tests/README.md")
 
 FENCED = re.compile(r"^```(\w*)\n(.*?)^```$", re.M | re.S)
+COMMAND = re.compile(r"(?:'[^']*'|\"(?:[^\"\\]|\\.)*\"|\\\n|.)*\n")
+"""It goes on in the next line after a backslash, and within quotes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +41,7 @@ def examples(text: str) -> list[Example]:
         language, code = block.groups()
         if language == "console":
             for part in re.split(r"^\$ ", code, flags=re.M)[1:]:
-                command = re.match(r"(?:.*\\\n)*.*\n", part)
+                command = COMMAND.match(part)
                 assert command is not None
                 found.append(Example(language, command.group(), part[command.end() :]))
         elif language == "python":
