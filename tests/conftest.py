@@ -27,6 +27,7 @@ pytest_plugins = [
     "gaia_grpc.testing.plugin",
     "tests.support.forked_peers",
     "tests.support.quick_run",
+    "tests.support.skips",
 ]
 
 # Examples have no deadline, because a slow machine is no failure. Each run draws the same ones;

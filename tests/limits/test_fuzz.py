@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from gaia_grpc.web import pace, socket
+from gaia_grpc.web import socket
 from tests.limits.doors import door_targets
 from tests.limits.mutation import changed
 from tests.limits.readers import reader_targets, try_input
@@ -80,7 +80,7 @@ def test_sockets_and_their_actions_have_limits(doors, monkeypatch):
 
 
 def test_a_socket_in_a_hurry_is_slowed_down(doors, monkeypatch):
-    monkeypatch.setattr(pace, "MESSAGES_AT_ONCE", 1)
+    monkeypatch.setattr(socket, "MESSAGES_AT_ONCE", 1)
     begin_s = time.monotonic()
     doors["socket"].run(b"{}", 30)
     assert time.monotonic() - begin_s > 0.29

@@ -22,8 +22,6 @@ import pytest
 
 from gaia_grpc.testing import peer_environment, process
 
-pytest_plugins = ["tests.support.quick_run", "tests.support.skips"]
-
 SERVERS = 3
 """The peers of a cluster come from different ones, so that their hash seeds differ."""
 USUAL_START = ("benchmarks", "compat", "server", "testing")
