@@ -37,14 +37,23 @@ from gaia_grpc.state.base.commands import stamp
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.restore import SnapshotDecoder
 from gaia_grpc.storage.api import SnapshotStore
-from gaia_grpc.storage.backup_file import check_backup, read_backup, read_label, write_backup
+from gaia_grpc.storage.backup_file import (
+    check_backup,
+    read_backup,
+    read_label,
+    replace_backup,
+    require_passphrase,
+    write_backup,
+)
 from gaia_grpc.storage.directory import DataDirectory
+from gaia_grpc.storage.sealed_archive import read_archive, write_archive
 from gaia_grpc.storage.stopped import read_stopped
 from gaia_grpc.transport.api import Member
 
 __all__ = [
     "CellTarget", "Contents", "Principal", "Recovered", "back_up_directory", "find_cluster_id",
-    "read_contents", "restore_directory", "restore_stream", "save_backup", "verify_backup",
+    "is_encrypted", "read_archive", "read_contents", "require_passphrase", "restore_directory",
+    "restore_stream", "save_backup", "seal_backup", "verify_backup", "write_archive",
 ]  # fmt: skip
 
 _CHUNK_BYTES = 256 << 10
@@ -93,11 +102,28 @@ def _write(
     path: Path, meta: SnapshotMeta, content: Iterable[bytes], sha256: bytes, passphrase: bytes
 ) -> Recovered:
     chunks, ahead = tee(content)
-    header = first_header(ahead)
+    label = _label(ahead)
     del ahead  # or `tee` would keep all chunks for it
-    label = header.cluster_id.encode() if header.feature_level >= _LABEL_LEVEL else b""
     write_backup(path, meta, chunks, sha256=sha256, passphrase=passphrase, label=label)
     return verify_backup(path, passphrase)
+
+
+def _label(content: Iterable[bytes]) -> bytes:
+    header = first_header(content)
+    return header.cluster_id.encode() if header.feature_level >= _LABEL_LEVEL else b""
+
+
+def is_encrypted(path: Path) -> bool:
+    """Raises `GaiaError` if the start of the file is unreadable."""
+    return read_label(path) is not None
+
+
+def seal_backup(path: Path, passphrase: bytes) -> None:
+    """Encrypts a clear backup in its place. After a `GaiaError` it is as it was."""
+    meta = check_backup(path).meta
+    with closing(read_backup(path)) as content:
+        label = _label(content)
+    replace_backup(path, meta, read_backup(path), passphrase, label)
 
 
 def find_cluster_id(path: Path, passphrase: bytes = b"") -> str | None:

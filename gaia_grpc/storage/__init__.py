@@ -15,6 +15,7 @@ snapshot_handles.py   one such file, open for writing, reading or receiving
 snapshot_file.py      the layout of a snapshot file
 backup_file.py        a snapshot in a file anywhere
 sealed_file.py        a file that only its passphrase opens
+sealed_archive.py     small files in one such file
 files.py              the file operations that snapshots need
 spare_files.py        the same when the process has used up its file descriptors
 memory_files.py       the same in memory, for `stopped.py` and for tests

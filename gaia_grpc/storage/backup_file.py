@@ -68,6 +68,30 @@ def write_backup(
     return info
 
 
+def replace_backup(
+    path: Path, meta: SnapshotMeta, chunks: Iterable[bytes], passphrase: bytes, label: bytes = b""
+) -> None:
+    """Writes a sealed backup that takes the place of `path` only after it was read again.
+
+    Raises like `write_backup` and `check_backup`.
+    """
+    draft = path.with_name(f".{path.name}.{os.getpid()}.new")
+    try:
+        write_backup(draft, meta, chunks, passphrase=passphrase, label=label)
+        check_backup(draft, passphrase)
+        draft.replace(path)
+        SystemFiles(path.parent).sync_names()
+    except OSError as error:
+        raise translate_os_error(error, str(path), "writing the backup") from error
+    finally:
+        draft.unlink(missing_ok=True)
+
+
+def require_passphrase(path: Path, passphrase: bytes) -> None:
+    """Raises like `check_backup` unless the passphrase opens the file. Reads only its head."""
+    _open(path, passphrase).close()
+
+
 def check_backup(path: Path, passphrase: bytes = b"") -> SnapshotInfo:
     """Reads and checks a whole backup.
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import tarfile
 from pathlib import Path
 
@@ -9,6 +10,8 @@ import pytest
 from gaia.command.v1 import snapshot_pb2
 
 from gaia_grpc.cli.upkeep import backups, contents
+from gaia_grpc.cli.upkeep.setup_copy import PassphraseNeededError, find_setup, save_setup
+from gaia_grpc.errors import StorageError, StorageFullError
 from gaia_grpc.node.snapshots.contents import count_contents
 from gaia_grpc.raft.types import Index, SnapshotMeta, Term
 from gaia_grpc.recovery import find_cluster_id, read_contents, save_backup, verify_backup
@@ -118,3 +121,70 @@ def test_contents_count_each_thing_once_and_go_by_the_calendar() -> None:
     advice = contents.advise_after_restore(found, found.find_valid_tokens(NOON_MS + DAY_MS))
     assert "2026-09-01 12:00:00" in advice
     assert "teacher: kim, lee\n" in advice
+
+
+@pytest.fixture
+def quick_keys(monkeypatch):
+    """scrypt takes a third of a second for each file."""
+    monkeypatch.setattr(
+        "gaia_grpc.storage.sealed_file._key",
+        lambda *parts: hashlib.sha256(b"".join(parts)).digest(),
+    )
+
+
+@pytest.fixture
+def setup(tmp_path_factory):
+    """The folders of a machine, as flags, and the file of a passphrase."""
+    root = tmp_path_factory.mktemp("machine")
+    for path, text in {"gaia/names.csv": "Ana Berg", "tls/ca.pem": "our CA", "key": "key"}.items():
+        (root / path).parent.mkdir(exist_ok=True)
+        (root / path).write_text(text)
+    return root, ("--also", str(root / "gaia"), "--also", str(root / "tls"))
+
+
+def test_a_passphrase_encrypts_the_copies_and_what_was_clear_before(
+    gaia, tmp_path, setup, released, quick_keys
+):
+    root, also = setup
+    (tmp_path / name(1)).write_bytes(released.read_bytes())
+    before = find_cluster_id(released)
+    [*save_setup(tmp_path, before, [root / "tls"])]
+    assert gaia("backup", str(tmp_path), "--keep", "5", *also)[0] == 0
+    backups.find_newest(tmp_path).rename(tmp_path / name(2))
+    clear = find_setup(tmp_path, b"not needed")
+    assert ((clear.etc / "names.csv").read_text(), clear.passphrase) == ("Ana Berg", b"")
+
+    (root / "gaia/names.csv").unlink()
+    (root / "gaia/names.csv").symlink_to("unreadable")
+    key = ("--passphrase-file", str(root / "key"))
+    assert gaia("backup", str(tmp_path), "--keep", "5", *also, *key)[0] == 0
+    assert [path.read_bytes()[:8] for path in tmp_path.iterdir()] == [b"GAIASEAL"] * 5
+    assert verify_backup(tmp_path / name(1), b"key") == verify_backup(released)
+    saved = find_setup(tmp_path, b"key")
+    assert ((saved.etc / "names.csv").read_text(), saved.passphrase) == ("Ana Berg", b"key")
+    opened = saved.folder
+    del saved
+    assert not opened.exists()
+    with pytest.raises(PassphraseNeededError):
+        find_setup(tmp_path)
+    with pytest.raises(StorageError, match="another passphrase"):
+        find_setup(tmp_path, b"wrong")
+
+
+def test_a_clear_copy_stays_until_it_is_sealed_and_does_not_come_back(
+    tmp_path, setup, monkeypatch, quick_keys
+):
+    def fail(*_):
+        raise StorageFullError("no space left")
+
+    paths = [setup[0] / "gaia"]
+    [*save_setup(tmp_path, "north", paths)]
+    with monkeypatch.context() as patch:
+        patch.setattr("gaia_grpc.storage.backup_file.check_backup", fail)
+        with pytest.raises(StorageFullError):
+            [*save_setup(tmp_path, "north", paths, b"key")]
+    assert [path.name for path in tmp_path.iterdir()] == ["setup-north"]
+    assert [*save_setup(tmp_path, "north", paths, b"key")] == []
+    [refusal] = save_setup(tmp_path, "north", paths)
+    assert "--passphrase-file" in refusal
+    assert [path.name for path in tmp_path.iterdir()] == ["setup-north.sealed"]

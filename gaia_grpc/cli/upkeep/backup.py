@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shlex
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
@@ -24,6 +24,7 @@ from gaia_grpc.cli.serve import Engine, EngineCredentials
 from gaia_grpc.cli.upkeep import backups, contents
 from gaia_grpc.cli.upkeep.backups import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.drill import run_drill
+from gaia_grpc.cli.upkeep.sealing import seal_folder
 from gaia_grpc.cli.upkeep.setup_copy import save_setup
 from gaia_grpc.common.addresses import split_address
 from gaia_grpc.errors import ConfigError, GaiaError, StorageDamagedError, UnavailableError
@@ -37,7 +38,7 @@ TIMEOUT_S = 600.0
 
 AlsoOption = Annotated[
     list[Path] | None,
-    typer.Option(metavar="PATH", help="With --keep: copy it there too, unencrypted; repeatable."),
+    typer.Option(metavar="PATH", help="With --keep: copy it there too; repeatable."),
 ]
 
 
@@ -89,14 +90,20 @@ def backup(
         found = _download(parse_cluster(cluster), file.absolute(), passphrase)
     _print_result("backup", found, file, json_output)
     if keep is not None:
-        for trouble in save_setup(folder, found.cluster_id, also or ()):
-            print_note(printable(f"warning: {trouble}"))
+        if also:
+            _warn(save_setup(folder, found.cluster_id, also, passphrase))
         # Only now, when the new file is complete and was read again.
         groups = backups.group_by_cluster(folder, passphrase)
         for old in backups.drop_old(groups.get(found.cluster_id, []), keep, file):
             print_note(f"deleted {old}")
-        for finding in backups.check_others(groups, found.cluster_id):
-            print_note(printable(f"warning: {finding.text}"))
+        if passphrase and also:
+            _warn(seal_folder(folder, found.cluster_id, also, passphrase))
+        _warn(each.text for each in backups.check_others(groups, found.cluster_id))
+
+
+def _warn(troubles: Iterable[str]) -> None:
+    for trouble in troubles:
+        print_note(printable(f"warning: {trouble}"))
 
 
 BackupFile = Annotated[

@@ -49,10 +49,15 @@ def new_file(folder: Path, now: datetime) -> Path:
     return folder / f"gaia-{now:{_TIME}}.backup"
 
 
+def is_rotated(path: Path) -> bool:
+    """Returns whether `--keep` has named the file."""
+    return _NAME.fullmatch(path.name) is not None
+
+
 def find_backups(folder: Path) -> list[Path]:
     """Returns the backups in a folder, oldest first. Other files there do not count."""
     try:
-        return sorted(path for path in folder.iterdir() if _NAME.fullmatch(path.name))
+        return sorted(path for path in folder.iterdir() if is_rotated(path))
     except OSError as error:
         raise ConfigError(f"{folder}: {error.strerror}") from error
 
@@ -84,7 +89,7 @@ def drop_old(files: Sequence[Path], keep: int, newest: Path) -> list[Path]:
 
     It never deletes `newest`, or a file that somebody has named.
     """
-    others = [path for path in files if _NAME.fullmatch(path.name) and path != newest]
+    others = [path for path in files if is_rotated(path) and path != newest]
     old = others[: max(len(others) - (keep - 1), 0)]
     for path in old:
         path.unlink(missing_ok=True)

@@ -1,26 +1,44 @@
 """The copy of a machine's set-up beside its backups: `gaia backup --keep N --also PATH`.
 
-Each cluster has a folder of its own, so a cluster that was created by mistake replaces no other's.
+Each cluster has a copy of its own, so a cluster that was created by mistake replaces no other's.
+It is the folder `setup-CLUSTER/`, or with a passphrase the sealed archive `setup-CLUSTER.sealed`.
 """
 
 from __future__ import annotations
 
 import shutil
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
-from pathlib import Path
+import tempfile
+import weakref
+from collections.abc import Generator, Iterable, Iterator
+from dataclasses import dataclass, field
+from pathlib import Path, PurePosixPath
 
 from gaia_grpc.cli.upkeep.backups import find_newest
 from gaia_grpc.common.private_files import FOLDER_MODE, write_private
-from gaia_grpc.errors import ConfigError
+from gaia_grpc.errors import ConfigError, GaiaError
+
+Files = dict[PurePosixPath, bytes | None]
+"""The content of each file by its path in the copy; None for a folder."""
+
+_SEALED = ".sealed"
+_CA = PurePosixPath("tls/ca.pem")
 
 
-@dataclass(frozen=True, slots=True)
+class PassphraseNeededError(ConfigError):
+    """The backup or the copy of the set-up is encrypted, and no passphrase was given."""
+
+
+@dataclass(frozen=True)
 class SavedSetup:
     """A backup, and the copies that gaia-backup.service has made with it."""
 
     backup: Path
     folder: Path
+    """Has the copies in the clear. It is temporary, and is deleted with this object."""
+    source: Path
+    """Where the copies lie among the backups; for messages."""
+    passphrase: bytes = field(repr=False)
+    """Opens `backup`; empty if that is not encrypted."""
 
     @property
     def etc(self) -> Path:
@@ -35,48 +53,140 @@ class SavedSetup:
         return self.folder / "gaia-web"
 
 
-def find_setup(backups: Path) -> SavedSetup:
-    """Returns the newest backup of a folder with its set-up; raises `ConfigError`."""
-    from gaia_grpc.recovery import find_cluster_id
+def find_setup(backups: Path, passphrase: bytes = b"") -> SavedSetup:
+    """Returns the newest backup of a folder with its set-up, encrypted or not.
+
+    Raises `PassphraseNeededError`, `StorageError` for a wrong passphrase, and `ConfigError`.
+    A passphrase that nothing needs is ignored.
+    """
+    from gaia_grpc.recovery import find_cluster_id, is_encrypted, read_archive, require_passphrase
 
     newest = find_newest(backups)
-    saved = SavedSetup(newest, backups / f"setup-{find_cluster_id(newest)}")
-    if not (saved.tls.is_dir() and saved.etc.is_dir()):
+    sealed = is_encrypted(newest)
+    if sealed and not passphrase:
+        raise PassphraseNeededError(f"{newest} is encrypted: its passphrase is needed")
+    if sealed:
+        require_passphrase(newest, passphrase)
+    source = backups / f"setup-{find_cluster_id(newest, passphrase)}"
+    files = _read_clear(source)
+    # Beside an archive, a folder is the newer one: sealing removes it.
+    if _archive(source).exists() and (passphrase or not files):
+        source = _archive(source)
+        if not passphrase:
+            raise PassphraseNeededError(f"{source} is encrypted: its passphrase is needed")
+        files = read_archive(source, passphrase) | files
+    if not {PurePosixPath("tls"), PurePosixPath("gaia")} <= files.keys():
         raise ConfigError(
             f"{backups} has no copy of the set-up for {newest.name}: if that file is damaged, move "
             "it away; otherwise use `gaia restore`"
         )
+    folder = Path(tempfile.mkdtemp(prefix="gaia-setup-"))
+    saved = SavedSetup(newest, folder, source, passphrase if sealed else b"")
+    weakref.finalize(saved, shutil.rmtree, folder, ignore_errors=True)
+    _write_clear(folder, files, {})
     return saved
 
 
-def save_setup(backups: Path, cluster_id: str, paths: Iterable[Path]) -> Iterator[str]:
-    """Makes the copies equal to the paths, file by file; yields what it could not read.
+def save_setup(
+    backups: Path, cluster_id: str, paths: Iterable[Path], passphrase: bytes = b""
+) -> Iterator[str]:
+    """Makes the copies equal to the paths, file by file; yields what it could not do.
 
-    The copy of a path that is missing or unreadable stays as it is.
+    The copy of a path that is missing or unreadable stays as it is. With a passphrase, the copies
+    in the clear go into the archive, and are deleted once that was read again.
     """
     folder = backups / f"setup-{cluster_id}"
-    for path in paths:
-        if path.exists():
-            folder.mkdir(mode=FOLDER_MODE, exist_ok=True)
-            yield from _mirror(path, folder / path.resolve().name)
+    paths = [path for path in paths if path.exists()]
+    if paths and not passphrase and _archive(folder).exists():
+        yield (
+            f"nothing is copied, since {_archive(folder)} is encrypted: add --passphrase-file, or "
+            "delete that file to keep the copies in the clear"
+        )
+    elif paths or (passphrase and folder.is_dir()):
+        old = _read_clear(folder)
+        files = (yield from _read_sealed(_archive(folder), passphrase)) | old
+        for path in paths:
+            yield from _update(files, path, PurePosixPath(path.resolve().name))
+        if passphrase:
+            _seal(folder, files, passphrase)
+        else:
+            _write_clear(folder, files, old)
 
 
-def _mirror(source: Path, copy: Path) -> Iterator[str]:
+def find_clear_copies(backups: Path) -> list[str]:
+    """Returns the ids of the clusters whose copy is not encrypted."""
+    found = (path.name for path in backups.glob("setup-*") if path.is_dir())
+    return sorted(name.removeprefix("setup-") for name in found)
+
+
+def has_same_ca(backups: Path, cluster_id: str, paths: Iterable[Path]) -> bool:
+    """Returns whether a cluster's clear copy has the CA of the paths, as before a restore."""
+    try:
+        ca = (backups / f"setup-{cluster_id}" / _CA).read_bytes()
+        return any(
+            (path / _CA.name).read_bytes() == ca
+            for path in paths
+            if path.resolve().name == _CA.parent.name
+        )
+    except OSError:
+        return False
+
+
+def _archive(folder: Path) -> Path:
+    return folder.with_name(folder.name + _SEALED)
+
+
+def _update(files: Files, source: Path, name: PurePosixPath) -> Iterator[str]:
     try:
         content = None if source.is_dir() else source.read_bytes()
         names = {each.name for each in source.iterdir()} if content is None else set()
     except OSError as error:
         yield f"{source} is not copied: {error.strerror}"
         return
-    if content is not None:
-        if not copy.exists() or copy.read_bytes() != content:
-            write_private(copy, content)
-        return
-    copy.mkdir(mode=FOLDER_MODE, exist_ok=True)
-    for name in sorted(names):
-        yield from _mirror(source / name, copy / name)
-    for gone in [each for each in copy.iterdir() if each.name not in names]:
-        if gone.is_dir():
-            shutil.rmtree(gone)
-        else:
-            gone.unlink()
+    depth = len(name.parts)
+    for gone in [each for each in files if name in each.parents and each.parts[depth] not in names]:
+        del files[gone]
+    files[name] = content
+    for each in sorted(names):
+        yield from _update(files, source / each, name / each)
+
+
+def _read_clear(folder: Path) -> Files:
+    try:
+        return {
+            PurePosixPath(path.relative_to(folder)): None if path.is_dir() else path.read_bytes()
+            for path in folder.rglob("*")
+            if not path.is_symlink()
+        }
+    except OSError as error:
+        raise ConfigError(f"{error.filename}: {error.strerror}") from error
+
+
+def _write_clear(folder: Path, files: Files, old: Files) -> None:
+    folder.mkdir(mode=FOLDER_MODE, exist_ok=True)
+    for name in sorted(old, reverse=True):
+        if name not in files or (files[name] is None) != (old[name] is None):
+            (shutil.rmtree if old[name] is None else Path.unlink)(folder / name)
+    for name, content in sorted(files.items()):
+        if content is None:
+            (folder / name).mkdir(mode=FOLDER_MODE, exist_ok=True)
+        elif content != old.get(name):
+            write_private(folder / name, content)
+
+
+def _read_sealed(archive: Path, passphrase: bytes) -> Generator[str, None, Files]:
+    from gaia_grpc.recovery import read_archive
+
+    try:
+        return read_archive(archive, passphrase) if archive.exists() else {}
+    except GaiaError as error:
+        yield f"{error.message.partition('; ')[0]}; it is replaced"
+        return {}
+
+
+def _seal(folder: Path, files: Files, passphrase: bytes) -> None:
+    from gaia_grpc.recovery import write_archive
+
+    write_archive(_archive(folder), files, passphrase)
+    if folder.is_dir():
+        shutil.rmtree(folder)
