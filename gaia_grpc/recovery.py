@@ -303,7 +303,7 @@ def _first_command(found: Recovered, machine: StateMachine, cluster_id: str) -> 
             renewal=renewal,
         )
     )
-    return stamp(command.SerializeToString(deterministic=True), machine.elapsed_ms, wall_ms)
+    return stamp(command.SerializeToString(deterministic=True), machine.stamp_ms, wall_ms)
 
 
 def _number_floor(machine: StateMachine, wall_ms: int) -> int:

@@ -327,3 +327,23 @@ class ClusterApi:
             ),
             timeout=timeout,
         )
+
+    async def confirm_skips(
+        self, *, request_id: str = "", timeout: Seconds | None = None
+    ) -> cluster_pb2.ConfirmSkipsResponse:
+        """Says that the peers' clocks are right, as `gaia clock confirm` does."""
+        return await self._connection.call(
+            lambda peer: peer.cluster.ConfirmSkips,
+            cluster_pb2.ConfirmSkipsRequest(request_id=request_id),
+            timeout=timeout,
+        )
+
+    async def take_back_skips(
+        self, *, since_ms: int = 0, request_id: str = "", timeout: Seconds | None = None
+    ) -> cluster_pb2.TakeBackSkipsResponse:
+        """Sets log time that is ahead back to the peers' clocks, as `gaia clock take-back` does."""
+        return await self._connection.call(
+            lambda peer: peer.cluster.TakeBackSkips,
+            cluster_pb2.TakeBackSkipsRequest(since_ms=since_ms, request_id=request_id),
+            timeout=timeout,
+        )

@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Protocol
 
+from gaia.cluster.v1 import cluster_pb2
+
 from gaia_grpc.common.histogram import Histogram
 from gaia_grpc.raft.effects import RoleName as RoleName  # users of a status need it
 
@@ -105,6 +107,8 @@ class NodeStatus:
     """Where the order of the log comes from."""
     gaps: tuple[tuple[int, int], ...] = ()
     """Log time and length of the skips that do not count towards retention, oldest first."""
+    clock: cluster_pb2.ClockStatus | None = None
+    """None below the feature level that puts skips on probation."""
 
     @property
     def now_ms(self) -> int:

@@ -217,7 +217,7 @@ class NodeDriver:
         machine = peer.engine.applier.machine
         if machine.applied_index == 0 and peer.engine.applier.restoring:
             raise UnavailableError("the state is being restored", retry_after_ms=100)
-        return machine.query(query, max(elapsed_ms, machine.elapsed_ms))
+        return machine.query(query, max(elapsed_ms, machine.stamp_ms))
 
     def topic_version(self, topic: str) -> int:
         return self._topics.version(topic)

@@ -85,6 +85,7 @@ def status_of(
         wall_ms=wall_ms,
         cell_id=cell_id,
         gaps=machine.calendar.spans(),
+        clock=machine.clock_status(),
     )
 
 

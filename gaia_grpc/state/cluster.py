@@ -14,7 +14,13 @@ from gaia_grpc.state.base.calendar import RESTORE, UPGRADE
 from gaia_grpc.state.base.catching_up import CatchingUp
 from gaia_grpc.state.base.commands import CALENDAR_LEVEL, FEATURE_LEVEL, FIRST_LEVEL, RESTORE_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
-from gaia_grpc.state.base.settings import Settings, default_at, format_setting, known_at
+from gaia_grpc.state.base.settings import (
+    Settings,
+    default_at,
+    description_at,
+    format_setting,
+    known_at,
+)
 from gaia_grpc.state.base.snapshot import Part
 
 TIMERS_PER_ADVANCE = 500
@@ -37,6 +43,8 @@ class ClusterTable:
             "restore_cluster": self.restore_cluster,
             "renew_cluster": self.renew_cluster,
             "catch_up": catching_up.catch_up,
+            "confirm_skips": catching_up.confirm,
+            "take_back_skips": catching_up.take_back,
         }
         self.queries: Mapping[str, QueryHandler] = {"get_settings": self.get_settings}
 
@@ -168,7 +176,7 @@ class ClusterTable:
                     name=definition.name,
                     value=format_setting(definition, settings.value(definition.name)),
                     default_value=default_at(definition, level),
-                    description=definition.description,
+                    description=description_at(definition, level),
                 )
                 for definition in known_at(level)
             ],

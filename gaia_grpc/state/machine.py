@@ -14,6 +14,7 @@ from gaia.cluster.v1 import cluster_pb2
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
 from google.protobuf.message import DecodeError
 
+from gaia_grpc.common.shift import Shift
 from gaia_grpc.errors import InvariantError, invariant
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base.calendar import Calendar
@@ -36,8 +37,10 @@ from gaia_grpc.state.base.refusal import (
 from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.base.snapshot_codec import FORMAT, SnapshotEncoder
+from gaia_grpc.state.base.timers import Timers
 from gaia_grpc.state.requests.series import Series
 from gaia_grpc.state.requests.table import RequestTable, scope_of
+from gaia_grpc.state.spanning.restamping import restamp
 from gaia_grpc.state.tables import build_tables
 
 HASHES_KEPT = 4_096
@@ -95,10 +98,20 @@ class StateMachine:
     def __init__(self) -> None:
         self._context = Context()
         self._chain = ChainHash()
+        self._build()
+        self._encoder: SnapshotEncoder | None = None
+        self.renewal: command_pb2.Renewal | None = None
+        """The renewal of a restore, while nothing else has happened since. It is no state: apply
+        never reads it, and a peer may propose it if the cluster's level was too low for it."""
+        self.restamped_index = 0
+        """Index of the last entry that moved stamped times here. It is no state either."""
+
+    def _build(self) -> None:
+        """Makes empty tables."""
         self._requests = RequestTable(self._context)
         self._commands: dict[str, CommandHandler] = {}
         self._queries: dict[str, QueryHandler] = {}
-        tables = build_tables(self._context, self._requests)
+        tables = build_tables(self._context, self._requests, self._restamp)
         self._tables, self._replays = tables.ordered, tables.replays
         self._student_data = tables.student_data
         self._alerts = tables.alerts
@@ -114,10 +127,22 @@ class StateMachine:
             parts.extend(table.parts)
         self.parts: Sequence[Part] = tuple(parts)
         """Sections of a snapshot in their order. A section may use earlier ones when it loads."""
-        self._encoder: SnapshotEncoder | None = None
-        self.renewal: command_pb2.Renewal | None = None
-        """The renewal of a restore, while nothing else has happened since. It is no state: apply
-        never reads it, and a peer may propose it if the cluster's level was too low for it."""
+
+    def _restamp(self, shift: Shift) -> None:
+        """Moves all stamped times by way of a snapshot, so that indexes and timers follow."""
+        if self._encoder is not None:
+            self._encoder.encode_rest()
+        sections = [list(part.freeze()) for part in self.parts]
+        context = self._context
+        context.timers = Timers(context.calendar)
+        self._build()
+        for part, records in zip(self.parts, sections, strict=True):
+            for record in restamp(part.name, records, shift):
+                part.load(record)
+            records.clear()
+        for part in self.parts:
+            part.loaded()
+        self.restamped_index = context.index
 
     @property
     def applied_index(self) -> int:
@@ -128,6 +153,15 @@ class StateMachine:
     def elapsed_ms(self) -> int:
         """Log time in milliseconds; 0 before the cluster is created."""
         return self._context.now_ms
+
+    @property
+    def stamp_ms(self) -> int:
+        """Log time as commands are stamped with it: with all that was taken back.
+
+        So stamps never go back, and a command that is under way can't undo a correction. The
+        times that this class takes, and `next_due_ms`, are stamps too.
+        """
+        return self._context.now_ms + self._context.calendar.taken_back_ms
 
     @property
     def wall_ms(self) -> int:
@@ -141,7 +175,11 @@ class StateMachine:
 
     def needs(self, catch_up: command_pb2.CatchUp, now_ms: int) -> bool:
         """Returns whether this command would change anything that matters at a log time."""
-        return self._catching_up.would_change(catch_up, now_ms)
+        return self._catching_up.would_change(catch_up, now_ms - self.calendar.taken_back_ms)
+
+    def clock_status(self) -> cluster_pb2.ClockStatus | None:
+        """Returns how log time relates to the clocks; None below the level that knows."""
+        return self._catching_up.status()
 
     @property
     def cluster_id(self) -> str:
@@ -204,7 +242,7 @@ class StateMachine:
             handler = self._queries.get(name)
             if handler is None:
                 raise unimplemented(name)
-            now_ms = max(now_ms, self.elapsed_ms)
+            now_ms = max(now_ms - self._context.calendar.taken_back_ms, self.elapsed_ms)
             if self._context.secure:
                 self._rules.query(name, parsed, now_ms)
             self._schools.check(parsed.school_id)
@@ -227,7 +265,8 @@ class StateMachine:
 
     def next_due_ms(self) -> int | None:
         """Returns the log time at which AdvanceTime is due, or None if no timer is set."""
-        return self._context.timers.next_due_ms()
+        due_ms = self._context.timers.next_due_ms()
+        return None if due_ms is None else due_ms + self._context.calendar.taken_back_ms
 
     def state_hash(self, at_index: int = 0) -> tuple[int, bytes] | None:
         """Returns (index, chain hash) after `at_index` (0: newest), or None if it is not kept."""
@@ -298,7 +337,7 @@ class StateMachine:
         context = self._context
         context.index = index
         minute = context.now_ms // MINUTE_MS
-        context.now_ms = max(context.now_ms, command.elapsed_ms)
+        context.now_ms = max(context.now_ms, command.elapsed_ms - context.calendar.taken_back_ms)
         context.wall_ms = command.wall_ms
         result = self._run_entry(index, command, name)
         if name != "advance_time":

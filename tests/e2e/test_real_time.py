@@ -3,6 +3,7 @@
 import asyncio
 import json
 import time
+from datetime import datetime
 
 import pytest
 
@@ -77,9 +78,72 @@ async def test_a_weekend_ends_a_token_and_no_claim_and_one_wrong_clock_ends_noth
         capsys.readouterr()
         await asyncio.to_thread(main, ["doctor", *operator, "--json"])
         found = {each["subject"]: each for each in json.loads(capsys.readouterr().out)}
-        assert found["log time"]["warning"]
-        assert "ahead" in found["log time"]["text"]
+        assert not found["log time"]["well"]
+        assert "`gaia clock take-back --yes`" in found["log time"]["text"]
         await cluster.aio.assert_equal_logs_and_hashes()
+
+
+async def test_wrong_clocks_erase_nothing_and_one_command_leads_back_to_the_real_date(capsys):
+    async with Cluster(3, secure=True, program=SHIFTED) as cluster:
+        operator = ("--credentials", cluster.credentials)
+
+        async def said(*words, code=0):
+            capsys.readouterr()
+            assert await asyncio.to_thread(main, [*words, *operator]) == code
+            output = capsys.readouterr()
+            return output.err if code else output.out
+
+        async def hand_in(question):
+            await said("questions", "put", "5b", question, "Why?", "--reference", "Density.")
+            await said("answers", "submit", "5b", question, "x", "--student", "ana", "--wait", "0")
+            await said("audit")  # writes the waiting lines
+
+        await said("classrooms", "add", "5b", "--student", "ana")
+        await hand_in("before")
+        await restart_at(cluster, n1=2_400, n2=2_400)
+        assert "skipped 100 days" in await said("clock")
+        assert "will be erased" in await said("alerts", "list", "--operational", "--json")
+        assert "not ahead" in await said("clock", "take-back", "--yes", code=1)
+        assert "add --yes" in await said("clock", "confirm", code=2)
+        await hand_in("meanwhile")
+
+        await restart_at(cluster)
+        assert "100 days ahead" in await said("clock")
+        assert "add --yes" in await said("clock", "take-back", code=2)
+        absent = await cluster.aio.follower()
+        await cluster.aio.kill(absent)
+        assert "back by 100 days" in await said("clock", "take-back", "--yes")
+        await cluster.aio.restart(absent)
+        await cluster.aio.kill(leader := await cluster.aio.leader())
+        await cluster.aio.restart(leader)
+
+        assert "follows the peers' clocks" in await said("clock")
+        async with cluster.client(timeout=PATIENCE_S) as client:
+            assert await hours_ahead(client) == 0
+        answers = json.loads(await said("answers", "list", "5b", "--json"))["answers"]
+        assert [round((int(a["submitMs"]) / 1000 - time.time()) / HOUR_S) for a in answers] == [
+            0,
+            0,
+        ]
+        events = json.loads(await said("audit", "--json"))["events"]
+        assert sum(each["method"].endswith("PutQuestion") for each in events) == 2
+        newest = max(datetime.fromisoformat(each["time"]) for each in events)
+        assert newest.timestamp() < time.time() + HOUR_S
+        await cluster.aio.assert_equal_logs_and_hashes()
+
+
+async def test_a_cell_on_jetstream_that_was_created_ahead_goes_back():
+    future = {"PEER_WALL_SHIFT_S": str(2_400 * HOUR_S)}
+    async with JetStreamCluster(2, program=SHIFTED, environment=future) as cell:
+        await restart_at(cell)
+        async with cell.client(timeout=PATIENCE_S) as client:
+            assert await hours_ahead(client) == 2_400
+            words = ["clock", "take-back", "--yes", "--cluster", cell.addresses[0]]
+            assert await asyncio.to_thread(main, words) == 2
+            await gaia(*words, "--since", "2020-01-01")
+            assert await hours_ahead(client) == 0
+            assert await hours_ahead(client) == 0
+        await cell.aio.assert_equal_logs_and_hashes()
 
 
 async def test_a_cell_on_jetstream_catches_up_to_the_clock_of_its_servers():

@@ -13,7 +13,13 @@ from gaia_grpc.cli.commands import make_program
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
 from gaia_grpc.state.base.setting_table import ORDERED_PAIRS, ROWS, SINCE_LEVELS
-from gaia_grpc.state.base.settings import BY_NAME, Definition, SettingKind, default_at
+from gaia_grpc.state.base.settings import (
+    BY_NAME,
+    Definition,
+    SettingKind,
+    default_at,
+    description_at,
+)
 from gaia_grpc.state.models import MODELS
 from tests.reference.rpc_page import escape
 
@@ -111,7 +117,7 @@ def _setting(setting: Definition) -> tuple[str, ...]:
         f"`{default_at(setting, FEATURE_LEVEL)}`",
         bounds,
         str(SINCE_LEVELS.get(setting.name, FIRST_LEVEL)),
-        escape(setting.description),
+        escape(description_at(setting, FEATURE_LEVEL)),
     )
 
 

@@ -218,7 +218,7 @@ async def test_the_retention_of_lines_is_a_setting(tmp_path: Path) -> None:
     await audit.close()
 
 
-async def test_lines_keep_their_time_at_the_first_skip_after_a_restore_and_not_at_later_ones(
+async def test_lines_keep_their_time_at_the_first_skip_after_a_restore_and_while_one_is_on_probation(
     tmp_path,
 ):
     node = FakeNode()
@@ -227,11 +227,16 @@ async def test_lines_keep_their_time_at_the_first_skip_after_a_restore_and_not_a
     await audit.write()
     renewal = command_pb2.Command(renew_cluster={"number_floor": 1})
     await node.propose(renewal.SerializeToString(), timeout_s=1)
-    for days, lines in ((100, ["m"]), (89, ["m"]), (2, [])):
-        body = {"to_ms": node.machine.elapsed_ms + days * DAY_MS, "clocks": 2, "agreed": True}
-        await node.propose(command_pb2.Command(catch_up=body).SerializeToString(), timeout_s=1)
+
+    async def lines_after(**command):
+        await node.propose(command_pb2.Command(**command).SerializeToString(), timeout_s=1)
         await audit.write()
-        assert lines_in(tmp_path / "audit") == lines
+        return lines_in(tmp_path / "audit")
+
+    for days, once_confirmed in ((100, ["m"]), (89, ["m"]), (2, [])):
+        body = {"to_ms": node.machine.elapsed_ms + days * DAY_MS, "clocks": 2, "agreed": True}
+        assert await lines_after(catch_up=body) == ["m"]
+        assert await lines_after(confirm_skips={}) == once_confirmed
     await audit.close()
 
 

@@ -196,6 +196,7 @@ def test_a_students_id_leaves_the_state_without_any_further_call():
     )
     lesson.errors(2, 1, 0, student="ben")
     off_for(lesson, 31 * DAY)
+    lesson.advance(72 * HOUR)
     lesson.do(advance_time={})
     assert NAME.encode() not in whole(lesson.machine)
 

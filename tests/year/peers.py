@@ -115,7 +115,9 @@ class Peers:
         await until(lambda: not any(map(_owes_snapshot, self.cluster.drivers.values())))
         machines = [engine_of(each).applier.machine for each in self.cluster.drivers.values()]
         await self.cluster.close()
-        assert {whole(machine) for machine in machines} == {whole(self.witness)}
+        # The leader may have committed an AdvanceTime of its own since they agreed.
+        current = [each for each in machines if each.applied_index == self.witness.applied_index]
+        assert {whole(machine) for machine in current} == {whole(self.witness)}
 
     # --- snapshots and files
 

@@ -7,7 +7,14 @@ from types import MethodType
 from gaia_grpc.node.snapshots.discarding import _attributes, _is_ours
 from gaia_grpc.state.base.changes import ChangeLog
 
-KEPT = ("principal", "AccessTable.", "Principal.", "app_rate", "AppRates.")
+KEPT = (
+    "Calendar.skips",  # the latest `MAX_SKIPS`
+    "principal",
+    "AccessTable.",
+    "Principal.",
+    "app_rate",
+    "AppRates.",
+)
 """These have no retention: an operator removes principals, and new apps replace the oldest."""
 
 

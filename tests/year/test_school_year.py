@@ -5,7 +5,7 @@ week. `-rP` shows the sizes by month, and `GAIA_YEAR_SEED` picks another year.
 """
 
 import os
-from collections import Counter
+from collections import Counter, deque
 from dataclasses import dataclass
 from random import Random
 
@@ -26,6 +26,8 @@ FIRST_MONDAY_MS = 1_788_163_200_000
 """31 August 2026, 8:00 UTC."""
 SEED = int(os.environ.get("GAIA_YEAR_SEED", "1"))
 MIN_YEARS = 20
+PROBATION_DAYS = 9
+"""Days of 8 hours, until an outage of over a day counts for retention."""
 
 
 @dataclass(frozen=True)
@@ -84,6 +86,8 @@ class Year:
         self._backup_ms, self._backup_substitutes = 0, {}
         self._restored_ms = 0
         self._last_taught = None
+        self._outages = deque(maxlen=PROBATION_DAYS + 1)
+        """Start and length of the outage before each of the last days."""
 
     async def run(self):
         try:
@@ -98,6 +102,7 @@ class Year:
 
     async def _morning(self, day, start_ms):
         peers, school = self.peers, self.school
+        self._outages.append((school.now_ms, start_ms - school.now_ms))
         if day - PLAN.backup_day in (2, 3):
             await peers.restore(start_ms)
             await school.after_restore(self._backup_ms, self._backup_substitutes)
@@ -109,11 +114,13 @@ class Year:
             await school.begin_year()
         await school.check_substitutes()
         await school.finish_night_work()
-        if self._last_taught:
+        if self._last_taught and self._outages[-1][1] <= DAY:
             assert not await self._history_of(self._last_taught), "history outlived the night"
 
     async def _change_year(self):
         """The summer has ended all records of students, so their rosters are the last."""
+        await self.peers.do(self.school.operator, confirm_skips={})
+        self._outages.clear()
         await self.peers.run_for(MINUTE)
         await self._check_alerts()
         await self.school.begin_year()
@@ -173,9 +180,10 @@ class Year:
         school.alert_times.clear()
 
     def _is_expired(self, time_ms):
-        """The age of a restored backup does not count for its data."""
+        """The age of a restored backup does not count for its data, nor a long outage at first."""
         is_restored = time_ms <= self._restored_ms
         spared_ms = self._restored_ms - self._backup_ms if is_restored else 0
+        spared_ms += sum(ms for at_ms, ms in self._outages if time_ms <= at_ms and ms > DAY)
         return self.school.now_ms - time_ms - spared_ms > PLAN.retention_days * DAY + 9 * HOUR
 
     async def _check_alerts(self):

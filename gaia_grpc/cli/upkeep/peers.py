@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from gaia_grpc.cli.output import counted
+from gaia_grpc.cli.clock import length_text, troubles
 from gaia_grpc.cli.upkeep.finding import Finding
 
 if TYPE_CHECKING:
@@ -107,16 +107,22 @@ def _check_log_time(living: Living) -> Iterator[Finding]:
     clocks_ms = sorted(answer.wall_ms for answer in living if answer.wall_ms)
     if not clocks_ms or not any(answer.writable for answer in living):
         return
-    lag_ms = clocks_ms[(len(clocks_ms) - 1) // 2] - max(answer.elapsed_ms for answer in living)
+    newest = max(living, key=lambda answer: answer.applied_index)
+    if found := list(troubles(newest.clock)):
+        is_wrong = bool(newest.clock.ahead_ms or newest.clock.behind_ms)
+        yield Finding("log time", not is_wrong, found[0], warning=not is_wrong)
+        return
+    lag_ms = clocks_ms[(len(clocks_ms) - 1) // 2] - newest.elapsed_ms
     if abs(lag_ms) <= LOG_TIME_APART_MS:
         yield Finding("log time", True, "it follows the peers' clocks")
         return
-    minutes, days = round(abs(lag_ms) / 60_000), -(-lag_ms // 86_400_000)
-    length = counted(minutes, "minute") if minutes < 2_880 else counted(minutes // 1_440, "day")
-    if lag_ms < 0:
+    length, days = length_text(lag_ms), -(-lag_ms // 86_400_000)
+    if newest.HasField("clock"):
+        text = f"it is {length} off, and the leader has not seen that yet: check the peers' clocks"
+    elif lag_ms < 0:
         text = (
-            f"it is {length} ahead of the peers' clocks, and never goes back: dates are late until "
-            "the peers have been off for that long. Check the clocks first"
+            f"it is {length} ahead of the peers' clocks: correct them. If they are right, finish "
+            "the upgrade, and run the doctor again"
         )
     elif max(answer.feature_level for answer in living) < CALENDAR_LEVEL:
         text = (

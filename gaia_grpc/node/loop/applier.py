@@ -56,7 +56,7 @@ class Applier:
         self.configuration = b""
         """The configuration in force at the applied index."""
         self.restored_index = 0
-        """Index of the snapshot that the state was restored from."""
+        """Index of the snapshot that the state came from, or of the entry that rebuilt it."""
         self.urgent_index = 0
         """Index of the last entry with an alert. People wait for alerts, at all peers."""
         self.restoring = False
@@ -192,6 +192,9 @@ class Applier:
                     waiting[1].set_exception(ProposalDroppedError())
             if time.perf_counter_ns() >= limit_ns:
                 break
+        if machine.restamped_index > self.restored_index:
+            self.restored_index = machine.restamped_index
+            self.topics.touch_all()
         self._wake(machine.applied_index)
         self.stats.entries += count
         self.stats.size_bytes += size_bytes

@@ -50,7 +50,7 @@ class LeaderTime:
 
     def now_ms(self) -> int:
         """The log time as far as this peer knows it."""
-        applied_ms = self._applier.machine.elapsed_ms
+        applied_ms = self._applier.machine.stamp_ms
         if not self.clock.running:
             return applied_ms
         now_ms = self.clock.advance_ms()
@@ -63,7 +63,7 @@ class LeaderTime:
         core, applier = self._core, self._applier
         if self.clock.running or not core.is_ready_leader or applier.behind:
             return False
-        self.clock.start(applier.machine.elapsed_ms)
+        self.clock.start(applier.machine.stamp_ms)
         self._term = core.term
         self._advance_pending = False
         return True
@@ -83,7 +83,7 @@ class LeaderTime:
         if not self.clock.running:
             return MAX_ADVANCE_MS
         machine = self._applier.machine
-        needed_ms = entry_needed_ms(machine.elapsed_ms, machine.next_due_ms())
+        needed_ms = entry_needed_ms(machine.stamp_ms, machine.next_due_ms())
         return min(needed_ms - self.now_ms(), MAX_ADVANCE_MS)
 
     def on_tick(self, *, may_propose: bool) -> None:
@@ -97,7 +97,7 @@ class LeaderTime:
         now_ms = self.now_ms()
         self.real.is_current(now_ms)
         machine = self._applier.machine
-        needed = now_ms >= entry_needed_ms(machine.elapsed_ms, machine.next_due_ms())
+        needed = now_ms >= entry_needed_ms(machine.stamp_ms, machine.next_due_ms())
         if needed and not self._advance_pending and may_propose:
             self._advance_pending = True
             self._propose(_ADVANCE_TIME).future.add_done_callback(self._advanced)

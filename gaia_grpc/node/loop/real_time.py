@@ -23,8 +23,9 @@ from gaia_grpc.errors import GaiaError
 from gaia_grpc.node.api import Applied
 from gaia_grpc.node.clock import Clock
 from gaia_grpc.node.loop.applier import Applier
-from gaia_grpc.state.base.catching_up import MAX_LAG_MS, TOLERANCE_MS
-from gaia_grpc.state.base.commands import CALENDAR_LEVEL
+from gaia_grpc.state.base.calendar import TOLERANCE_MS
+from gaia_grpc.state.base.catching_up import MAX_LAG_MS
+from gaia_grpc.state.base.commands import CALENDAR_LEVEL, PROBATION_LEVEL
 
 CHECK_EVERY_MS = 10_000
 RETRY_MS = 1_000
@@ -89,6 +90,8 @@ class RealTime:
         self._check: asyncio.Task[None] | None = None
         self._holds = False
         self._agreed = True
+        self._was_current = False
+        """Whether a check has found the real time since this peer began to lead, or to run."""
         self._drift_ms: int | None = None
         """Own wall time minus work time at the last check. A skip changes neither."""
         self._next_ms = 0
@@ -99,6 +102,7 @@ class RealTime:
         if self._check is not None:
             self._check.cancel()
         self._check, self._holds, self._drift_ms, self._next_ms = None, False, None, 0
+        self._was_current = False
 
     def is_current(self, now_ms: int) -> bool:
         """Returns whether clients may be served at this log time; begins a check if one is due."""
@@ -110,7 +114,7 @@ class RealTime:
                 self._begin(partial(self._renew, machine.renewal), holds=True)
             return not self._holds
         paused_ms = machine.calendar.paused_ms
-        work_ms = now_ms - paused_ms
+        work_ms = now_ms - machine.calendar.taken_back_ms - paused_ms
         drift_ms = self._clock.wall_ms() - work_ms
         expected_ms = paused_ms if self._drift_ms is None else self._drift_ms
         has_moved = abs(drift_ms - expected_ms) > MAX_LAG_MS
@@ -131,7 +135,9 @@ class RealTime:
             self._check, self._holds = None, False
             self._wake()
 
+        was_current = self._was_current
         self.reset()
+        self._was_current = was_current
         self._check, self._holds = asyncio.get_running_loop().create_task(run()), holds
 
     async def _renew(self, renewal: command_pb2.Renewal) -> None:
@@ -146,9 +152,11 @@ class RealTime:
         if self._agreed and not body.agreed:
             log.warning("clocks_disagree", effect="log time follows the earlier clock")
         self._agreed, now_ms = body.agreed, self._now_ms
-        if self._applier.machine.needs(body, now_ms):
+        machine = self._applier.machine
+        body.while_running = self._was_current and machine.feature_level >= PROBATION_LEVEL
+        if machine.needs(body, now_ms):
+            lag_s = (body.to_ms - now_ms + machine.calendar.taken_back_ms) // 1000
             await self._propose_first(command_pb2.Command(catch_up=body).SerializeToString())
-            lag_s = (body.to_ms - now_ms) // 1000
             if self._applier.machine.calendar.doubted_ms:
                 log.error("log_time_too_far_behind", seconds=lag_s, setting="clock.max_skip")
             elif self._applier.machine.calendar.is_ahead:
@@ -156,4 +164,5 @@ class RealTime:
             else:
                 log.info("log_time_caught_up", seconds=max(lag_s, 0), clocks=body.clocks)
         if body.agreed and not self._applier.machine.calendar.doubted_ms:
+            self._was_current = True
             self._next_ms += CHECK_EVERY_MS - RETRY_MS

@@ -132,7 +132,7 @@ class StreamLog:
         if consistency is not ReadConsistency.LOCAL:
             await replica.confirm_read(timeout_s)
         machine = replica.applier.machine
-        return machine.query(query, machine.elapsed_ms)
+        return machine.query(query, machine.stamp_ms)
 
     def topic_version(self, topic: str) -> int:
         return self._topics.version(topic)
@@ -161,6 +161,7 @@ class StreamLog:
             last_log_index=last_index,
             elapsed_ms=0 if machine is None else machine.elapsed_ms,
             gaps=() if machine is None else machine.calendar.spans(),
+            clock=None if machine is None else machine.clock_status(),
             hash_index=state_hash[0],
             state_hash=state_hash[1],
             writable=self._is_ready and upkeep is not None and upkeep.replica.writable,

@@ -67,7 +67,7 @@ class ReplicaTime:
 
     def now_ms(self) -> int:
         """Returns the log time for the next entry."""
-        applied_ms = self._applier.machine.elapsed_ms
+        applied_ms = self._applier.machine.stamp_ms
         now_ms = self._clock.advance_ms(applied_ms + self._config.ahead_ms)
         if now_ms < applied_ms:
             self._clock.start(applied_ms)
@@ -83,10 +83,10 @@ class ReplicaTime:
             return
         machine, config = self._applier.machine, self._config
         due_ms = machine.next_due_ms()
-        needed_ms = machine.elapsed_ms + config.silence_ms
+        needed_ms = machine.stamp_ms + config.silence_ms
         if due_ms is not None:
             needed_ms = min(needed_ms, due_ms)
-        needed_ms = min(needed_ms + TURN_MS * self._rank(), machine.elapsed_ms + config.ahead_ms)
+        needed_ms = min(needed_ms + TURN_MS * self._rank(), machine.stamp_ms + config.ahead_ms)
         if is_probe or now_ms >= needed_ms:
             self._pending = True
             self._propose(ADVANCE_TIME).future.add_done_callback(self._advanced)

@@ -26,9 +26,11 @@ from gaia.access.v1 import access_pb2
 from google.protobuf import json_format
 
 from gaia_grpc.common.disk_thread import AUDIT_THREAD, DiskThread
+from gaia_grpc.common.shift import Shift
 from gaia_grpc.config.limits import LimitsConfig
 from gaia_grpc.errors import FieldViolation, GaiaError, InvalidArgumentError
-from gaia_grpc.node.api import ReplicatedLog
+from gaia_grpc.node.api import NodeStatus, ReplicatedLog
+from gaia_grpc.services.access.audit_dates import shift_files
 from gaia_grpc.services.access.audit_room import AuditRoom
 from gaia_grpc.services.access.audit_subjects import MAX_TARGET_CHARACTERS, STUDENT
 from gaia_grpc.services.access.last_uses import LastUses
@@ -91,6 +93,8 @@ class AuditLog:
         """Date of the oldest file that may still be there."""
         self._last_ms = 0
         """Log time may stand still for a while; the lines' times never go back."""
+        self._shifts: list[Shift] = []
+        """Corrections of log time that the files have got."""
 
     def note(self, event: access_pb2.AuditEvent, *, refused: bool = False) -> None:
         """Adds a line; it gets its peer and time when it is written."""
@@ -133,6 +137,7 @@ class AuditLog:
         """
         noted, self._waiting, self._refusals = self._waiting, [], {}
         status, now_s = self._replicated.status(), self._now_s()
+        await self._follow_shifts(status)
         if noted:
             lines = [
                 (self._time_ms(status.now_ms - round((now_s - noted_s) * 1000)), event)
@@ -151,6 +156,20 @@ class AuditLog:
             if self._now_s() >= self._save_uses_s:
                 self._save_uses_s = self._now_s() + SAVE_USES_EVERY_S
                 await self._disk.run(partial(self.uses.save, self.uses.kept(oldest_ms)))
+
+    async def _follow_shifts(self, status: NodeStatus) -> None:
+        """Corrects the dates of earlier lines, before any with the corrected time is written."""
+        told = status.clock.shifts if status.clock else ()
+        shifts = [Shift(each.since_ms, each.by_ms, each.applied_index) for each in told]
+        if shifts == self._shifts:
+            return
+        self._shifts, self._last_ms = shifts, 0
+        try:
+            for shift in await self._disk.run(partial(shift_files, self._folder, shifts)):
+                self.uses.shift(shift.move)
+                self._save_uses_s = 0.0
+        except (OSError, ValueError) as error:
+            log.warning("audit keeps wrong dates", error=str(error))
 
     def _time_ms(self, time_ms: int) -> int:
         self._last_ms = max(self._last_ms, time_ms)

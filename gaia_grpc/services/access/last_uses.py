@@ -44,6 +44,10 @@ class LastUses:
                 if time_ms is not None:
                     credential.last_use_time.FromMilliseconds(time_ms)
 
+    def shift(self, move: Callable[[int], int]) -> None:
+        """Moves the times, since log time was corrected."""
+        self._times_ms = {key: move(at) for key, at in self._times_ms.items()}
+
     def kept(self, oldest_ms: int) -> Mapping[str, int]:
         """Forgets the uses before a log time; returns a copy of the rest for `save`."""
         self._settle()

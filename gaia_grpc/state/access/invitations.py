@@ -7,6 +7,7 @@ from typing import Final
 
 from gaia.command.v1 import access_record_pb2, command_pb2
 
+from gaia_grpc.common.shift import Shift
 from gaia_grpc.state.base import refusal, topics
 from gaia_grpc.state.base.context import CommandHandler, Context
 from gaia_grpc.state.base.snapshot import Part, Section
@@ -33,6 +34,10 @@ class Invitations:
     def postpone_ends(self, length_ms: int) -> None:
         """Lengthens all invitations; those that have ended stay so, as log time moves as far."""
         self._ends_ms = {secret: end_ms + length_ms for secret, end_ms in self._ends_ms.items()}
+
+    def move_ends(self, shift: Shift) -> None:
+        """Moves the ends back. They keep no start, so one from before the shift may end early."""
+        self._ends_ms = {secret: shift.move(end_ms) for secret, end_ms in self._ends_ms.items()}
 
     def invite(self, body: command_pb2.InvitePeer) -> command_pb2.CommandResult:
         """Accepts a secret until its end; `end_all` ends all earlier ones."""

@@ -11,6 +11,7 @@ from gaia.access.v1 import access_pb2
 from gaia.command.v1 import access_record_pb2
 
 from gaia_grpc.common.ids import SIGNED_IN
+from gaia_grpc.common.shift import Shift
 from gaia_grpc.state.base.timestamps import timestamp
 
 OPERATOR: Final = access_pb2.ROLE_OPERATOR
@@ -36,6 +37,8 @@ class Credential:
     """0 if it has no end."""
     created_by: str
     label: str
+    retire_ms: int = 0
+    """When a new token gave it an earlier end."""
 
     @property
     def credential_id(self) -> str:
@@ -53,6 +56,12 @@ class Credential:
             created_by=self.created_by,
             label=self.label,
         )
+
+
+def moved_end_ms(credential: Credential | access_record_pb2.CredentialRecord, shift: Shift) -> int:
+    """Returns the end of a token after a shift. It moves with the moment at which it was set."""
+    set_ms = credential.retire_ms or credential.create_ms
+    return credential.expire_ms and credential.expire_ms + shift.move(set_ms) - set_ms
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,6 +119,7 @@ class Principal:
                     expire_ms=each.expire_ms,
                     created_by=each.created_by,
                     label=each.label,
+                    retire_ms=each.retire_ms,
                 )
                 for each in self.credentials
             ],
@@ -146,6 +156,7 @@ def decode_principal(data: bytes) -> Principal:
                 expire_ms=each.expire_ms,
                 created_by=each.created_by,
                 label=each.label,
+                retire_ms=each.retire_ms,
             )
             for each in stored.credentials
         ),

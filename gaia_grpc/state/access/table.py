@@ -6,7 +6,7 @@ The state knows each token by its SHA-256 only. So no log, snapshot or backup ho
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right, insort
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -14,6 +14,7 @@ from gaia.access.v1 import access_pb2
 from gaia.command.v1 import command_pb2, query_pb2
 
 from gaia_grpc.common.ids import SIGNED_IN
+from gaia_grpc.common.shift import Shift
 from gaia_grpc.state.access.invitations import Invitations, check_digest, check_time_known
 from gaia_grpc.state.access.record import (
     APP,
@@ -24,10 +25,11 @@ from gaia_grpc.state.access.record import (
     Credential,
     Principal,
     decode_principal,
+    moved_end_ms,
     signed_in_id,
 )
 from gaia_grpc.state.base import page_tokens, refusal, topics
-from gaia_grpc.state.base.commands import DOORS_LEVEL
+from gaia_grpc.state.base.commands import DOORS_LEVEL, PROBATION_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import refused
 from gaia_grpc.state.base.snapshot import Part, Section
@@ -231,14 +233,17 @@ class AccessTable:
         """Lengthens all tokens and invitations that have an end and have not reached it."""
         self._invitations.postpone_ends(length_ms)
         now_ms = self._context.now_ms
+        self._set_ends(lambda each: each.expire_ms + (length_ms if each.expire_ms > now_ms else 0))
+
+    def move_ends(self, shift: Shift) -> None:
+        """Moves the ends that tokens and invitations got after a time."""
+        self._invitations.move_ends(shift)
+        self._set_ends(lambda each: moved_end_ms(each, shift))
+
+    def _set_ends(self, end_of: Callable[[Credential], int]) -> None:
         for principal_id in self._ids:
             known = self._principals[principal_id]
-            credentials = tuple(
-                replace(each, expire_ms=each.expire_ms + length_ms)
-                if each.expire_ms > now_ms
-                else each
-                for each in known.credentials
-            )
+            credentials = tuple(replace(each, expire_ms=end_of(each)) for each in known.credentials)
             if credentials != known.credentials:
                 self._store(replace(known, credentials=credentials))
 
@@ -384,8 +389,12 @@ class AccessTable:
         if not retire_ms:
             return ()
         end_ms = self._context.now_ms + retire_ms
+        at_ms = self._context.now_ms if self._context.feature_level >= PROBATION_LEVEL else 0
         return self._make_room(
-            tuple(replace(each, expire_ms=min(each.expire_ms or end_ms, end_ms)) for each in alive)
+            tuple(
+                replace(each, expire_ms=end_ms, retire_ms=at_ms) if each.alive(end_ms) else each
+                for each in alive
+            )
         )
 
     def _make_room(self, alive: tuple[Credential, ...]) -> tuple[Credential, ...]:

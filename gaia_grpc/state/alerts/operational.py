@@ -1,6 +1,6 @@
 """Alerts about the cluster: session failed, task dead-lettered, peer lost (feature level 3),
 certificate expires (feature level 11), clock wrong (feature level 14), limit paused and budget
-spent (feature level 18).
+spent (feature level 18), clock skipped (feature level 19).
 
 Each session name, task type or member has one alert. Repetitions while it is open are counted. An
 event (RECURRED) reports the count at most once in 5 s, so a queue that fails as a whole is one
@@ -29,6 +29,7 @@ from gaia_grpc.state.base.context import (
     BEHIND,
     BUDGET_SPENT,
     CERTIFICATE_EXPIRES,
+    CLOCK_SKIPPED,
     CLOCK_WRONG,
     LIMIT_PAUSED,
     PEER_LOST,
@@ -55,6 +56,7 @@ _SEVERITIES: Final = {
     CLOCK_WRONG: alert_pb2.SEVERITY_HIGH,
     LIMIT_PAUSED: alert_pb2.SEVERITY_MEDIUM,
     BUDGET_SPENT: alert_pb2.SEVERITY_MEDIUM,
+    CLOCK_SKIPPED: alert_pb2.SEVERITY_HIGH,
 }
 
 
@@ -152,7 +154,7 @@ class OperationalAlerts:
         """Subjects with an open alert of a pattern, sorted."""
         return tuple(sorted([subject for name, subject in self._numbers if name == pattern]))
 
-    def report(self, pattern: str, subject: str, *, over: bool = False) -> None:
+    def report(self, pattern: str, subject: str, *, over: bool = False, text: str = "") -> None:
         """Records that a pattern occurred, or that it is over."""
         if self._context.feature_level < LIFE_LEVEL:
             return
@@ -165,7 +167,7 @@ class OperationalAlerts:
             subject = THE_REST
             number = self._numbers.get((pattern, subject))
         if number is None:
-            self._open(pattern, subject, _SEVERITIES[pattern])
+            self._open(pattern, subject, _SEVERITIES[pattern], text)
             return
         trouble = self._troubles[number]
         self._frozen.changing(number)
@@ -181,7 +183,9 @@ class OperationalAlerts:
         self._close(trouble, operator, note)
         return True
 
-    def _open(self, pattern: str, subject: str, severity: alert_pb2.Severity.ValueType) -> None:
+    def _open(
+        self, pattern: str, subject: str, severity: alert_pb2.Severity.ValueType, text: str = ""
+    ) -> None:
         now_ms = self._context.now_ms
         alert = alert_pb2.Alert(
             kind=alert_pb2.ALERT_KIND_OPERATIONAL,
@@ -190,7 +194,7 @@ class OperationalAlerts:
             severity=severity,
             detected_at_ms=now_ms,
             occurrences=1,
-            explanation=explain(pattern, subject, 1),
+            explanation=text or explain(pattern, subject, 1),
             pushed=True,
             pushed_at_ms=now_ms,
         )
@@ -223,7 +227,8 @@ class OperationalAlerts:
     def _counted(self, record: AlertRecord, trouble: Trouble) -> alert_pb2.Alert:
         alert = record.message()
         alert.occurrences = trouble.occurrences
-        alert.explanation = explain(trouble.pattern, trouble.subject, trouble.occurrences)
+        if trouble.pattern != CLOCK_SKIPPED:
+            alert.explanation = explain(trouble.pattern, trouble.subject, trouble.occurrences)
         return alert
 
     def _due(self, timeline_id: str, key: int | str, now_ms: int) -> None:

@@ -16,7 +16,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvalidArgumentError
 
 FIRST_LEVEL = 1
-FEATURE_LEVEL = 18
+FEATURE_LEVEL = 19
 """The highest level that this version understands. What each one brings:
 
     2  locks
@@ -38,6 +38,7 @@ FEATURE_LEVEL = 18
    16  apps for all classrooms, the role of doors, batches of metrics that are named by an event
    17  records of lessons, seats, and teachers who sign in
    18  limits, pauses, budgets and lines of tasks; questions, answers and marks
+   19  long skips of log time erase nothing at first, and can be taken back (catching_up.py)
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -88,6 +89,8 @@ TERM_LEVEL: Final = 17
 """Lessons leave records, classrooms have seats, and doors sign teachers in."""
 WORKERS_LEVEL: Final = 18
 """The queue has limits, budgets and lines, and answers are marked."""
+PROBATION_LEVEL: Final = 19
+"""Long skips are on probation, and operators confirm them or take them back."""
 
 # A command gets the next level when it is first implemented. Below that level, apply must answer as
 # older versions did: UNIMPLEMENTED if the contract had the command at level 1 already.
@@ -165,6 +168,7 @@ LEVELS: Mapping[str, int] = MappingProxyType(
         **dict.fromkeys(LIMIT_COMMANDS, WORKERS_LEVEL),
         **dict.fromkeys(("end_lesson", "put_seats", "sign_in", "sign_out"), TERM_LEVEL),
         **dict.fromkeys(ANSWER_COMMANDS, WORKERS_LEVEL),
+        **dict.fromkeys(("confirm_skips", "take_back_skips"), PROBATION_LEVEL),
     }
 )
 """Name of the command's body -> the level that the cluster must have."""

@@ -89,6 +89,7 @@ PEER_LOST: Final = "peer_lost"
 CERTIFICATE_EXPIRES: Final = "certificate_expires"
 LIMIT_PAUSED: Final = "limit_paused"
 BUDGET_SPENT: Final = "budget_spent"
+CLOCK_SKIPPED: Final = "clock_skipped"
 CLOCK_WRONG: Final = "clock_wrong"
 BEHIND: Final = "behind"
 AHEAD: Final = "ahead"
@@ -98,13 +99,13 @@ AHEAD: Final = "ahead"
 class Reporter(Protocol):
     """Receives events about sessions, tasks and members."""
 
-    def __call__(self, pattern: str, subject: str, *, over: bool = False) -> None:
+    def __call__(self, pattern: str, subject: str, *, over: bool = False, text: str = "") -> None:
         """See `Context.report`."""
         ...
 
 
-def _ignore_report(pattern: str, subject: str, *, over: bool = False) -> None:
-    del pattern, subject, over
+def _ignore_report(pattern: str, subject: str, *, over: bool = False, text: str = "") -> None:
+    del pattern, subject, over, text
 
 
 class Context:
@@ -162,9 +163,12 @@ class Context:
         """Log time without its skips: the time for all that protects running work."""
         return self.now_ms - self.calendar.paused_ms
 
-    def report(self, pattern: str, subject: str, *, over: bool = False) -> None:
-        """Reports that something happened or is over, for operational alerts."""
-        self.reporter(pattern, subject, over=over)
+    def report(self, pattern: str, subject: str, *, over: bool = False, text: str = "") -> None:
+        """Reports that something happened or is over, for operational alerts.
+
+        `text` explains a new alert of a pattern that has no text of its own.
+        """
+        self.reporter(pattern, subject, over=over, text=text)
 
     def touch(self, topic: str) -> None:
         """Wakes the watchers of `topic` (topics.py) after the entry is applied."""

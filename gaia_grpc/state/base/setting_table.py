@@ -227,9 +227,20 @@ ORDERED_PAIRS: tuple[tuple[str, str], ...] = (
 NEW_DEFAULTS: dict[int, dict[str, str]] = {
     9: {"request.max_entries": "2000000"},
     12: {"detector.model_math": "any-1", "detector.model_default": "any-1"},
+    19: {"clock.erase_after": "3d"},
 }
 """Defaults that a feature level changed. The command that raises the level sets the new value,
 unless somebody chose another one. The rows keep the first default: older logs depend on it."""
+
+NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
+    19: {
+        "clock.erase_after": "After a skip of log time of over a day, the cluster must run this"
+        " long before anything is erased because of it.",
+        "clock.max_skip": "Longest outage after which log time catches up by itself; a longer one"
+        " needs `gaia clock confirm`.",
+    },
+}
+"""Descriptions that a feature level changed. They are part of results, so the rows keep theirs."""
 
 AFTER_UPGRADE: dict[int, dict[str, str]] = {17: {"lesson.retention": "0ms"}}
 """Values of a cluster that rises to a level, where the default would break an earlier promise."""

@@ -20,6 +20,7 @@ from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
 from gaia_grpc.state.base.setting_table import (
     AFTER_UPGRADE,
     NEW_DEFAULTS,
+    NEW_DESCRIPTIONS,
     ORDERED_PAIRS,
     ROWS,
     SINCE_LEVELS,
@@ -114,9 +115,17 @@ def known_at(level: int) -> tuple[Definition, ...]:
 
 def default_at(definition: Definition, level: int) -> str:
     """Returns the default of a setting in a cluster with this feature level."""
-    changes = [NEW_DEFAULTS[each] for each in sorted(NEW_DEFAULTS) if each <= level]
-    texts = [each[definition.name] for each in changes if definition.name in each]
-    return texts[-1] if texts else definition.default
+    return _latest(NEW_DEFAULTS, definition.name, level) or definition.default
+
+
+def description_at(definition: Definition, level: int) -> str:
+    """Returns the description of a setting in a cluster with this feature level."""
+    return _latest(NEW_DESCRIPTIONS, definition.name, level) or definition.description
+
+
+def _latest(changes: dict[int, dict[str, str]], name: str, level: int) -> str:
+    levels = [each for each in sorted(changes) if each <= level and name in changes[each]]
+    return changes[levels[-1]][name] if levels else ""
 
 
 def parse_setting(name: str, text: str, *, level: int = FEATURE_LEVEL) -> Value:

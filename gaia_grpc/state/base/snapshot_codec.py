@@ -88,6 +88,13 @@ class SnapshotEncoder:
             taken.append(record)
         return b"".join(taken)
 
+    def encode_rest(self) -> None:
+        """Encodes all that is left now, and lets the parts go; `take` goes on as before."""
+        self._frames = iter(list(self._frames))
+        for part in self._parts:
+            part.thaw()
+        self._parts = ()
+
     def close(self) -> None:
         """Ends the snapshot, or gives it up; may be called again."""
         if self._closed:

@@ -24,11 +24,13 @@ class Book:
     lessons: list[Lesson] = field(default_factory=list)
     deleted_ms: int = 0
     """Lessons that began up to this time are those of a deleted classroom with the same id."""
+    break_ms: int = 0
+    """No lesson goes on past this time: an outage of doubted length follows it."""
     snapshot: int = 0
 
     def copy(self) -> Book:
         lessons = [lesson.packed_copy() for lesson in self.lessons]
-        return Book(self.classroom_id, lessons, self.deleted_ms)
+        return Book(self.classroom_id, lessons, self.deleted_ms, self.break_ms)
 
     def begun_by(self, time_ms: int) -> int:
         """Returns how many lessons began up to a time."""
@@ -44,6 +46,8 @@ class Book:
         until_ms = lesson.ended_ms + GRACE_MS if lesson.ended_ms else lesson.last_ms + silence_ms
         if lesson.start_ms <= self.deleted_ms:
             until_ms = min(until_ms, self.deleted_ms + 1)
+        if lesson.start_ms <= self.break_ms:
+            until_ms = min(until_ms, self.break_ms + 1)
         return min(until_ms, lesson.start_ms + MAX_LESSON_MS)
 
     def running(self, now_ms: int, silence_ms: int) -> Lesson | None:
@@ -61,4 +65,5 @@ class Book:
             return None
         later = self.lessons[count]
         is_near = later.start_ms - time_ms < silence_ms and later.last_ms - time_ms < MAX_LESSON_MS
-        return later if is_near and not time_ms <= self.deleted_ms < later.start_ms else None
+        is_apart = any(time_ms <= at < later.start_ms for at in (self.deleted_ms, self.break_ms))
+        return later if is_near and not is_apart else None

@@ -172,6 +172,12 @@ class LessonStore:
                 self.copies.changing(book)
                 book.deleted_ms = self._context.now_ms
 
+    def break_off(self) -> None:
+        """Ends all running lessons."""
+        for book in self.books.values():
+            self.copies.changing(book)
+            book.break_ms = self._context.now_ms
+
     def _unlist(self, book: Book) -> None:
         del self._oldest[bisect_left(self._oldest, (book.lessons[0].start_ms, book.classroom_id))]
 
@@ -202,7 +208,8 @@ class LessonStore:
             lesson = Lesson(
                 each.start_ms, each.last_ms, each.ended_ms, each.incomplete, students, each.rows
             )
-            self._insert(classroom_id, lesson).deleted_ms = stored.deleted_ms
+            book = self._insert(classroom_id, lesson)
+            book.deleted_ms, book.break_ms = stored.deleted_ms, stored.break_ms
 
     def _freeze_dropped(self) -> Iterator[bytes]:
         stored = lesson_record_pb2.DroppedLessons(through_ms=self.dropped_through_ms)
@@ -217,7 +224,7 @@ def _encode(book: Book) -> Iterator[bytes]:
     waiting = deque(book.lessons)
     while waiting:
         stored = lesson_record_pb2.LessonsRecord(
-            classroom_id=book.classroom_id, deleted_ms=book.deleted_ms
+            classroom_id=book.classroom_id, deleted_ms=book.deleted_ms, break_ms=book.break_ms
         )
         places: dict[str, int] = {}
         room = PIECE_RECORDS

@@ -19,6 +19,8 @@ from typing import Final, TypeAlias
 
 from gaia.command.v1 import metrics_record_pb2
 
+from gaia_grpc.state.base.calendar import Gap
+from gaia_grpc.state.base.commands import PROBATION_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Section
 from gaia_grpc.state.base.snapshot_copies import Copies
@@ -177,12 +179,14 @@ class Timelines:
     """All timelines; the live one is always there."""
 
     __slots__ = (
-        "_calendar", "_copies", "_due", "_loading", "_timelines", "live", "spellings",
+        "_context", "_copies", "_due", "_gaps", "_loading", "_timelines", "live", "spellings",
         "window_count",
     )  # fmt: skip
 
     def __init__(self, context: Context) -> None:
-        self._calendar = context.calendar
+        self._context = context
+        self._gaps: list[Gap] = []
+        """The gaps by which `_due` was put off."""
         self.spellings = Spellings(lambda: context.feature_level)
         self._copies: Copies[StudentWindow] = Copies(StudentWindow.copy, encode_window)
         self._loading: StudentWindow | None = None
@@ -240,11 +244,15 @@ class Timelines:
     def evict_idle_timelines(self, now_ms: int) -> list[Timeline]:
         """Drops up to 4 timelines that had no batch for an hour, the longest idle first."""
         evicted: list[Timeline] = []
+        calendar, is_old = self._context.calendar, self._context.feature_level < PROBATION_LEVEL
+        if not is_old and self._gaps != calendar.gaps:
+            self._gaps = calendar.gaps[:]
+            self._set_due()
         while len(evicted) < TIMELINES_EVICTED_AT_ONCE and self._due and self._due[0][0] <= now_ms:
             bound_ms, timeline_id = self._due[0]
             timeline = self._timelines[timeline_id]
             due_ms = timeline.touched_ms + TIMELINE_IDLE_MS
-            due_ms += self._calendar.spared_ms(timeline.touched_ms, lasting=True)
+            due_ms += calendar.spared_ms(timeline.touched_ms, lasting=is_old)
             if due_ms > bound_ms:
                 heapq.heapreplace(self._due, (due_ms, timeline_id))
                 continue
@@ -341,6 +349,9 @@ class Timelines:
         self._loading = None
         for timeline in self._timelines.values():
             timeline.rebuild()
+        self._set_due()
+
+    def _set_due(self) -> None:
         self._due = sorted(
             (timeline.touched_ms + TIMELINE_IDLE_MS, timeline.timeline_id)
             for timeline in self._timelines.values()

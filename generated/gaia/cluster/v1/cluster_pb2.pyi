@@ -196,6 +196,7 @@ class GetStatusResponse(_message.Message):
     WALL_MS_FIELD_NUMBER: _builtins.int
     CELL_ID_FIELD_NUMBER: _builtins.int
     ENGINE_FIELD_NUMBER: _builtins.int
+    CLOCK_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     """Name of the answering peer."""
     role: Global___PeerRole.ValueType
@@ -252,6 +253,10 @@ class GetStatusResponse(_message.Message):
     def resources(self) -> Global___PeerResources:
         """What the answering peer uses of its machine; absent until it is first measured."""
 
+    @_builtins.property
+    def clock(self) -> Global___ClockStatus:
+        """How log time relates to the clocks; absent below feature level 19."""
+
     def __init__(
         self,
         *,
@@ -279,10 +284,11 @@ class GetStatusResponse(_message.Message):
         wall_ms: _builtins.int = ...,
         cell_id: _builtins.str = ...,
         engine: _builtins.str = ...,
+        clock: Global___ClockStatus | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["metrics", b"metrics", "resources", b"resources"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["clock", b"clock", "metrics", b"metrics", "resources", b"resources"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "cell_id", b"cell_id", "cluster_id", b"cluster_id", "commit_index", b"commit_index", "elapsed_ms", b"elapsed_ms", "engine", b"engine", "feature_level", b"feature_level", "first_log_index", b"first_log_index", "hash_index", b"hash_index", "last_log_index", b"last_log_index", "leader_address", b"leader_address", "leader_id", b"leader_id", "metrics", b"metrics", "node_id", b"node_id", "peer_uuid", b"peer_uuid", "peers", b"peers", "resources", b"resources", "role", b"role", "snapshot_index", b"snapshot_index", "software_version", b"software_version", "state_hash", b"state_hash", "term", b"term", "wall_ms", b"wall_ms", "writable", b"writable"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "cell_id", b"cell_id", "clock", b"clock", "cluster_id", b"cluster_id", "commit_index", b"commit_index", "elapsed_ms", b"elapsed_ms", "engine", b"engine", "feature_level", b"feature_level", "first_log_index", b"first_log_index", "hash_index", b"hash_index", "last_log_index", b"last_log_index", "leader_address", b"leader_address", "leader_id", b"leader_id", "metrics", b"metrics", "node_id", b"node_id", "peer_uuid", b"peer_uuid", "peers", b"peers", "resources", b"resources", "role", b"role", "snapshot_index", b"snapshot_index", "software_version", b"software_version", "state_hash", b"state_hash", "term", b"term", "wall_ms", b"wall_ms", "writable", b"writable"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -703,6 +709,218 @@ class SettingChange(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___SettingChange: _TypeAlias = SettingChange  # noqa: Y015
+
+@_typing.final
+class ClockStatus(_message.Message):
+    """ClockStatus says how log time relates to the peers' clocks, as the leader last found it."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    AHEAD_MS_FIELD_NUMBER: _builtins.int
+    AHEAD_SINCE_MS_FIELD_NUMBER: _builtins.int
+    BEHIND_MS_FIELD_NUMBER: _builtins.int
+    HELD_SKIPS_FIELD_NUMBER: _builtins.int
+    SHIFTS_FIELD_NUMBER: _builtins.int
+    ahead_ms: _builtins.int
+    """By how much log time is ahead, in milliseconds; 0 if that is under 5 minutes."""
+    ahead_since_ms: _builtins.int
+    """Since when it is, by the skips that explain it; 0 if none does."""
+    behind_ms: _builtins.int
+    """Length of a skip that is longer than clock.max_skip, and waits for an operator; 0 if none does."""
+    @_builtins.property
+    def held_skips(self) -> _containers.RepeatedCompositeFieldContainer[Global___HeldSkip]:
+        """Skips on probation, oldest first. Nothing is erased because of them."""
+
+    @_builtins.property
+    def shifts(self) -> _containers.RepeatedCompositeFieldContainer[Global___TimeShift]:
+        """The latest corrections of recorded times, oldest first."""
+
+    def __init__(
+        self,
+        *,
+        ahead_ms: _builtins.int = ...,
+        ahead_since_ms: _builtins.int = ...,
+        behind_ms: _builtins.int = ...,
+        held_skips: _abc.Iterable[Global___HeldSkip] | None = ...,
+        shifts: _abc.Iterable[Global___TimeShift] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ahead_ms", b"ahead_ms", "ahead_since_ms", b"ahead_since_ms", "behind_ms", b"behind_ms", "held_skips", b"held_skips", "shifts", b"shifts"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ClockStatus: _TypeAlias = ClockStatus  # noqa: Y015
+
+@_typing.final
+class HeldSkip(_message.Message):
+    """HeldSkip is a skip of log time on probation."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    AT_MS_FIELD_NUMBER: _builtins.int
+    LENGTH_MS_FIELD_NUMBER: _builtins.int
+    LEFT_MS_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    REPORTED_FIELD_NUMBER: _builtins.int
+    at_ms: _builtins.int
+    """Log time before it, in milliseconds since 1970."""
+    length_ms: _builtins.int
+    """Its length."""
+    left_ms: _builtins.int
+    """How long the cluster must still run until it counts. It never does while log time is ahead."""
+    applied_index: _builtins.int
+    """Index of its log entry."""
+    reported: _builtins.bool
+    """Whether operators got an alert: it is longer than a week, or came while the peers were running."""
+    def __init__(
+        self,
+        *,
+        at_ms: _builtins.int = ...,
+        length_ms: _builtins.int = ...,
+        left_ms: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+        reported: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "at_ms", b"at_ms", "left_ms", b"left_ms", "length_ms", b"length_ms", "reported", b"reported"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___HeldSkip: _TypeAlias = HeldSkip  # noqa: Y015
+
+@_typing.final
+class TimeShift(_message.Message):
+    """TimeShift moved all recorded times after one moment."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    BY_MS_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    since_ms: _builtins.int
+    """That moment, in milliseconds since 1970. No time moved back past it."""
+    by_ms: _builtins.int
+    """How far they moved; negative if back."""
+    applied_index: _builtins.int
+    """Index of its log entry."""
+    def __init__(
+        self,
+        *,
+        since_ms: _builtins.int = ...,
+        by_ms: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "by_ms", b"by_ms", "since_ms", b"since_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TimeShift: _TypeAlias = TimeShift  # noqa: Y015
+
+@_typing.final
+class ConfirmSkipsRequest(_message.Message):
+    """ConfirmSkipsRequest confirms the clocks."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfirmSkipsRequest: _TypeAlias = ConfirmSkipsRequest  # noqa: Y015
+
+@_typing.final
+class ConfirmSkipsResponse(_message.Message):
+    """ConfirmSkipsResponse says that it is done."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfirmSkipsResponse: _TypeAlias = ConfirmSkipsResponse  # noqa: Y015
+
+@_typing.final
+class TakeBackSkipsRequest(_message.Message):
+    """TakeBackSkipsRequest sets log time back."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    since_ms: _builtins.int
+    """Real time at which log time went wrong, in milliseconds since 1970. 0 takes the skips that
+    explain its lead.
+    """
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        since_ms: _builtins.int = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["request_id", b"request_id", "since_ms", b"since_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TakeBackSkipsRequest: _TypeAlias = TakeBackSkipsRequest  # noqa: Y015
+
+@_typing.final
+class TakeBackSkipsResponse(_message.Message):
+    """TakeBackSkipsResponse says that it is done."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TakeBackSkipsResponse: _TypeAlias = TakeBackSkipsResponse  # noqa: Y015
 
 @_typing.final
 class UpdateSettingsRequest(_message.Message):

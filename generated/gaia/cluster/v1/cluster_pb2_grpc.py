@@ -28,7 +28,7 @@ if _version_not_supported:
 class ClusterServiceStub(object):
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For UpdateSettings these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
     or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
     """
@@ -64,6 +64,16 @@ class ClusterServiceStub(object):
                 request_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.UpdateSettingsRequest.SerializeToString,
                 response_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.UpdateSettingsResponse.FromString,
                 _registered_method=True)
+        self.ConfirmSkips = channel.unary_unary(
+                '/gaia.cluster.v1.ClusterService/ConfirmSkips',
+                request_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.ConfirmSkipsRequest.SerializeToString,
+                response_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.ConfirmSkipsResponse.FromString,
+                _registered_method=True)
+        self.TakeBackSkips = channel.unary_unary(
+                '/gaia.cluster.v1.ClusterService/TakeBackSkips',
+                request_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.TakeBackSkipsRequest.SerializeToString,
+                response_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.TakeBackSkipsResponse.FromString,
+                _registered_method=True)
         self.TransferLeadership = channel.unary_unary(
                 '/gaia.cluster.v1.ClusterService/TransferLeadership',
                 request_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.TransferLeadershipRequest.SerializeToString,
@@ -94,7 +104,7 @@ class ClusterServiceStub(object):
 class ClusterServiceServicer(object):
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For UpdateSettings these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
     or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
     """
@@ -129,6 +139,24 @@ class ClusterServiceServicer(object):
 
     def UpdateSettings(self, request, context):
         """UpdateSettings changes replicated settings through the log: all of them or, on an error, none.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ConfirmSkips(self, request, context):
+        """ConfirmSkips says that the peers' clocks are right. It carries out a skip of log time that is
+        longer than clock.max_skip. If none waits, it ends the probation of all skips, and what has
+        outlived its retention by them is erased. FAILED_PRECONDITION if log time is ahead.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def TakeBackSkips(self, request, context):
+        """TakeBackSkips sets log time that is ahead back to the peers' clocks, and gives what was recorded
+        meanwhile its true date. The peers serve no call while they do that. FAILED_PRECONDITION if log
+        time is not ahead, or if no skip explains that and `since_ms` is 0.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -198,6 +226,16 @@ def add_ClusterServiceServicer_to_server(servicer, server):
                     request_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.UpdateSettingsRequest.FromString,
                     response_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.UpdateSettingsResponse.SerializeToString,
             ),
+            'ConfirmSkips': grpc.unary_unary_rpc_method_handler(
+                    servicer.ConfirmSkips,
+                    request_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.ConfirmSkipsRequest.FromString,
+                    response_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.ConfirmSkipsResponse.SerializeToString,
+            ),
+            'TakeBackSkips': grpc.unary_unary_rpc_method_handler(
+                    servicer.TakeBackSkips,
+                    request_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.TakeBackSkipsRequest.FromString,
+                    response_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.TakeBackSkipsResponse.SerializeToString,
+            ),
             'TransferLeadership': grpc.unary_unary_rpc_method_handler(
                     servicer.TransferLeadership,
                     request_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.TransferLeadershipRequest.FromString,
@@ -234,7 +272,7 @@ def add_ClusterServiceServicer_to_server(servicer, server):
 class ClusterService(object):
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For UpdateSettings these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
     or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
     """
@@ -364,6 +402,60 @@ class ClusterService(object):
             '/gaia.cluster.v1.ClusterService/UpdateSettings',
             gaia_dot_cluster_dot_v1_dot_cluster__pb2.UpdateSettingsRequest.SerializeToString,
             gaia_dot_cluster_dot_v1_dot_cluster__pb2.UpdateSettingsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ConfirmSkips(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.cluster.v1.ClusterService/ConfirmSkips',
+            gaia_dot_cluster_dot_v1_dot_cluster__pb2.ConfirmSkipsRequest.SerializeToString,
+            gaia_dot_cluster_dot_v1_dot_cluster__pb2.ConfirmSkipsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def TakeBackSkips(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.cluster.v1.ClusterService/TakeBackSkips',
+            gaia_dot_cluster_dot_v1_dot_cluster__pb2.TakeBackSkipsRequest.SerializeToString,
+            gaia_dot_cluster_dot_v1_dot_cluster__pb2.TakeBackSkipsResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -29,7 +29,7 @@ GRPC_VERSION: str
 class ClusterServiceStub:
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For UpdateSettings these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
     or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
     """
@@ -48,6 +48,16 @@ class ClusterServiceStub:
     """GetSettings reads the replicated settings."""
     UpdateSettings: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.UpdateSettingsRequest, _cluster_pb2.UpdateSettingsResponse]
     """UpdateSettings changes replicated settings through the log: all of them or, on an error, none."""
+    ConfirmSkips: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.ConfirmSkipsRequest, _cluster_pb2.ConfirmSkipsResponse]
+    """ConfirmSkips says that the peers' clocks are right. It carries out a skip of log time that is
+    longer than clock.max_skip. If none waits, it ends the probation of all skips, and what has
+    outlived its retention by them is erased. FAILED_PRECONDITION if log time is ahead.
+    """
+    TakeBackSkips: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.TakeBackSkipsRequest, _cluster_pb2.TakeBackSkipsResponse]
+    """TakeBackSkips sets log time that is ahead back to the peers' clocks, and gives what was recorded
+    meanwhile its true date. The peers serve no call while they do that. FAILED_PRECONDITION if log
+    time is not ahead, or if no skip explains that and `since_ms` is 0.
+    """
     TransferLeadership: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.TransferLeadershipRequest, _cluster_pb2.TransferLeadershipResponse]
     """TransferLeadership makes another peer the leader."""
     AddPeer: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.AddPeerRequest, _cluster_pb2.AddPeerResponse]
@@ -65,7 +75,7 @@ class ClusterServiceStub:
 class ClusterServiceAsyncStub(ClusterServiceStub):
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For UpdateSettings these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
     or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
     """
@@ -81,6 +91,16 @@ class ClusterServiceAsyncStub(ClusterServiceStub):
     """GetSettings reads the replicated settings."""
     UpdateSettings: _aio.UnaryUnaryMultiCallable[_cluster_pb2.UpdateSettingsRequest, _cluster_pb2.UpdateSettingsResponse]  # type: ignore[assignment]
     """UpdateSettings changes replicated settings through the log: all of them or, on an error, none."""
+    ConfirmSkips: _aio.UnaryUnaryMultiCallable[_cluster_pb2.ConfirmSkipsRequest, _cluster_pb2.ConfirmSkipsResponse]  # type: ignore[assignment]
+    """ConfirmSkips says that the peers' clocks are right. It carries out a skip of log time that is
+    longer than clock.max_skip. If none waits, it ends the probation of all skips, and what has
+    outlived its retention by them is erased. FAILED_PRECONDITION if log time is ahead.
+    """
+    TakeBackSkips: _aio.UnaryUnaryMultiCallable[_cluster_pb2.TakeBackSkipsRequest, _cluster_pb2.TakeBackSkipsResponse]  # type: ignore[assignment]
+    """TakeBackSkips sets log time that is ahead back to the peers' clocks, and gives what was recorded
+    meanwhile its true date. The peers serve no call while they do that. FAILED_PRECONDITION if log
+    time is not ahead, or if no skip explains that and `since_ms` is 0.
+    """
     TransferLeadership: _aio.UnaryUnaryMultiCallable[_cluster_pb2.TransferLeadershipRequest, _cluster_pb2.TransferLeadershipResponse]  # type: ignore[assignment]
     """TransferLeadership makes another peer the leader."""
     AddPeer: _aio.UnaryUnaryMultiCallable[_cluster_pb2.AddPeerRequest, _cluster_pb2.AddPeerResponse]  # type: ignore[assignment]
@@ -97,7 +117,7 @@ class ClusterServiceAsyncStub(ClusterServiceStub):
 class ClusterServiceServicer:
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For UpdateSettings these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
     or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
     """
@@ -136,6 +156,26 @@ class ClusterServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_cluster_pb2.UpdateSettingsResponse, _abc.Awaitable[_cluster_pb2.UpdateSettingsResponse]]:
         """UpdateSettings changes replicated settings through the log: all of them or, on an error, none."""
+
+    def ConfirmSkips(
+        self,
+        request: _cluster_pb2.ConfirmSkipsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_cluster_pb2.ConfirmSkipsResponse, _abc.Awaitable[_cluster_pb2.ConfirmSkipsResponse]]:
+        """ConfirmSkips says that the peers' clocks are right. It carries out a skip of log time that is
+        longer than clock.max_skip. If none waits, it ends the probation of all skips, and what has
+        outlived its retention by them is erased. FAILED_PRECONDITION if log time is ahead.
+        """
+
+    def TakeBackSkips(
+        self,
+        request: _cluster_pb2.TakeBackSkipsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_cluster_pb2.TakeBackSkipsResponse, _abc.Awaitable[_cluster_pb2.TakeBackSkipsResponse]]:
+        """TakeBackSkips sets log time that is ahead back to the peers' clocks, and gives what was recorded
+        meanwhile its true date. The peers serve no call while they do that. FAILED_PRECONDITION if log
+        time is not ahead, or if no skip explains that and `since_ms` is 0.
+        """
 
     def TransferLeadership(
         self,

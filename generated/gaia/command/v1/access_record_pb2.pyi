@@ -99,6 +99,7 @@ class CredentialRecord(_message.Message):
     EXPIRE_MS_FIELD_NUMBER: _builtins.int
     CREATED_BY_FIELD_NUMBER: _builtins.int
     LABEL_FIELD_NUMBER: _builtins.int
+    RETIRE_MS_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Index of the log entry that issued it."""
     token_sha256: _builtins.bytes
@@ -111,6 +112,8 @@ class CredentialRecord(_message.Message):
     """Principal that issued it."""
     label: _builtins.str
     """Name for people."""
+    retire_ms: _builtins.int
+    """When a new token gave it an earlier end; 0 if none did, or below feature level 19."""
     def __init__(
         self,
         *,
@@ -120,10 +123,11 @@ class CredentialRecord(_message.Message):
         expire_ms: _builtins.int = ...,
         created_by: _builtins.str = ...,
         label: _builtins.str = ...,
+        retire_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["create_ms", b"create_ms", "created_by", b"created_by", "expire_ms", b"expire_ms", "label", b"label", "number", b"number", "token_sha256", b"token_sha256"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["create_ms", b"create_ms", "created_by", b"created_by", "expire_ms", b"expire_ms", "label", b"label", "number", b"number", "retire_ms", b"retire_ms", "token_sha256", b"token_sha256"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

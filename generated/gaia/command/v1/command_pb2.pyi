@@ -114,6 +114,8 @@ class Command(_message.Message):
     CATCH_UP_FIELD_NUMBER: _builtins.int
     RENEW_CLUSTER_FIELD_NUMBER: _builtins.int
     MERGED_CALLS_FIELD_NUMBER: _builtins.int
+    CONFIRM_SKIPS_FIELD_NUMBER: _builtins.int
+    TAKE_BACK_SKIPS_FIELD_NUMBER: _builtins.int
     REGISTER_SESSION_FIELD_NUMBER: _builtins.int
     RECORD_HEARTBEATS_FIELD_NUMBER: _builtins.int
     DEREGISTER_SESSION_FIELD_NUMBER: _builtins.int
@@ -228,6 +230,14 @@ class Command(_message.Message):
     @_builtins.property
     def merged_calls(self) -> Global___MergedCalls:
         """Performs several calls of one client."""
+
+    @_builtins.property
+    def confirm_skips(self) -> Global___ConfirmSkips:
+        """Says that the clocks are right."""
+
+    @_builtins.property
+    def take_back_skips(self) -> Global___TakeBackSkips:
+        """Sets log time back to the real time."""
 
     @_builtins.property
     def register_session(self) -> Global___RegisterSession:
@@ -464,6 +474,8 @@ class Command(_message.Message):
         catch_up: Global___CatchUp | None = ...,
         renew_cluster: Global___Renewal | None = ...,
         merged_calls: Global___MergedCalls | None = ...,
+        confirm_skips: Global___ConfirmSkips | None = ...,
+        take_back_skips: Global___TakeBackSkips | None = ...,
         register_session: Global___RegisterSession | None = ...,
         record_heartbeats: Global___RecordHeartbeats | None = ...,
         deregister_session: Global___DeregisterSession | None = ...,
@@ -518,11 +530,11 @@ class Command(_message.Message):
         put_budget: _task_pb2.Budget | None = ...,
         delete_budget: Global___DeleteBudget | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "update_settings", b"update_settings"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_skips", b"confirm_skips", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "update_settings", b"update_settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "credential", b"credential", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_skips", b"confirm_skips", "credential", b"credential", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_seats", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "sign_in", "sign_out", "put_school", "close_school", "put_question", "delete_question", "submit_answer", "report_marks", "mark_answers", "end_lesson", "put_limit", "delete_limit", "put_budget", "delete_budget"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "confirm_skips", "take_back_skips", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_seats", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "sign_in", "sign_out", "put_school", "close_school", "put_question", "delete_question", "submit_answer", "report_marks", "mark_answers", "end_lesson", "put_limit", "delete_limit", "put_budget", "delete_budget"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -700,26 +712,69 @@ class CatchUp(_message.Message):
     TO_MS_FIELD_NUMBER: _builtins.int
     CLOCKS_FIELD_NUMBER: _builtins.int
     AGREED_FIELD_NUMBER: _builtins.int
+    WHILE_RUNNING_FIELD_NUMBER: _builtins.int
     to_ms: _builtins.int
     """A time that a majority of the clocks has reached, in milliseconds since 1970."""
     clocks: _builtins.int
     """How many clocks that is; 1 if they may all be those of one machine."""
     agreed: _builtins.bool
     """Whether a majority shows about this time, and not a much later one."""
+    while_running: _builtins.bool
+    """Whether the clocks have jumped while the proposer was running, and not while it was off."""
     def __init__(
         self,
         *,
         to_ms: _builtins.int = ...,
         clocks: _builtins.int = ...,
         agreed: _builtins.bool = ...,
+        while_running: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed", b"agreed", "clocks", b"clocks", "to_ms", b"to_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed", b"agreed", "clocks", b"clocks", "to_ms", b"to_ms", "while_running", b"while_running"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___CatchUp: _TypeAlias = CatchUp  # noqa: Y015
+
+@_typing.final
+class ConfirmSkips(_message.Message):
+    """ConfirmSkips carries out a skip that waits for an operator, or else ends all probations."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfirmSkips: _TypeAlias = ConfirmSkips  # noqa: Y015
+
+@_typing.final
+class TakeBackSkips(_message.Message):
+    """TakeBackSkips moves log time, and all that was stamped after the wrong skips, back to the clocks."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    since_ms: _builtins.int
+    """Real time at which log time went wrong; 0 takes the skips that explain its lead."""
+    def __init__(
+        self,
+        *,
+        since_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["since_ms", b"since_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TakeBackSkips: _TypeAlias = TakeBackSkips  # noqa: Y015
 
 @_typing.final
 class AddPiece(_message.Message):

@@ -463,6 +463,11 @@ class CalendarRecord(_message.Message):
     IS_AHEAD_FIELD_NUMBER: _builtins.int
     GAPS_FIELD_NUMBER: _builtins.int
     NUMBER_FLOOR_FIELD_NUMBER: _builtins.int
+    AHEAD_MS_FIELD_NUMBER: _builtins.int
+    DOUBTED_AT_MS_FIELD_NUMBER: _builtins.int
+    TAKEN_BACK_MS_FIELD_NUMBER: _builtins.int
+    SKIPS_FIELD_NUMBER: _builtins.int
+    SHIFTS_FIELD_NUMBER: _builtins.int
     paused_ms: _builtins.int
     """Sum of all skips. Work time is log time minus this: the ends of claims, locks, waits, deadlines
     and finished tasks, outcomes of requests, sources and the age of tasks are stored in it.
@@ -475,9 +480,23 @@ class CalendarRecord(_message.Message):
     """Whether log time is ahead of the clocks."""
     number_floor: _builtins.int
     """New ids, tokens and versions are higher than this; 0 unless the cluster was restored."""
+    ahead_ms: _builtins.int
+    """By how much log time is ahead of the clocks; 0 if it is not."""
+    doubted_at_ms: _builtins.int
+    """Log time from which a skip has waited for an operator; 0 if that is not known."""
+    taken_back_ms: _builtins.int
+    """Sum of all that was taken back. The stamp of a command is log time plus this."""
     @_builtins.property
     def gaps(self) -> _containers.RepeatedCompositeFieldContainer[Global___GapRecord]:
         """Oldest first."""
+
+    @_builtins.property
+    def skips(self) -> _containers.RepeatedCompositeFieldContainer[Global___SkipRecord]:
+        """The latest skips, oldest first. One of them may turn out to be wrong."""
+
+    @_builtins.property
+    def shifts(self) -> _containers.RepeatedCompositeFieldContainer[_cluster_pb2.TimeShift]:
+        """The latest moves of stamped times, oldest first."""
 
     def __init__(
         self,
@@ -488,10 +507,15 @@ class CalendarRecord(_message.Message):
         is_ahead: _builtins.bool = ...,
         gaps: _abc.Iterable[Global___GapRecord] | None = ...,
         number_floor: _builtins.int = ...,
+        ahead_ms: _builtins.int = ...,
+        doubted_at_ms: _builtins.int = ...,
+        taken_back_ms: _builtins.int = ...,
+        skips: _abc.Iterable[Global___SkipRecord] | None = ...,
+        shifts: _abc.Iterable[_cluster_pb2.TimeShift] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["doubted_ms", b"doubted_ms", "gaps", b"gaps", "is_ahead", b"is_ahead", "number_floor", b"number_floor", "owed", b"owed", "paused_ms", b"paused_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ahead_ms", b"ahead_ms", "doubted_at_ms", b"doubted_at_ms", "doubted_ms", b"doubted_ms", "gaps", b"gaps", "is_ahead", b"is_ahead", "number_floor", b"number_floor", "owed", b"owed", "paused_ms", b"paused_ms", "shifts", b"shifts", "skips", b"skips", "taken_back_ms", b"taken_back_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -507,6 +531,8 @@ class GapRecord(_message.Message):
     LENGTH_MS_FIELD_NUMBER: _builtins.int
     LASTING_FIELD_NUMBER: _builtins.int
     WORK_MS_FIELD_NUMBER: _builtins.int
+    ENTRY_FIELD_NUMBER: _builtins.int
+    REPORTED_FIELD_NUMBER: _builtins.int
     at_ms: _builtins.int
     """Log time before it."""
     length_ms: _builtins.int
@@ -515,6 +541,10 @@ class GapRecord(_message.Message):
     """If false, it counts once clock.erase_after has passed, in work time."""
     work_ms: _builtins.int
     """Work time at which it happened."""
+    entry: _builtins.int
+    """Index of its entry; 0 below feature level 19."""
+    reported: _builtins.bool
+    """Whether operators got an alert."""
     def __init__(
         self,
         *,
@@ -522,14 +552,42 @@ class GapRecord(_message.Message):
         length_ms: _builtins.int = ...,
         lasting: _builtins.bool = ...,
         work_ms: _builtins.int = ...,
+        entry: _builtins.int = ...,
+        reported: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["at_ms", b"at_ms", "lasting", b"lasting", "length_ms", b"length_ms", "work_ms", b"work_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at_ms", b"at_ms", "entry", b"entry", "lasting", b"lasting", "length_ms", b"length_ms", "reported", b"reported", "work_ms", b"work_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___GapRecord: _TypeAlias = GapRecord  # noqa: Y015
+
+@_typing.final
+class SkipRecord(_message.Message):
+    """SkipRecord is a skip of log time."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    AT_MS_FIELD_NUMBER: _builtins.int
+    LENGTH_MS_FIELD_NUMBER: _builtins.int
+    at_ms: _builtins.int
+    """Log time before it."""
+    length_ms: _builtins.int
+    """Its length."""
+    def __init__(
+        self,
+        *,
+        at_ms: _builtins.int = ...,
+        length_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at_ms", b"at_ms", "length_ms", b"length_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SkipRecord: _TypeAlias = SkipRecord  # noqa: Y015
 
 @_typing.final
 class SnapshotTrailer(_message.Message):

@@ -1,0 +1,228 @@
+"""Moves the log times in the records of a snapshot, when a skip of log time is corrected.
+
+Every field with a time is declared here, and a test finds one that is not. Work times and lengths
+stay. So do the times of a replay, which has a clock of its own.
+"""
+
+from __future__ import annotations
+
+from array import array
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any, Final
+
+from gaia.alert.v1 import alert_pb2
+from gaia.command.v1 import snapshot_pb2
+
+from gaia_grpc.common.shift import Shift
+from gaia_grpc.state.access.record import moved_end_ms
+from gaia_grpc.state.history import codec as history_codec
+from gaia_grpc.state.history.snapshot import decode_history, encode_history
+from gaia_grpc.state.history.store import KeyHistory
+from gaia_grpc.state.lessons.book import MAX_LESSON_MS
+from gaia_grpc.state.lessons.lesson import Lesson
+from gaia_grpc.state.tasks.record import OPEN_STATES, SCHEDULED
+from gaia_grpc.state.windows import columns
+from gaia_grpc.state.windows.timelines import LIVE
+
+LOG_TIMES: Final[Mapping[str, str]] = {
+    "Alert": "create_time",
+    "AlertDayRecord": "time_ms",
+    "AnswerRecord": "submit_ms proposal_ms",
+    "AppRateRecord": "changed_ms",
+    "BudgetRecord": "start_ms",
+    "ClassroomRecord": "update_ms",
+    "CredentialRecord": "create_ms retire_ms",
+    "DroppedLessons": "through_ms",
+    "EndedTasks": "due_ms",
+    "FinishedTasks": "finish_ms",
+    "HistoryRecord": "visited_ms",
+    "HistoryTimelineRecord": "sweep_due_ms",
+    "Intervention": "create_time",
+    "LessonRecord": "start_ms last_ms ended_ms",
+    "LessonsRecord": "deleted_ms break_ms",
+    "LimitRecord": "filled_ms wake_ms",
+    "LockRecord": "acquire_ms",
+    "OperationalRecord": "last_ms told_ms",
+    "OutageRecord": "since_ms until_ms alert_ms",
+    "PrincipalRecord": "create_ms",
+    "QuestionRecord": "update_ms",
+    "SchoolRecord": "update_ms",
+    "SessionRecord": "last_heartbeat_ms register_ms",
+    "TaskEventRecord": "time_ms",
+    "TaskPolicy": "update_time",
+    "TaskRecord": "create_ms update_ms",
+    "TeacherMarkRecord": "mark_ms",
+    "TimelineRecord": "touched_ms",
+    "UsualRecord": "touched_ms",
+    "WindowRecord": "touched_ms",
+}
+"""By message, the fields in log time."""
+TIMELINE_TIMES: Final[Mapping[str, str]] = {
+    "Alert": "detected_at_ms muted_until_ms resolved_at_ms escalated_at_ms pushed_at_ms",
+    "EpisodeRecord": "opened_ms hold_until_ms closed_ms due_ms",
+    "HistoryRecord": "since_ms",
+    "HistoryTimelineRecord": "from_ms floor_ms",
+    "InterventionWindow": "start_ms end_ms",
+    "PushBudgetRecord": "push_ms",
+    "StruggleRecord": "due_ms",
+    "TimelineRecord": "clock_ms",
+    "WindowRecord": "swept_ms packed_through_ms since_ms",
+}
+"""The fields in the time of their timeline, which is log time for live metrics."""
+
+
+def restamp(section: str, records: Sequence[bytes], shift: Shift) -> Iterator[bytes]:
+    """Yields the records of a section with their times moved."""
+    kind, is_live = type(getattr(snapshot_pb2.SnapshotRecord(), section)), True
+    for data in _moved_histories(records, shift) if section == "history" else records:
+        record: Any = kind.FromString(data)
+        if not getattr(record, "further_piece", False):  # a piece names no timeline
+            is_live = getattr(record, "timeline_id", LIVE) == LIVE
+        _move(record, shift, is_live)
+        yield record.SerializeToString(deterministic=True)
+
+
+def _move(message: Any, shift: Shift, is_live: bool) -> None:
+    name = message.DESCRIPTOR.name
+    is_live = is_live and getattr(message, "timeline_id", LIVE) == LIVE
+    rule = RULES.get(name) or (LIVE_RULES.get(name) if is_live else None)
+    if rule is not None:
+        rule(message, shift)
+    times = f"{LOG_TIMES.get(name, '')} {TIMELINE_TIMES.get(name, '') if is_live else ''}".split()
+    for field, value in message.ListFields():
+        if field.name not in times:
+            if field.message_type is not None:
+                for part in value if field.is_repeated else (value,):
+                    _move(part, shift, is_live)
+        elif field.message_type is not None:
+            value.FromMilliseconds(shift.move(value.ToMilliseconds()))
+        elif field.is_repeated:
+            value[:] = [shift.move(each) for each in value]
+        else:
+            setattr(message, field.name, shift.move(value))
+
+
+# --- fields with a rule of their own. It runs before the declared fields of its message move.
+
+
+def _session(record: snapshot_pb2.SessionRecord, shift: Shift) -> None:
+    """Its last heartbeat keeps its work time."""
+    record.paused_ms += shift.move(record.last_heartbeat_ms) - record.last_heartbeat_ms
+
+
+def _task(record: snapshot_pb2.TaskRecord, shift: Shift) -> None:
+    # A delay from before the shift ends when it should, however far away that is.
+    if record.state != SCHEDULED or record.update_ms > shift.since_ms:
+        record.available_ms = shift.move(record.available_ms)
+    if record.deadline_ms and record.state not in OPEN_STATES:  # else it is in work time
+        record.deadline_ms += shift.move(record.update_ms) - record.update_ms
+
+
+def _credential(record: Any, shift: Shift) -> None:
+    record.expire_ms = moved_end_ms(record, shift)
+
+
+def _invitation(record: Any, shift: Shift) -> None:
+    """It keeps no start, so it never gets longer."""
+    record.expire_ms = min(record.expire_ms, shift.move(record.expire_ms))
+
+
+def _packed(field: str, kind: Any) -> Callable[[Any, Shift], None]:
+    """Returns the rule for a field that holds a serialized message."""
+
+    def move(record: Any, shift: Shift) -> None:
+        if data := getattr(record, field):
+            message = kind.FromString(data)
+            _move(message, shift, is_live=True)
+            setattr(record, field, message.SerializeToString(deterministic=True))
+
+    return move
+
+
+def _lesson(record: Any, shift: Shift) -> None:
+    if record.last_ms + MAX_LESSON_MS <= shift.since_ms:
+        return  # most lessons; unpacking their rows would be most of the work
+    students = tuple(map(str, record.students))
+    lesson = Lesson(record.start_ms, record.last_ms, students=students, packed=record.rows)
+    for student in students:
+        if (row := lesson.row_to_change(student)) is not None:
+            row.first_ms, row.last_ms = shift.move(row.first_ms), shift.move(row.last_ms)
+            row.visits = [(shift.move(time_ms), kind) for time_ms, kind in row.visits]
+            for alert in row.alerts:
+                alert.start_ms, alert.end_ms = shift.move(alert.start_ms), shift.move(alert.end_ms)
+                alert.visit_ms = shift.move(alert.visit_ms)
+    lesson.pack()
+    record.rows = lesson.packed
+
+
+def _window(record: Any, shift: Shift) -> None:
+    """See `Level` for the places of its times."""
+    for numbers, places in (
+        (record.level, range(len(record.level))[:2]),
+        (record.estimates, range(0, len(record.estimates), 2)),
+        (record.pushed, range(len(record.pushed))[:1]),
+    ):
+        for at in places:
+            numbers[at] = shift.move(numbers[at])
+
+
+def _column(record: Any, shift: Shift) -> None:
+    times_ms = columns.unpack(record.times_ms, record.count)
+    record.times_ms = columns.pack(array("q", map(shift.move, times_ms)))
+
+
+def _struggle(record: Any, shift: Shift) -> None:
+    """All numbers but the first are times; see `SeverityState`."""
+    record.machine[1:] = [shift.move(each) for each in record.machine[1:]]
+
+
+RULES: Final[Mapping[str, Callable[[Any, Shift], None]]] = {
+    "AlertEventRecord": _packed("alert", alert_pb2.Alert),
+    "AlertRecord": _packed("alert", alert_pb2.Alert),
+    "CredentialRecord": _credential,
+    "InterventionRecord": _packed("intervention", alert_pb2.Intervention),
+    "InvitationRecord": _invitation,
+    "LessonRecord": _lesson,
+    "SessionRecord": _session,
+    "TaskRecord": _task,
+}
+LIVE_RULES: Final[Mapping[str, Callable[[Any, Shift], None]]] = {
+    "OmissionRecord": _column,
+    "SeriesRecord": _column,
+    "StruggleRecord": _struggle,
+    "WindowRecord": _window,
+}
+
+
+# --- past windows, which may come in pieces
+
+
+def _moved_histories(records: Sequence[bytes], shift: Shift) -> Iterator[bytes]:
+    history: KeyHistory | None = None
+    for data in records:
+        found = decode_history(data, history)
+        if history is not None and found is not history:
+            yield from encode_history(_moved_windows(history, shift))
+        history = found
+    if history is not None:
+        yield from encode_history(_moved_windows(history, shift))
+
+
+def _moved_windows(history: KeyHistory, shift: Shift) -> KeyHistory:
+    """Moves each window whole, since it is packed relative to its end. Two may become one."""
+    if history.timeline_id != LIVE:
+        return history
+    by_end: dict[int, tuple[tuple[str, ...], bytes]] = {}
+    for at, end_ms in enumerate(history.ends_ms):
+        types, packed = history.types[at], history.packed[at]
+        if end_ms > shift.since_ms and history.read(at).start_ms > shift.since_ms:
+            end_ms = shift.move(end_ms)
+        if (known := by_end.get(end_ms)) is not None:
+            joined = history_codec.decode(known[1], known[0], end_ms)
+            joined.add(history_codec.decode(packed, types, end_ms))
+            types, packed = joined.types(), history_codec.encode(joined)
+        by_end[end_ms] = (types, packed)
+    history.ends_ms = array("q", sorted(by_end))
+    history.types = [by_end[end_ms][0] for end_ms in history.ends_ms]
+    history.packed = [by_end[end_ms][1] for end_ms in history.ends_ms]
+    return history
