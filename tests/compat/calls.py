@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+from gaia.batch.v1 import batch_pb2, batch_pb2_grpc
 from google.protobuf import json_format
 from google.protobuf.descriptor_pool import Default
 from google.protobuf.message import Message
@@ -25,9 +26,8 @@ class Peer:
     """One peer, asked over a connection of its own: `peer.ask("TaskService/GetTask", {...})`."""
 
     def __init__(self, address: str, credentials: Path | str = "") -> None:
-        self._channel, self._connection = open_channel(
-            address, OPTIONS, find_credentials(credentials)
-        )
+        self._credentials = find_credentials(credentials)
+        self._channel, self._connection = open_channel(address, OPTIONS, self._credentials)
 
     def __enter__(self) -> Peer:
         return self
@@ -50,18 +50,7 @@ class Peer:
         school: str = "",
     ) -> list[dict[str, Any]]:
         """The answers of any method; of a stream the first `most`, or those up to one."""
-        service, _, name = method.partition("/")
-        package = service.removesuffix("Service").lower()
-        importlib.import_module(f"gaia.{package}.v1.{package}_pb2")
-        found = Default().FindServiceByName(f"gaia.{package}.v1.{service}").methods_by_name[name]
-        answer_type = GetMessageClass(found.output_type)
-        make = self._channel.unary_stream if found.server_streaming else self._channel.unary_unary
-        call: Any = make(
-            f"/{found.containing_service.full_name}/{name}",
-            request_serializer=lambda message: message.SerializeToString(),
-            response_deserializer=answer_type.FromString,
-        )
-        message = json_format.ParseDict(request, GetMessageClass(found.input_type)())
+        found, call, message = _prepare(self._channel, method, request)
         metadata = [("gaia-school", school)] if school else []
         if not found.server_streaming:
             return [as_json(call(message, timeout=TIMEOUT_S, metadata=metadata))]
@@ -72,6 +61,38 @@ class Peer:
                 break
         stream.cancel()
         return answers
+
+    def begin(self, method: str, request: dict[str, Any]) -> Any:
+        """Starts a call with one answer; returns its future, which can be cancelled."""
+        # The channel that adds the token has no futures.
+        _, call, message = _prepare(self._connection, method, request)
+        own = self._credentials
+        metadata = [("authorization", f"Bearer {own.token}")] if own else []
+        return call.future(message, timeout=TIMEOUT_S, metadata=metadata)
+
+    def stream_calls(self, message: batch_pb2.StreamCallsRequest) -> None:
+        """Sends one message of StreamCalls, and waits for the answers to its calls."""
+        stub = batch_pb2_grpc.BatchServiceStub(self._channel)
+        for answer in stub.StreamCalls(iter([message]), timeout=TIMEOUT_S):
+            if answer.failures:
+                raise ValueError(answer.failures[0].message)
+
+
+def _prepare(channel: Any, method: str, request: dict[str, Any]) -> tuple[Any, Any, Message]:
+    """Returns the description of a method, the function that calls it, and the request."""
+    service, _, name = method.partition("/")
+    package = service.removesuffix("Service").lower()
+    importlib.import_module(f"gaia.{package}.v1.{package}_pb2")
+    found = Default().FindServiceByName(f"gaia.{package}.v1.{service}").methods_by_name[name]
+    answer_type = GetMessageClass(found.output_type)
+    make = channel.unary_stream if found.server_streaming else channel.unary_unary
+    call: Any = make(
+        f"/{found.containing_service.full_name}/{name}",
+        request_serializer=lambda message: message.SerializeToString(),
+        response_deserializer=answer_type.FromString,
+    )
+    message = json_format.ParseDict(request, GetMessageClass(found.input_type)())
+    return found, call, message
 
 
 def as_json(message: Message) -> dict[str, Any]:

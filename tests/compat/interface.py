@@ -1,6 +1,6 @@
 """Writes down what programs and scripts rely on, in the folder of a release:
 
-interface.json   commands, the fields of their JSON, configuration and cluster settings
+interface.json   commands, the fields of their JSON and CSV, configuration and cluster settings
 api.tar.xz       the sources of what programs import
 
 The other sources that a peer of the release needs go to programs/NAME.tar.xz beside that folder.
@@ -9,6 +9,7 @@ The other sources that a peer of the release needs go to programs/NAME.tar.xz be
 from __future__ import annotations
 
 import contextlib
+import csv
 import inspect
 import io
 import json
@@ -43,6 +44,15 @@ pupil-1,math,no type,1,1790000003000
 """Its content. Never change it: the recorded fields of earlier releases depend on it."""
 BACKUP = "new.backup"
 
+TABLES = (
+    "lessons list class-2",
+    "lessons list class-2 --students",
+    "lessons show class-2",
+    "lessons student child-20",
+    "questions list class-2",
+    "answers list class-2",
+)
+"""Commands with --csv, whose headings are written down."""
 OUTPUTS = (
     "status",
     "sessions list",
@@ -92,8 +102,25 @@ OUTPUTS = (
     "demo --students 1 --minutes 1 --speed 600",
     "bench --quick --only echo",
     "classrooms forget-student pupil-33 --yes",
+    "classrooms delete room-3 --yes",
+    "classrooms export-student child-20",
+    "limits list",
+    "limits set spare --requests 60 --input-tokens 9000 --output-tokens 900 --max-running 2",
+    "limits remove spare",
+    "budgets list",
+    "budgets set spare 5 --per 30d",
+    "budgets remove spare",
+    *TABLES,
+    "lessons end room-2",
+    "questions put class-2 why Why? --reference Because. --point reason --hint Think. --app math",
+    "answers submit class-2 why So. --student child-21 --app math --wait 0",
+    "answers mark class-2 correct w-000000000009",
+    "answers undo class-2 w-000000000009",
+    "questions delete class-2 why --yes",
 )
 """Commands whose JSON is written down, in this order, on the restored backup of the folder."""
+ONLY_JSON = ("classrooms export-student",)
+"""These have no --json."""
 
 
 # --- the command line -----------------------------------------------------------------------------
@@ -139,21 +166,39 @@ def _parameter(parameter: Any, hint: Any) -> dict[str, Any]:
     return {name: value for name, value in found.items() if value not in (None, [])}
 
 
-def outputs(folder: Path) -> dict[str, list[str]]:
-    """Returns the fields of the JSON that each command prints."""
-    with Cluster(1, backup=folder / "school.backup") as cluster:
-        return {command: fields_of(command, cluster.addresses) for command in OUTPUTS}
+def outputs(folder: Path, variables: dict[str, str]) -> dict[str, dict[str, list[str]]]:
+    """Returns the headings of the CSV and the fields of the JSON that each command prints."""
+    with Cluster(1, backup=folder / "school.backup", environment=variables) as cluster:
+        return {
+            "headings": {command: heading_of(command, cluster.addresses) for command in TABLES},
+            "outputs": {command: fields_of(command, cluster.addresses) for command in OUTPUTS},
+        }
 
 
 def fields_of(command: str, addresses: typing.Sequence[str]) -> list[str]:
     """Runs a command with --json on a cluster, in the working directory."""
-    words = [*command.split(), "--json"]
+    flags = [] if command.startswith(ONLY_JSON) else ["--json"]
+    return field_names(json.loads(_run([*command.split(), *flags], addresses)))
+
+
+def heading_of(command: str, addresses: typing.Sequence[str]) -> list[str]:
+    """Runs a command with --csv on a cluster."""
+    return next(csv.reader(_run([*command.split(), "--csv"], addresses).splitlines()))
+
+
+def _run(words: list[str], addresses: typing.Sequence[str]) -> str:
     if words[0] not in ("bench", "restore"):
         words += ["--cluster", ",".join(addresses)]
-    printed = io.StringIO()
+    printed = io.TextIOWrapper(io.BytesIO(), encoding="utf-8")  # CSV is written as bytes
     with contextlib.redirect_stdout(printed):
         program()(args=words, prog_name="gaia", standalone_mode=False)
-    return sorted(set(_fields(json.loads(printed.getvalue()), "")))
+    printed.seek(0)
+    return printed.read()
+
+
+def field_names(value: Any) -> list[str]:
+    """Returns the place of each field in a JSON value, like `.tasks[].taskId`."""
+    return sorted(set(_fields(value, "")))
 
 
 def _fields(value: Any, place: str) -> typing.Iterator[str]:
@@ -182,6 +227,23 @@ n2 = "127.0.0.1:7002"
 [settings]
 "task.max_retries" = "5"
 """
+REPLICA = {
+    "node_id": "r1",
+    "host": "127.0.0.1",
+    "listen": "127.0.0.1:5001",
+    "advertise": "127.0.0.1:5002",
+    "metrics_listen": "127.0.0.1:9001",
+    "data_dir": "data",
+    "cell": "north",
+    "cells": "cells.toml",
+    "engine": "nats://127.0.0.1:4001",
+    "engine_credentials": "nats.creds",
+    "secure": True,
+    "tls_cert": "own.pem",
+    "tls_key": "own.key",
+    "traces": True,
+}
+"""The keys that `PEER` lacks or excludes."""
 
 
 def configurations() -> list[dict[str, Any]]:
@@ -207,7 +269,12 @@ def configurations() -> list[dict[str, Any]]:
                 variables[f"GAIA_{name}_{key}".upper()] = str(number)
         config = load(file, variables)
         found.append({"file": file, "variables": variables, "config": config})
-    return found
+    stream = {each.name: getattr(numbers.stream, each.name) + 1 for each in fields(numbers.stream)}
+    file = "".join(f"{key} = {json.dumps(value)}\n" for key, value in REPLICA.items())
+    file += "[stream]\n" + "".join(f"{key} = {value}\n" for key, value in stream.items())
+    values = REPLICA | {f"stream_{key}": value for key, value in stream.items()}
+    variables = {f"GAIA_{key.upper()}": json.dumps(each).strip('"') for key, each in values.items()}
+    return [*found, {"file": file, "variables": variables, "config": load(file, variables)}]
 
 
 def load(file: str, variables: dict[str, str]) -> dict[str, Any]:
@@ -231,16 +298,16 @@ def settings() -> dict[str, Any]:
 # --- the folder of a release ----------------------------------------------------------------------
 
 
-def write(folder: Path) -> None:
-    """Adds interface.json and api.tar.xz to a folder that `record` has made."""
+def write(folder: Path, variables: dict[str, str]) -> None:
+    """Adds interface.json and api.tar.xz to a folder of `record`; `variables` are for its peer."""
     with tempfile.TemporaryDirectory(prefix="gaia-interface-") as name:
         unpack(folder / "stored.tar.xz", Path(name))
         Path(name, RECORDING).write_text(RECORDED, encoding="utf-8")
         with contextlib.chdir(name):
-            printed = outputs(Path(name))
+            printed = outputs(Path(name), variables)
     sections = {
         "commands": commands(),
-        "outputs": printed,
+        **printed,
         "settings": settings(),
         "ordered_settings": ORDERED_PAIRS,
         "configurations": configurations(),

@@ -2,7 +2,7 @@
 
 `python -m tests.compat.record NAME`, in a checkout of the release, makes tests/compat/NAME with
 
-    stored.tar.xz   peers/n1, n2, n3   data directories; the leader was killed, the others stopped
+    stored.tar.xz   peers/n1, n2, n3   data directories; one peer was stopped, the others killed
                     school.backup      a file of `gaia backup`
                     spool              a spool of the SDK with metrics that were not delivered
     answers.json    answers of a peer at the end, the hash of its state, and the feature level
@@ -13,38 +13,43 @@
     cell.tar.xz     s1                 the store of a NATS server with one cell
                     answers.json
 
-and what `interface.py` adds. The CA lasts a century, and the tokens that tests use have no end.
+and what `interface.py`, `doors.py` and `machine.py` add. Each CA lasts a century. Peers that open a
+record get the clock of its end, `wall_ms` in its answers.
 """
 
 from __future__ import annotations
 
 import argparse
 import asyncio
+import base64
+import hashlib
 import json
+import lzma
 import shutil
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Sequence
-from datetime import timedelta
 from pathlib import Path
 from typing import Any
 from unittest import mock
 
 from gaia_grpc import __version__
 from gaia_grpc.client import Client
+from gaia_grpc.common.credentials import make_token
 from gaia_grpc.testing import Cluster, JetStreamCluster, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
-from gaia_grpc.tls import certificates
 from tests.compat.calls import Peer
+from tests.compat.doors import record_doors
 from tests.compat.interface import fields_of, pack, write
+from tests.compat.machine import record_machine
+from tests.compat.monitoring import MetricsPages
+from tests.compat.releases import HERE, PEERS, Stored, lasting_certificates, read_json
 from tests.compat.workload import LESSON_START_MS, Workload
 
-HERE = Path(__file__).parent
-PEERS = ("n1", "n2", "n3")
 CELL = "north"
 ONE_SERVER = {"GAIA_STREAM_COPIES": "1"}
-CENTURY = timedelta(days=36_500)
 PRINCIPALS = {
     "pat": "--role operator",
     "kim": "--role teacher --teacher teacher-3 --label laptop",
@@ -55,6 +60,8 @@ PRINCIPALS = {
     "revoked": "--role reader --label lost",
     "removed": "--role reader",
     "expired": "--role reader --expires 1s",
+    "all-apps": "--role app --all-classrooms",
+    "door": "--role door --prefix moodle:",
 }
 """The options of `gaia access add` for each name."""
 SECURE_OUTPUTS = ("access list", "access list kim", "audit --since 36500d")
@@ -75,17 +82,28 @@ def record(folder: Path) -> None:
             place = folder if name == "stored" else Path(kept)
             (place / "answers.json").write_text(as_text(answers), encoding="utf-8")
             pack(Path(kept), folder / f"{name}.tar.xz")
+            stored = Stored(folder.name, Path(kept), answers)
+            if name == "stored":
+                write(folder, stored.clock)
+            if name == "secure":
+                record_doors(stored, folder / "doors.tar.xz")
+    record_machine(folder / "machine.tar.xz")
+    check_for_paths(folder)
+
+
+def check_for_paths(folder: Path) -> None:
+    """Raises `ValueError` if the record names a folder of this machine."""
+    own = [HERE.parents[1], sys.prefix, Path(tempfile.gettempdir(), "gaia-")]
+    for file in folder.iterdir():
+        content = lzma.decompress(file.read_bytes()) if file.suffix == ".xz" else file.read_bytes()
+        if found := [str(each) for each in own if str(each).encode() in content]:
+            raise ValueError(f"{file.name} names {', '.join(found)}")
 
 
 def fill_open(kept: Path) -> dict[str, Any]:
     """Stores an open cluster, its backup and a spool; returns the answers."""
     with Cluster(len(PEERS)) as cluster:
         answers = work_and_ask(cluster, kept / "school.backup")
-        leader = cluster.leader()
-        for node_id in PEERS:
-            if node_id != leader:
-                cluster.terminate(node_id)
-        cluster.kill(leader)
         keep_directories(cluster, kept)
     asyncio.run(fill_spool(kept / "spool"))
     return {"spool": SPOOLED, **answers}
@@ -93,9 +111,12 @@ def fill_open(kept: Path) -> dict[str, Any]:
 
 def fill_secure(kept: Path) -> dict[str, Any]:
     """Stores a secure cluster, its principals' files and a sealed backup; returns the answers."""
-    lasting = mock.patch.multiple(certificates, CA_VALIDITY=CENTURY, PAST_VALIDITY=CENTURY / 4)
+    pages = MetricsPages(PEERS)
+    cluster = Cluster(len(PEERS), secure=True, environment_of=pages.variables)
     files, passphrase = kept / "files", kept / "passphrase.txt"
-    with lasting, Cluster(len(PEERS), secure=True) as cluster:
+    with lasting_certificates(), cluster:
+        with Peer(cluster.address("n1"), cluster.credentials) as peer:
+            work_around_snapshots(cluster, peer)
         for name, options in PRINCIPALS.items():
             gaia(cluster, "access", "add", name, *options.split(), "--to", files)
         gaia(cluster, "access", "revoke", "revoked", "lost")
@@ -103,19 +124,31 @@ def fill_secure(kept: Path) -> dict[str, Any]:
         gaia(cluster, "peers", "invite")
         shutil.copy(cluster.credentials, files)
         with Peer(cluster.address("n1"), cluster.credentials) as peer:
-            work_around_snapshots(cluster, peer)
             with Peer(cluster.address("n1"), files / "kim.json") as teacher:
                 teacher.ask("AlertService/ListAlerts", {"filter": {"classroom_id": "5b oak-1"}})
+            sign_in(cluster, files)
             passphrase.write_text("a passphrase for tests\n", encoding="utf-8")
             gaia(cluster, "backup", kept / "sealed.backup", "--passphrase-file", passphrase)
             answers = summary(cluster, questions(peer))
             answers["principals"] = peer.ask("AccessService/ListPrincipals", {})["principals"]
             answers["audit"] = peer.ask("AccessService/ListAuditEvents", {"page_size": 1000})
         answers["outputs"] = secure_outputs(cluster, SECURE_OUTPUTS)
-        for node_id in PEERS:
-            cluster.terminate(node_id)
+        answers["series"] = pages.series()
         keep_directories(cluster, kept)
     return answers
+
+
+def sign_in(cluster: Cluster, files: Path) -> None:
+    """Signs a teacher in twice, and out once. Each token gets a credentials file."""
+    with Peer(cluster.address("n1"), files / "door.json") as door:
+        for name in ("signed-in", "signed-out"):
+            token = make_token()
+            hashed = hashlib.sha256(token.encode()).digest()
+            digest = {"token_sha256": base64.b64encode(hashed).decode()}
+            door.ask("AccessService/SignIn", {"teacher_id": "teacher-3", **digest})
+            file = Path(shutil.copy(files / "door.json", files / f"{name}.json"))
+            file.write_text(json.dumps(read_json(file) | {"token": token}), encoding="utf-8")
+        door.ask("AccessService/SignOut", digest)
 
 
 def secure_outputs(cluster: Cluster, commands: Sequence[str]) -> dict[str, list[str]]:
@@ -141,7 +174,16 @@ def fill_cell(kept: Path) -> dict[str, Any]:
 
 
 def keep_directories(cluster: Cluster, kept: Path) -> None:
+    """Stops one peer, kills the others, and copies their directories.
+
+    A stop makes a snapshot, and so has the backup on one peer. So it takes two kills to leave a
+    peer that has to apply its log again.
+    """
+    stopped = cluster.follower()
+    cluster.terminate(stopped)
     for node_id in PEERS:
+        if node_id != stopped:
+            cluster.kill(node_id)
         shutil.copytree(cluster.peer(node_id).data_dir, kept / "peers" / node_id)
 
 
@@ -174,6 +216,7 @@ def summary(cluster: Cluster, calls: list[dict[str, Any]]) -> dict[str, Any]:
     return {
         "version": __version__,
         "feature_level": status.feature_level,
+        "wall_ms": time.time_ns() // 1_000_000,
         "index": index,
         "state_hash": status.state_hash.hex(),
         "calls": calls,
@@ -224,6 +267,8 @@ def questions(peer: Peer) -> list[dict[str, Any]]:
     ask("LockService/ListLocks")
     ask("TaskService/GetQueueStats")
     ask("TaskService/ListTaskPolicies")
+    ask("TaskService/ListLimits")
+    ask("TaskService/ListBudgets")
     for task in peer.ask("TaskService/ListTasks", {"page_size": 1000})["tasks"]:
         ask("TaskService/GetTask", task_id=task["task_id"])
         if task["task_type"] == "pending":
@@ -240,6 +285,15 @@ def questions(peer: Peer) -> list[dict[str, Any]]:
         last_ms = max(metric["last_time_ms"] for metric in window["metrics"])
         ask("MetricsService/GetAggregate", at_ms=last_ms + 1, **pupil)
         ask_for_alerts(peer, asked, lesson)
+        own = {"classroom_id": f"class-{number}"}
+        ask("ClassroomService/GetSeats", **own)
+        ask("LessonService/ListLessons", **own)
+        ask("LessonService/ListLessons", classroom_id=room["classroom_id"])
+        ask("AnswerService/ListQuestions", **own)
+        ask("AnswerService/ListQuestionTexts", app_name="math", **own)
+        ask("AnswerService/ListAnswers", **own)
+        child = {"student_id": f"child-{number}1", "app_name": "math"}
+        ask("AnswerService/GetMark", answer_key="half-first", **child, **own)
     ask_for_alerts(peer, asked, {"kind": "ALERT_KIND_STUDENT"})
     ask_for_alerts(peer, asked, {"kind": "ALERT_KIND_OPERATIONAL"})
     ask("AlertService/ListInterventions")
@@ -288,4 +342,3 @@ if __name__ == "__main__":
     parser.add_argument("--into", type=Path, default=HERE, help="folder of that folder")
     options = parser.parse_args()
     record(options.into / options.name)
-    write(options.into / options.name)

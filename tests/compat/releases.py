@@ -3,19 +3,30 @@
 from __future__ import annotations
 
 import json
+import os
 import shutil
+import time
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
+from gaia_grpc.cli.main import main
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
-from gaia_grpc.testing import Cluster
+from gaia_grpc.testing import Cluster, peer_environment
+from gaia_grpc.tls import certificates
 from tests.compat.calls import Peer, differences
 from tests.compat.interface import unpack
-from tests.compat.record import PEERS
 from tests.support.patience import PATIENCE_S
 
 HERE = Path(__file__).parent
+PEERS = ("n1", "n2", "n3")
+CENTURY = timedelta(days=36_500)
+EARLY_MS = 120_000
+"""Log time would skip the seconds that peers need to start, which moves the end of each lease.
+Only a clock that is 5 minutes early counts as wrong."""
 FIRST_RELEASE_LEVEL = 3
 """Its answers.json names no level."""
 
@@ -24,12 +35,21 @@ def releases_with(archive: str) -> list[str]:
     return sorted(path.parent.name for path in HERE.glob(f"*/{archive}"))
 
 
+WITH_DOORS = releases_with("doors.tar.xz")
+"""The releases from 0.3.0 on. Only their records have CSV, sign-ins and series of Prometheus."""
+
+
 def read_json(path: Path) -> Any:
     return json.loads(path.read_text(encoding="utf-8"))
 
 
 def level_of(answers: dict[str, Any]) -> int:
     return answers.get("feature_level", FIRST_RELEASE_LEVEL)
+
+
+def lasting_certificates() -> AbstractContextManager[Any]:
+    """Lets each CA that this process makes last a century."""
+    return mock.patch.multiple(certificates, CA_VALIDITY=CENTURY, PAST_VALIDITY=CENTURY / 4)
 
 
 def wait_for_level_of_today(cluster: Cluster) -> None:
@@ -57,13 +77,27 @@ class Stored:
         return cls(release, folder, read_json(own if own.exists() else HERE / release / own.name))
 
     @property
+    def clock(self) -> dict[str, str]:
+        """Variables that set the wall clock of a process to just before the end of the recording.
+
+        From level 14 on, log time follows the calendar. It would end the lessons, answers and
+        tokens of a record, more of them on each later day.
+        """
+        if "wall_ms" not in self.answers:
+            return {}
+        return {
+            "PYTHONPATH": f"{HERE / 'clock'}{os.pathsep}{peer_environment()['PYTHONPATH']}",
+            "WALL_SHIFT_MS": str(self.answers["wall_ms"] - EARLY_MS - time.time_ns() // 1_000_000),
+        }
+
+    @property
     def held(self) -> dict[str, str]:
-        """Variables that keep peers at the level of the release.
+        """Variables that keep peers at the level of the release, and at the time of its record.
 
         A later level changes defaults, and lets log time catch up with the calendar. Answers would
         then depend on the day of the test.
         """
-        return {"GAIA_CONSENSUS_MAX_FEATURE_LEVEL": str(level_of(self.answers))}
+        return {"GAIA_CONSENSUS_MAX_FEATURE_LEVEL": str(level_of(self.answers)), **self.clock}
 
     def assert_same_state(self, cluster: Cluster) -> None:
         """Checks that each peer has computed the state that the release computed."""
@@ -109,8 +143,14 @@ LASTING = {
     "ClassroomService/ListClassrooms": ("classrooms", "classroom_id teacher_ids student_ids"),
     "SchoolService/ListSchools": ("schools", "school_id open moved_to_cell_id"),
     "AlertService/ListInterventions": ("interventions", "student_id teacher_id kind note"),
+    "TaskService/ListLimits": ("limits", "name requests_per_minute max_running"),
+    "TaskService/ListBudgets": ("budgets", "account cap_micros period"),
+    "ClassroomService/GetSeats": ("plan", "seats turned"),
+    "LessonService/ListLessons": ("lessons", "classroom_id start_ms totals"),
+    "AnswerService/ListQuestions": ("questions", "question_id text references rubric hint"),
+    "AnswerService/ListAnswers": ("answers", "answer_id student_id text mark proposal"),
 }
-"""For some methods, the records in the answer and those of their fields that are no times."""
+"""For some methods, the records in the answer and those of their fields that stay as they are."""
 
 
 def lasting(method: str, answer: dict[str, Any]) -> list[dict[str, Any]]:
@@ -134,3 +174,30 @@ class UpgradedCluster(Cluster):
         super()._prepare()
         for node_id in self.node_ids:
             shutil.copytree(self._stored.folder / "peers" / node_id, self.peer(node_id).data_dir)
+
+
+class SecureCluster(UpgradedCluster):
+    """Its own calls use the stored CA and the stored token of the first operator."""
+
+    def __init__(self, stored, **options):
+        super().__init__(stored, secure=True, **options)
+
+    def _prepare(self):
+        super()._prepare()
+        shutil.copy(self._stored.folder / "files" / "operator.json", self.credentials)
+        shutil.copytree(self.peer("n1").data_dir / "tls", Path(self.credentials).with_name("tls"))
+
+
+class RestoredCluster(SecureCluster):
+    """One peer with the sealed backup, and with the CA of the stored cluster."""
+
+    def __init__(self, stored, **options):
+        super().__init__(stored, backup=stored.folder / "sealed.backup", **options)
+        self._count = 1
+
+    def _restore(self, backup):
+        peer, folder = self.peer("n1"), self._stored.folder
+        self.wipe("n1")
+        words = ["restore", backup, "--passphrase-file", folder / "passphrase.txt"]
+        words += ["--tls", folder / "peers" / "n1" / "tls", "--data-dir", peer.data_dir]
+        assert main([*map(str, words), "--peer-listen", peer.peer_address]) == 0

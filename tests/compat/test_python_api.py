@@ -1,8 +1,8 @@
 """A program that imports a released version's client, testing or errors runs with today's code.
 
 Every module, class, function and parameter counts whose name has no underscore in front. Of a
-module with one, only the names count that a package exports. Types do not count: a corrected
-annotation breaks no program.
+module with one, only the names count that a package exports. A package without any public name
+offers nothing, so it may go. Types do not count: a corrected annotation breaks no program.
 """
 
 from __future__ import annotations
@@ -60,7 +60,15 @@ def broken(then: Any, now: Any) -> list[str]:
         f"{breakage.obj.module.path}: {breakage.explain(griffe.ExplanationStyle.MARKDOWN)}"
         for breakage in griffe.find_breaking_changes(then, now)
         if breakage.kind is not griffe.BreakageKind.RETURN_CHANGED_TYPE
+        and not offers_nothing(breakage.obj)
     ]
+
+
+def offers_nothing(found: Any) -> bool:
+    """Returns whether it is a package in which, at any depth, no name is public."""
+    if found.is_alias or not found.is_module or not found.is_init_module:
+        return False
+    return all(not each.is_public or offers_nothing(each) for each in found.members.values())
 
 
 @pytest.fixture(scope="module")
@@ -165,3 +173,26 @@ def test_of_a_private_module_only_what_its_package_exports_is_frozen(
 ) -> None:
     then = private_example(tmp_path / "then", package)
     assert bool(broken(then, private_example(tmp_path / "now", package, old, new))) == breaks
+
+
+@pytest.mark.parametrize(
+    ("files", "breaks"),
+    [
+        ({"__init__": '"""Only a docstring."""', "_inner": EXAMPLE}, False),
+        ({"__init__": "", "deeper/__init__": "", "deeper/_inner": EXAMPLE}, False),
+        ({"__init__": "", "inner": EXAMPLE}, True),
+        ({"__init__": "", "deeper/__init__": "", "deeper/inner": EXAMPLE}, True),
+        ({"__init__": EXAMPLE}, True),
+        (PRIVATE, True),
+    ],
+)
+def test_only_a_package_without_any_public_name_may_go(
+    files: dict[str, str], breaks: bool, tmp_path: Path
+) -> None:
+    now = example(tmp_path / "now", EXAMPLE)
+    example(tmp_path / "then", EXAMPLE)
+    for name, source in files.items():
+        path = tmp_path / "then" / "gaia_grpc" / "parts" / f"{name}.py"
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(source.replace("PACKAGE", "parts"), encoding="utf-8")
+    assert bool(broken(read_api(tmp_path / "then"), now)) == breaks

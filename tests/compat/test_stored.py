@@ -14,10 +14,11 @@ import pytest
 from gaia_grpc.cli.main import main
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
-from tests.compat.interface import RECORDED, RECORDING, fields_of
-from tests.compat.record import PEERS
+from tests.compat.interface import RECORDED, RECORDING, fields_of, heading_of
 from tests.compat.releases import (
     HERE,
+    PEERS,
+    WITH_DOORS,
     Stored,
     UpgradedCluster,
     read_json,
@@ -48,8 +49,9 @@ def restored(stored: Stored) -> Iterator[Cluster]:
 
 
 def test_each_release_has_its_record() -> None:
-    assert RELEASES[:2] == ["0.1.0", "0.2.0"]
+    assert RELEASES[:3] == ["0.1.0", "0.2.0", "0.3.0"]
     assert releases_with("secure.tar.xz") == releases_with("cell.tar.xz") == RELEASES[1:]
+    assert releases_with("doors.tar.xz") == releases_with("machine.tar.xz") == RELEASES[2:]
 
 
 def test_peers_start_on_stored_directories_with_the_same_state(
@@ -66,7 +68,7 @@ def test_a_peer_answers_as_before_the_upgrade(
 
 
 def test_stored_data_is_whole_at_the_feature_level_of_today(stored: Stored) -> None:
-    with UpgradedCluster(stored) as cluster:
+    with UpgradedCluster(stored, environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)
         stored.assert_same_state(cluster)
         assert stored.losses(cluster, cluster.leader()) == []
@@ -78,6 +80,16 @@ def test_a_stored_backup_is_verified_and_restored(
     assert main(["restore", str(stored.folder / "school.backup"), "--check"]) == 0
     assert "verified" in capsys.readouterr().out
     assert stored.changes(restored, "n1", restored=True) == []
+
+
+@pytest.mark.parametrize("stored", WITH_DOORS, indirect=True, scope="module")
+def test_csv_begins_with_the_columns_that_it_had(stored: Stored, restored: Cluster) -> None:
+    headings = read_json(HERE / stored.release / "interface.json")["headings"]
+    now = {
+        command: heading_of(command, restored.addresses)[: len(columns)]
+        for command, columns in headings.items()
+    }
+    assert now == headings
 
 
 def test_commands_print_every_field_of_their_json_that_they_printed(

@@ -33,6 +33,6 @@ def test_a_stored_cell_answers_as_before_and_is_whole_at_the_level_of_today(stor
         stored.assert_same_state(cell)
         for node_id in cell.node_ids:
             assert stored.changes(cell, node_id) == []
-    with JetStreamCluster(2, environment=ONE_SERVER, **options) as cell:
+    with JetStreamCluster(2, environment=ONE_SERVER | stored.clock, **options) as cell:
         wait_for_level_of_today(cell)
         assert stored.losses(cell, "n1") == []

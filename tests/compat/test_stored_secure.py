@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import Iterator
-from pathlib import Path
 
 import grpc
 import pytest
@@ -12,37 +10,19 @@ import pytest
 from gaia_grpc.cli.main import main
 from gaia_grpc.testing import Cluster
 from tests.compat.calls import Peer, differences
-from tests.compat.record import PEERS, PRINCIPALS, secure_outputs
-from tests.compat.releases import Stored, UpgradedCluster, releases_with, wait_for_level_of_today
+from tests.compat.monitoring import MetricsPages
+from tests.compat.record import secure_outputs
+from tests.compat.releases import (
+    PEERS,
+    WITH_DOORS,
+    RestoredCluster,
+    SecureCluster,
+    Stored,
+    releases_with,
+    wait_for_level_of_today,
+)
 
 pytestmark = pytest.mark.e2e
-
-
-class SecureCluster(UpgradedCluster):
-    """Its own calls use the stored CA and the stored token of the first operator."""
-
-    def __init__(self, stored, **options):
-        super().__init__(stored, secure=True, **options)
-
-    def _prepare(self):
-        super()._prepare()
-        shutil.copy(self._stored.folder / "files" / "operator.json", self.credentials)
-        shutil.copytree(self.peer("n1").data_dir / "tls", Path(self.credentials).with_name("tls"))
-
-
-class RestoredCluster(SecureCluster):
-    """One peer with the sealed backup, and with the CA of the stored cluster."""
-
-    def __init__(self, stored, **options):
-        super().__init__(stored, backup=stored.folder / "sealed.backup", **options)
-        self._count = 1
-
-    def _restore(self, backup):
-        peer, folder = self.peer("n1"), self._stored.folder
-        self.wipe("n1")
-        words = ["restore", backup, "--passphrase-file", folder / "passphrase.txt"]
-        words += ["--tls", folder / "peers" / "n1" / "tls", "--data-dir", peer.data_dir]
-        assert main([*map(str, words), "--peer-listen", peer.peer_address]) == 0
 
 
 @pytest.fixture(scope="module", params=releases_with("secure.tar.xz"))
@@ -51,8 +31,13 @@ def stored(request, tmp_path_factory) -> Stored:
 
 
 @pytest.fixture(scope="module")
-def upgraded(stored) -> Iterator[Cluster]:
-    with SecureCluster(stored, environment=stored.held) as cluster:
+def pages(stored) -> MetricsPages:
+    return MetricsPages(PEERS)
+
+
+@pytest.fixture(scope="module")
+def upgraded(stored, pages) -> Iterator[Cluster]:
+    with SecureCluster(stored, environment=stored.held, environment_of=pages.variables) as cluster:
         yield cluster
 
 
@@ -84,7 +69,8 @@ def assert_same_rights(stored, cluster):
 def principal_changes(stored, cluster):
     with Peer(cluster.address("n1"), cluster.credentials) as peer:
         now = peer.ask("AccessService/ListPrincipals", {})["principals"]
-    assert {each["principal_id"] for each in now} == {"operator", *PRINCIPALS} - {"removed"}
+    names = {each["principal_id"] for each in now}
+    assert names & {"operator", "kim", "revoked", "removed"} == {"operator", "kim", "revoked"}
     found = differences(stored.answers["principals"], now)
     return [each for each in found if ".last_use_time:" not in each]  # the tests use the tokens
 
@@ -110,6 +96,26 @@ def test_the_stored_audit_is_read(stored, upgraded):
     ]
 
 
+@pytest.mark.parametrize("stored", WITH_DOORS, indirect=True, scope="module")
+def test_a_teacher_who_signed_in_stays_so_and_one_who_signed_out_too(stored, upgraded):
+    def classroom_by(file):
+        with Peer(upgraded.address("n1"), file) as peer:
+            return peer.ask("ClassroomService/GetClassroom", {"classroom_id": "5b oak-1"})
+
+    files = stored.folder / "files"
+    assert classroom_by(files / "signed-in.json")["classroom"]["teacher_ids"] == ["teacher-3"]
+    with pytest.raises(grpc.RpcError, match="UNAUTHENTICATED"):
+        classroom_by(files / "signed-out.json")
+
+
+@pytest.mark.parametrize("stored", WITH_DOORS, indirect=True, scope="module")
+def test_prometheus_finds_every_series_with_its_type_and_labels(stored, upgraded, pages):
+    recorded = set(stored.answers["series"])
+    with Peer(upgraded.address("n1"), upgraded.credentials) as peer:
+        peer.ask("ClusterService/GetSettings", {})  # some series begin with the first call
+    assert recorded - set(pages.series()) == set()
+
+
 def test_a_sealed_backup_is_restored_and_commands_print_every_field_that_they_printed(stored):
     with RestoredCluster(stored, environment=stored.held) as cluster:
         assert stored.changes(cluster, "n1", restored=True) == []
@@ -124,7 +130,7 @@ def test_a_sealed_backup_is_restored_and_commands_print_every_field_that_they_pr
 
 
 def test_data_and_rights_are_whole_at_the_feature_level_of_today(stored):
-    with RestoredCluster(stored) as cluster:
+    with RestoredCluster(stored, environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)
         assert stored.losses(cluster, "n1") == []
         assert_same_rights(stored, cluster)

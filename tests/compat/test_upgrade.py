@@ -15,9 +15,15 @@ from gaia_grpc import __version__
 from gaia_grpc.testing import Cluster, peer_environment
 from tests.compat.calls import Peer
 from tests.compat.interface import program_of, unpack
-from tests.compat.record import PEERS
 from tests.compat.released_app import CLASSROOM, ERRORS
-from tests.compat.releases import HERE, level_of, read_json, releases_with, wait_for_level_of_today
+from tests.compat.releases import (
+    HERE,
+    PEERS,
+    level_of,
+    read_json,
+    releases_with,
+    wait_for_level_of_today,
+)
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import NOBODY_IS_LOST, PATIENT
 

@@ -2,7 +2,7 @@
 
 It runs before and after a snapshot, so the snapshot and the log behind it both hold every kind.
 Its settings let no timer end soon after the last command. Otherwise answers would depend on how
-long a peer takes to start.
+long a peer takes to start. `workload_term.py` has more of it.
 """
 
 from __future__ import annotations
@@ -15,8 +15,11 @@ from contextlib import contextmanager
 from typing import Any
 
 import grpc
+from gaia.batch.v1 import batch_pb2
+from gaia.task.v1 import task_pb2
 
 from tests.compat.calls import Peer
+from tests.compat.workload_term import Term
 
 SETTINGS = {
     "session.degraded_after": "1d",
@@ -68,6 +71,9 @@ class Workload:
         self.care()
         self.run_school()
         self.cause_refusals()
+        self.end_waits()
+        self.merge_calls()
+        Term(self, self._number).run()
         self.forget()
         self.wait_for_reports()
 
@@ -288,6 +294,53 @@ class Workload:
         finally:
             for thread in threads:
                 thread.join()
+
+    def end_waits(self) -> None:
+        """Lets callers wait for a task and for a lock: the first ones leave, the next get them."""
+        lock = {"name": f"turn-{self._number}", "holder": "first", "lease": "86400s"}
+        token = self.ask("LockService/AcquireLock", **lock)["lock"]["fencing_token"]
+        claim = {"session_id": self.register("patient"), "task_types": ["awaited"], "wait": "20s"}
+        calls = [
+            ("LockService/AcquireLock", {**lock, "holder": "next", "wait": "20s"}),
+            ("TaskService/ClaimTasks", claim),
+        ]
+
+        def wait_for_callers(count: int) -> None:
+            def counts() -> tuple[int, int]:
+                at_lock = self.ask("LockService/GetLock", name=lock["name"])["lock"]["waiting"]
+                return at_lock, self.ask("TaskService/GetQueueStats")["waiting_claims"]
+
+            self.wait(lambda: counts() == (count, count), f"{count} callers wait for each")
+
+        leaving = [self._peer.begin(*call) for call in calls]
+        wait_for_callers(1)
+        for call in leaving:
+            call.cancel()
+        wait_for_callers(0)
+        staying = [self._peer.begin(*call) for call in calls]
+        wait_for_callers(1)
+        self.ask("LockService/ReleaseLock", name=lock["name"], holder="first", fencing_token=token)
+        self.enqueue("awaited")
+        for call in staying:
+            call.result()
+
+    def merge_calls(self) -> None:
+        """Makes calls of one moment, as the SDK does. Later ones end the outcome of the first."""
+        series = f"series-{self._number}"
+        for numbers, below in (([1, 2], 1), ([3, 4], 2)):
+            requests = [
+                task_pb2.EnqueueTaskRequest(task_type="merged", request_id=f"{series}.{each}")
+                for each in numbers
+            ]
+            message = batch_pb2.StreamCallsRequest(
+                call_ids=numbers,
+                methods=["/gaia.task.v1.TaskService/EnqueueTask"] * 2,
+                requests=[each.SerializeToString() for each in requests],
+                timeouts_ms=[0, 0],
+                numbers=numbers,
+                receipt=batch_pb2.Receipt(series=series, below=below),
+            )
+            self._peer.stream_calls(message)
 
     # --- metrics and alerts ----------------------------------------------------------------------
 

@@ -1,0 +1,27 @@
+"""Moves the wall clock of each Python process that has this folder on its path.
+
+The deadlines of gRPC and the ends of certificates are checked in C, by the real clock. So gRPC is
+imported first and keeps the real module `time`, and a peer's certificate covers both days.
+"""
+
+import os
+import sys
+import time
+import types
+from datetime import timedelta
+
+import grpc._channel
+import grpc.aio  # noqa: F401
+
+_SHIFT_MS = int(os.environ["WALL_SHIFT_MS"])
+
+shifted = types.ModuleType("time")
+vars(shifted).update(vars(time))
+shifted.time_ns = lambda: time.time_ns() + _SHIFT_MS * 1_000_000
+shifted.time = lambda: shifted.time_ns() / 1e9
+sys.modules["time"] = shifted
+
+from gaia_grpc.tls import certificates  # noqa: E402  # it must get the shifted module
+
+certificates.PEER_VALIDITY += timedelta(milliseconds=abs(_SHIFT_MS))
+certificates.PAST_VALIDITY += timedelta(milliseconds=abs(_SHIFT_MS))

@@ -1,0 +1,88 @@
+"""Today's `gaia web` reads the files and passes of a release, and answers as that release did."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.compat.calls import Peer, differences
+from tests.compat.doors import meaning_of, open_doors, shape_of
+from tests.compat.interface import unpack
+from tests.compat.releases import HERE, Stored, read_json, releases_with
+from tests.support.doors import PUBLISH, batch, fetch
+
+pytestmark = pytest.mark.e2e
+
+
+@pytest.fixture(scope="module", params=releases_with("doors.tar.xz"))
+def release(request):
+    return request.param
+
+
+@pytest.fixture(scope="module")
+def folder(release, tmp_path_factory):
+    made = tmp_path_factory.mktemp("doors")
+    unpack(HERE / release / "doors.tar.xz", made)
+    return made
+
+
+@pytest.fixture(scope="module")
+def recorded(folder):
+    return read_json(folder / "doors.json")
+
+
+@pytest.fixture(scope="module")
+def doors(release, folder, tmp_path_factory):
+    stored = Stored.unpack(release, "secure.tar.xz", tmp_path_factory.mktemp("secure"))
+    with open_doors(stored, folder) as opened:
+        yield opened
+
+
+def lost(then, now, place):
+    """Lists what differs between two shapes; more fields are no loss."""
+    gone = [each for each in then["fields"] if each not in now["fields"]]
+    others = differences({**then, "fields": None}, {**now, "fields": None}, place)
+    return [*others, *(f"{place}: {each} is gone" for each in gone)]
+
+
+def test_a_doors_file_means_what_it_meant(folder, recorded):
+    assert list(differences(recorded["meaning"], meaning_of(folder / "doors.toml"))) == []
+
+
+async def test_an_lms_finds_the_key_that_it_knows(doors, recorded):
+    assert recorded["lti_keys"]["keys"]
+    now = (await fetch(doors.web, "/lti/keys", method="GET")).json
+    assert list(differences(recorded["lti_keys"], now)) == []
+
+
+async def test_the_socket_has_every_topic_and_action_with_their_fields(doors, recorded):
+    messages, shapes = zip(*recorded["messages"], strict=True)
+    welcome, *answers = await doors.talk(messages)
+    found = lost(recorded["welcome"], shape_of(welcome), "welcome")
+    for message, then, answer in zip(messages, shapes, answers, strict=True):
+        now = shape_of(answer)
+        if "heading" in then:  # further columns may follow
+            now["heading"] = now.get("heading", "")[: len(then["heading"])]
+        found += lost(then, now, message.get("topic") or message["do"])
+    assert found == []
+
+
+async def test_every_route_answers_as_it_did(doors, recorded):
+    found = []
+    for request, then in recorded["requests"]:
+        found += lost(then, await doors.ask(request), f"{request['method']} {request['path']}")
+    assert found == []
+
+
+async def test_a_pass_still_sends_the_metrics_of_its_student(doors, recorded):
+    for ids, _, passed in recorded["passes"]:
+        answer = await fetch(doors.web, PUBLISH, batch(), passed)
+        assert answer.status == 200, answer.body
+        with Peer(doors.cluster.address("n1"), doors.cluster.credentials) as peer:
+            subject = {"student_id": ids["studentId"], "app_name": ids["appName"]}
+            window = peer.ask("MetricsService/GetAggregate", subject)["aggregate"]
+        assert (window["classroom_id"], window["accepted_total"]) == (ids["classroomId"], 1)
+
+
+async def test_a_new_pass_has_the_holder_under_which_browsers_have_stored(doors, recorded):
+    for ids, school, passed in recorded["passes"]:
+        assert (await doors.get_pass(ids, school)).split(".")[1] == passed.split(".")[1]

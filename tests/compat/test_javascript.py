@@ -1,0 +1,186 @@
+"""Pages for the JavaScript SDK of a release keep working, with its scripts and with today's.
+
+A release's own script fills the browser's storage, so that is exactly what the release stored.
+"""
+
+from __future__ import annotations
+
+import re
+import shutil
+
+import pytest
+import pytest_asyncio
+
+pytest.importorskip("playwright.async_api")
+
+from gaia_grpc.testing.proxy import Proxy
+from tests.compat.interface import unpack
+from tests.compat.releases import HERE, read_json, releases_with
+from tests.support.doors import fetch, open_doors
+from tests.support.pages import ROOT
+from tests.support.ports import free_port
+from tests.web.browser import open_browser
+from tests.web.lesson import Lesson, app_site, flush, stored, until
+
+pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
+
+NAMES = """async ([address, pass]) => {
+    const module = await import(address);
+    const names = (place, object) => {
+        const found = [];
+        for (let at = object; at && at !== Object.prototype; at = Object.getPrototypeOf(at))
+            found.push(...Object.getOwnPropertyNames(at));
+        return found.map((name) => `${place}.${name}: ${typeof object[name]}`);
+    };
+    const app = module.connect({ url: location.origin, pass });
+    const refused = await app.handIn(1, 2);
+    return Object.entries({ module, Gaia, gaia, app, counters: app.counters, refused })
+        .flatMap(([place, object]) => names(place, object));
+}"""
+USE_ALL = """async () => {
+    gaia.answer(true); gaia.correct(); gaia.error(); gaia.hint(); gaia.help();
+    gaia.record("step", 2);
+    const statement = { verb: { id: "answered" }, result: { success: false } };
+    gaia.h5p({ on: (name, listener) => listener({ data: { statement } }) });
+}"""
+LISTEN = "window.heard = {}; void gaia.onAnswer((answer) => (heard[answer.questionId] = answer))"
+
+
+@pytest.fixture(scope="module", params=releases_with("doors.tar.xz"))
+def folder(request, tmp_path_factory):
+    made = tmp_path_factory.mktemp("doors")
+    unpack(HERE / request.param / "doors.tar.xz", made)
+    return made
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def school(folder):
+    """Today's doors of an open cluster, with the secret file of the release."""
+    async with open_browser() as browser, open_doors(secure=False, webs=0) as doors:
+        shutil.copy(folder / "tokens.json", doors.folder)
+        await doors.start_web()
+        with app_site() as site:
+            yield browser, doors, site
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def lesson(school):
+    browser, doors, site = school
+    line = Proxy(doors.web.address, free_port())
+    await line.listen()
+    lesson = Lesson(doors, site, await browser.new_context(), line)
+    await lesson.begin()
+    yield lesson
+    await lesson.context.close()
+    await line.close()
+    assert lesson.errors == []
+
+
+@pytest.fixture
+def sdk(lesson, folder):
+    """The address of the folder with the scripts, of `then` and of `now`."""
+    for file in (folder / "sdk").glob("gaia.*"):
+        lesson.files[f"/sdk/v1/{file.name}"] = "text/javascript", file.read_text("utf-8")
+    return {"then": f"{lesson.origin}/sdk/v1", "now": f"{lesson.doors.web.origin}/sdk/v1"}
+
+
+async def open_page(lesson, scripts, before=""):
+    attributes = f'data-pass="{await lesson.get_pass(lesson.ana)}"'
+    tag = f'<script src="{scripts}/gaia.js" data-url="{lesson.url}" {attributes}></script>'
+    return await lesson.visit(lesson.serve(f"<script>{before}</script>{tag}"))
+
+
+async def put_questions(lesson, *question_ids):
+    for each in question_ids:
+        await lesson.doors.client.questions.put(lesson.classroom, each, "Why?", ["Because."])
+
+
+async def mark_all(lesson):
+    """Marks each answer as right; returns their texts."""
+    answers = lesson.doors.client.answers
+    found = [each async for each in answers.list(lesson.classroom)]
+    await answers.mark(lesson.classroom, [each.answer_id for each in found], True, teacher_id="kim")
+    return sorted(each.text for each in found)
+
+
+async def test_a_secret_file_keeps_its_tokens(lesson, folder):
+    tokens, web = read_json(folder / "tokens.json"), lesson.doors.web
+    path = "/api/gaia.cluster.v1.ClusterService/GetSettings"
+    statuses = [(await fetch(web, path, {}, tokens[each])).status for each in ("operator", "app")]
+    assert statuses == [200, 403]
+
+
+async def test_every_exported_name_and_member_is_there(lesson, sdk):
+    found = {}
+    for age, scripts in sdk.items():
+        page = await open_page(lesson, scripts)
+        arguments = [f"{scripts}/gaia.mjs", await lesson.get_pass(lesson.ben)]
+        found[age] = set(await page.evaluate(NAMES, arguments))
+    assert {"module.connect: function", "gaia.handIn: function"} <= found["then"]
+    assert found["then"] - found["now"] == set()
+
+
+async def test_every_exported_type_is_there(folder):
+    def exported(file):
+        lists = re.findall(r"export (?:type )?\{(.*?)\}", file.read_text("utf-8"), re.DOTALL)
+        return {each.split()[-1] for each in ",".join(lists).split(",") if each.strip()}
+
+    then = exported(folder / "sdk/index.ts")
+    assert "Options" in then
+    assert then - exported(ROOT / "js/src/index.ts") == set()
+
+
+@pytest.mark.parametrize("age", ["then", "now"])
+async def test_a_page_sends_metrics_and_gets_marks(lesson, sdk, age):
+    await put_questions(lesson, "why")
+    page = await open_page(lesson, sdk[age])
+    await page.evaluate(USE_ALL)
+    await page.evaluate("void (window.marked = gaia.handIn('why', 'So.'))")
+    assert await flush(page) == {"recorded": 7, "acknowledged": 7}
+    counts = {"correct": 2, "error": 2, "hint": 1, "help": 1, "step": 1}
+    assert await lesson.counts(lesson.ana) == counts
+    assert await mark_all(lesson) == ["So."]
+    mark = {"questionId": "why", "state": "marked", "correct": True, "markedBy": "teacher"}
+    assert mark.items() <= (await page.evaluate("marked")).items()
+    assert await page.evaluate("gaia.close({ forget: true, timeoutMs: 1000 })")
+    assert await page.evaluate("localStorage.length") == 0
+
+
+async def test_the_tag_takes_its_pass_in_each_way(lesson, sdk):
+    passed = await lesson.get_pass(lesson.ana)
+    for attributes, fragment in (
+        (f'data-pass="{passed}"', ""),
+        (f'data-pass-url="{lesson.serve(passed, "text/plain")}"', ""),
+        ("", f"#gaia_pass={passed}"),
+    ):
+        # Without data-url, the tag calls the site that it came from.
+        tag = f'<script src="{sdk["now"]}/gaia.js" {attributes}></script>'
+        page = await lesson.visit(lesson.serve(tag) + fragment)
+        await page.evaluate("gaia.correct()")
+        assert await flush(page) == {"recorded": 1, "acknowledged": 1}, attributes
+        await page.close()
+    assert await lesson.counts(lesson.ana) == {"correct": 3}
+
+
+async def test_what_the_script_of_a_release_has_stored_is_delivered(lesson, sdk):
+    await put_questions(lesson, "sent", "unsent")
+    page = await open_page(lesson, sdk["then"])
+    await page.evaluate("void gaia.handIn('sent', 'The first.')")
+    await flush(page)
+    await lesson.go_offline()
+    await page.evaluate("gaia.error(); void gaia.handIn('unsent', 'The second.')")
+    await until(lambda: stored(page))
+    # Without IndexedDB a script has only localStorage for its batches.
+    other = await open_page(lesson, sdk["then"], before="indexedDB.open = () => ({})")
+    await other.evaluate("gaia.hint(); gaia.hint()")
+    for each in (page, other):
+        await each.goto("about:blank")
+
+    page = await open_page(lesson, sdk["now"])
+    await page.wait_for_function("gaia.counters.recovered === 3")
+    await page.evaluate(LISTEN)
+    await lesson.line.listen()
+    await lesson.wait_for_counts(lesson.ana, error=1, hint=2)
+    await page.wait_for_function("heard.unsent?.state === 'waiting'")
+    assert await mark_all(lesson) == ["The first.", "The second."]
+    await page.wait_for_function("heard.sent?.correct && heard.unsent.correct")
