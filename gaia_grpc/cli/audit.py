@@ -79,7 +79,8 @@ async def collect_events(
             for address, status in statuses.items()
             if not isinstance(status, Exception)
         }
-        now_ms = max((status.elapsed_ms for status in living.values()), default=0)
+        # The real time: if log time is ahead, yesterday's lines would seem months old.
+        now_ms = max((s.elapsed_ms - s.clock.ahead_ms for s in living.values()), default=0)
         request.start_time.FromMilliseconds(max(now_ms - since_ms, 0))
         found = await asyncio.gather(*(_read(client, each, request, limit) for each in living))
     names = [status.node_id for status in living.values()]

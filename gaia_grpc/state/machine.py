@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter, deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from gaia.cluster.v1 import cluster_pb2
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
@@ -105,6 +105,8 @@ class StateMachine:
         never reads it, and a peer may propose it if the cluster's level was too low for it."""
         self.restamped_index = 0
         """Index of the last entry that moved stamped times here. It is no state either."""
+        self.still_working: Callable[[], None] = lambda: None
+        """Called now and then during such an entry, which may take a minute."""
 
     def _build(self) -> None:
         """Makes empty tables."""
@@ -132,17 +134,24 @@ class StateMachine:
         """Moves all stamped times by way of a snapshot, so that indexes and timers follow."""
         if self._encoder is not None:
             self._encoder.encode_rest()
-        sections = [list(part.freeze()) for part in self.parts]
+        sections = [list(self._watched(part.freeze())) for part in self.parts]
         context = self._context
         context.timers = Timers(context.calendar)
         self._build()
         for part, records in zip(self.parts, sections, strict=True):
-            for record in restamp(part.name, records, shift):
+            for record in self._watched(restamp(part.name, records, shift)):
                 part.load(record)
             records.clear()
         for part in self.parts:
             part.loaded()
+            self.still_working()
         self.restamped_index = context.index
+
+    def _watched(self, records: Iterable[bytes]) -> Iterator[bytes]:
+        for count, record in enumerate(records):
+            if not count % RECORDS_A_CHUNK:
+                self.still_working()
+            yield record
 
     @property
     def applied_index(self) -> int:

@@ -109,6 +109,7 @@ async def test_wrong_clocks_erase_nothing_and_one_command_leads_back_to_the_real
 
         await restart_at(cluster)
         assert "100 days ahead" in await said("clock")
+        assert (await said("audit")).count("PutQuestion") == 2
         assert "add --yes" in await said("clock", "take-back", code=2)
         absent = await cluster.aio.follower()
         await cluster.aio.kill(absent)

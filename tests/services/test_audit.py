@@ -218,7 +218,7 @@ async def test_the_retention_of_lines_is_a_setting(tmp_path: Path) -> None:
     await audit.close()
 
 
-async def test_lines_keep_their_time_at_the_first_skip_after_a_restore_and_while_one_is_on_probation(
+async def test_lines_outlast_the_first_skip_after_a_restore_and_one_on_probation(
     tmp_path,
 ):
     node = FakeNode()

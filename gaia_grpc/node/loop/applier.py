@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import heapq
 import time
 from collections import deque
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import partial
 
+from gaia_grpc.common.service_manager import notify
 from gaia_grpc.errors import OutcomeUnknownError, invariant
 from gaia_grpc.node.api import Applied
 from gaia_grpc.node.loop.pending import Waiting
@@ -37,11 +40,17 @@ class ApplyStats:
     busy_ns: int = 0
 
 
+def _with_watchdog(machine: StateMachine) -> StateMachine:
+    """Keeps systemd from ending a peer in a long entry, which each start would repeat."""
+    machine.still_working = partial(notify, "WATCHDOG=1")
+    return machine
+
+
 class Applier:
     """Owns the state machine, and the futures that wait for an applied entry."""
 
     def __init__(self, machine: StateMachine, topics: TopicBoard) -> None:
-        self.machine = machine
+        self.machine = _with_watchdog(machine)
         self.topics = topics
         self.stats = ApplyStats()
         self._committed: deque[Entry] = deque()
@@ -127,7 +136,7 @@ class Applier:
             machine.applied_index == meta.index,
             f"the snapshot holds the state after {machine.applied_index}, not {meta.index}",
         )
-        replaced, self.machine = self.machine, machine
+        replaced, self.machine = self.machine, _with_watchdog(machine)
         self.restored_index = meta.index
         self.applied_term, self.configuration = meta.term, meta.configuration
         while self._committed and self._committed[0].index <= meta.index:
@@ -195,6 +204,8 @@ class Applier:
         if machine.restamped_index > self.restored_index:
             self.restored_index = machine.restamped_index
             self.topics.touch_all()
+            gc.unfreeze()  # the old tables have cycles; see collecting.py
+            gc.collect()
         self._wake(machine.applied_index)
         self.stats.entries += count
         self.stats.size_bytes += size_bytes

@@ -8,10 +8,12 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cache
 from typing import Any, Final
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import snapshot_pb2
+from google.protobuf.timestamp_pb2 import Timestamp
 
 from gaia_grpc.common.shift import Shift
 from gaia_grpc.state.access.record import moved_end_ms
@@ -74,6 +76,9 @@ TIMELINE_TIMES: Final[Mapping[str, str]] = {
 def restamp(section: str, records: Sequence[bytes], shift: Shift) -> Iterator[bytes]:
     """Yields the records of a section with their times moved."""
     kind, is_live = type(getattr(snapshot_pb2.SnapshotRecord(), section)), True
+    if not _has_times(kind.DESCRIPTOR):
+        yield from records
+        return
     for data in _moved_histories(records, shift) if section == "history" else records:
         record: Any = kind.FromString(data)
         if not getattr(record, "further_piece", False):  # a piece names no timeline
@@ -88,18 +93,38 @@ def _move(message: Any, shift: Shift, is_live: bool) -> None:
     rule = RULES.get(name) or (LIVE_RULES.get(name) if is_live else None)
     if rule is not None:
         rule(message, shift)
-    times = f"{LOG_TIMES.get(name, '')} {TIMELINE_TIMES.get(name, '') if is_live else ''}".split()
-    for field, value in message.ListFields():
-        if field.name not in times:
-            if field.message_type is not None:
-                for part in value if field.is_repeated else (value,):
-                    _move(part, shift, is_live)
-        elif field.message_type is not None:
-            value.FromMilliseconds(shift.move(value.ToMilliseconds()))
-        elif field.is_repeated:
+    times, parts = _fields(message.DESCRIPTOR, is_live)
+    for field in times:
+        value = getattr(message, field)
+        if isinstance(value, int):
+            if value > shift.since_ms:
+                setattr(message, field, shift.move(value))
+        elif not isinstance(value, Timestamp):
             value[:] = [shift.move(each) for each in value]
-        else:
-            setattr(message, field.name, shift.move(value))
+        elif message.HasField(field):
+            value.FromMilliseconds(shift.move(value.ToMilliseconds()))
+    for field, is_repeated in parts:
+        if is_repeated:
+            for part in getattr(message, field):
+                _move(part, shift, is_live)
+        elif message.HasField(field):
+            _move(getattr(message, field), shift, is_live)
+
+
+@cache
+def _fields(described: Any, is_live: bool) -> tuple[list[str], list[tuple[str, bool]]]:
+    """Returns the fields of a message that are times, and those that are messages with some."""
+    times = LOG_TIMES.get(described.name, "").split()
+    times += TIMELINE_TIMES.get(described.name, "").split() if is_live else []
+    parts = [each for each in described.fields if _has_times(each.message_type)]
+    return times, [(each.name, each.is_repeated) for each in parts]
+
+
+def _has_times(described: Any) -> bool:
+    if described is None:
+        return False
+    is_declared = any(described.name in each for each in DECLARATIONS)
+    return is_declared or any(_has_times(each.message_type) for each in described.fields)
 
 
 # --- fields with a rule of their own. It runs before the declared fields of its message move.
@@ -192,6 +217,7 @@ LIVE_RULES: Final[Mapping[str, Callable[[Any, Shift], None]]] = {
     "StruggleRecord": _struggle,
     "WindowRecord": _window,
 }
+DECLARATIONS: Final = (LOG_TIMES, TIMELINE_TIMES, RULES, LIVE_RULES)
 
 
 # --- past windows, which may come in pieces
