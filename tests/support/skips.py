@@ -22,8 +22,6 @@ ALLOWED = [
     r"\b(javac|protoc|grpc_java_plugin|\S+\.jar) is not installed",
     r"no systemd-analyze",
     r"built without discovery for Kubernetes",
-    # tests/compat has tests for parts that no recorded release may have yet.
-    r"empty parameter set for \((release|folder)\)",
     # Rights that a container may lack.
     r"needs a mount namespace|mounting a small file system is not allowed",
 ]
