@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import hashlib
 import shlex
-from collections.abc import Iterable, Sequence
+from collections.abc import AsyncIterator, Iterable, Sequence
+from contextlib import asynccontextmanager
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
@@ -43,7 +44,7 @@ from gaia_grpc.common.credentials import (
     make_token,
     read_credentials,
 )
-from gaia_grpc.errors import AlreadyExistsError, ConfigError, NotFoundError
+from gaia_grpc.errors import AlreadyExistsError, ConfigError, GaiaError, NotFoundError
 
 if TYPE_CHECKING:
     from gaia.access.v1 import access_pb2
@@ -144,7 +145,8 @@ def add(
             issue = access_pb2.IssueCredentialRequest(
                 principal_id=each, label=label, lifetime=lifetime
             )
-            hand_over(each, await _issue(client, issue), folder, page)
+            async with _removed_on_failure(client, each):
+                hand_over(each, await _issue(client, issue), folder, page)
             if role == "teacher":
                 await _warn_if_on_no_roster(client, each, teacher or each)
 
@@ -350,6 +352,22 @@ async def _existing(client: Client, name: str) -> access_pb2.Principal:
 
     request = access_pb2.GetPrincipalRequest(principal_id=name)
     return (await client.call(lambda peer: peer.access.GetPrincipal, request)).principal
+
+
+@asynccontextmanager
+async def _removed_on_failure(client: Client, name: str) -> AsyncIterator[None]:
+    """Removes a new principal that gets no credentials, so that the command can be repeated."""
+    from gaia.access.v1 import access_pb2
+
+    try:
+        yield
+    except (GaiaError, OSError):
+        request = access_pb2.DeletePrincipalRequest(principal_id=name)
+        try:
+            await client.call(lambda peer: peer.access.DeletePrincipal, request)
+        except GaiaError:
+            print_note(f"warning: {name} may exist without a token: `gaia access remove {name}`")
+        raise
 
 
 async def _warn_if_on_no_roster(client: Client, name: str, teacher_id: str) -> None:

@@ -221,3 +221,11 @@ def test_a_teacher_acts_without_naming_the_teacher_and_the_audit_names_the_stude
     code, _, err = access(*visit)
     assert (code != 0, "teacher_id is required" in err) == (True, True)
     assert "classroom:5b, student:ana" in access("audit", "--target", "student:ana")[1]
+
+
+def test_a_refused_token_leaves_no_principal_behind(access: Access, tmp_path: Path) -> None:
+    (tmp_path / "file").touch()
+    for flags in (("--label", "x" * 9_999), ("--to", str(tmp_path / "file/folder"))):
+        assert access("add", "sub", "--role", "reader", "--expires", "12h", *flags)[0] != 0
+        assert "sub" not in access("list")[1]
+    assert access("add", "sub", "--role", "reader")[0] == 0
