@@ -31,7 +31,7 @@ server {
     include gaia-path.conf;
 }
 """
-"""Speaks HTTP/1.1, and gaia.conf HTTP/2. Whatever leaves the path gets an error."""
+"""Speaks HTTP/1.1, and gaia.conf gets HTTP/2. Whatever leaves the path gets an error."""
 
 
 def write_certificate(folder):
@@ -48,6 +48,12 @@ def is_listening(port):
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
+def http2_line(program):
+    said = subprocess.check_output([program, "-v"], stderr=subprocess.STDOUT, text=True)
+    version = [int(each) for each in re.findall(r"\d+", said)[:3]]
+    return "listen 443 ssl; http2 on;" if version >= [1, 25, 1] else "listen 443 ssl http2;"
+
+
 @asynccontextmanager
 async def running_nginx(folder, prefix, port, upstream):
     """Serves `upstream` with TLS at `port`; yields the port of gaia.conf without TLS."""
@@ -61,6 +67,7 @@ async def running_nginx(folder, prefix, port, upstream):
 
     write_certificate(folder)
     shipped = {each.name: each.read_text() for each in (DEPLOY / "nginx").iterdir()}
+    shipped["gaia.conf"] = shipped["gaia.conf"].replace("listen 443 ssl;", http2_line(program))
     (folder / "nginx.conf").write_text(MAIN)
     (folder / "gaia-path.conf").write_text(moved(shipped["gaia-path.conf"]))
     (folder / "site.conf").write_text(moved(SCHOOLS_SITE if prefix else shipped["gaia.conf"]))
