@@ -41,8 +41,8 @@ from gaia_grpc.storage.backup_file import (
     check_backup,
     read_backup,
     read_label,
+    read_meta,
     replace_backup,
-    require_passphrase,
     write_backup,
 )
 from gaia_grpc.storage.directory import DataDirectory
@@ -52,14 +52,17 @@ from gaia_grpc.transport.api import Member
 
 __all__ = [
     "CellTarget", "Contents", "Principal", "Recovered", "back_up_directory", "find_cluster_id",
-    "is_encrypted", "read_archive", "read_contents", "require_passphrase", "restore_directory",
-    "restore_stream", "save_backup", "seal_backup", "verify_backup", "write_archive",
+    "find_position", "is_encrypted", "read_archive", "read_contents", "read_meta",
+    "restore_directory", "restore_stream", "save_backup", "seal_backup", "verify_backup",
+    "write_archive",
 ]  # fmt: skip
 
 _CHUNK_BYTES = 256 << 10
 _LABEL_LEVEL = 14
 """Sealed backups name their cluster from this feature level on. Older releases read no label, and
 must open the backups of a cluster that can still be rolled back."""
+_POSITION_LEVEL = 19
+"""From this level on the label has term and index too. Older releases take it all for the id."""
 MAX_WALL_MS = 8_000_000_000_000
 """The year 2223. Numbers stay below 2**53, which JavaScript and the task queue can hold."""
 MAX_AGE_MS = 10 * 365 * 86_400_000
@@ -83,6 +86,8 @@ class Recovered:
     contents: Contents
     secure: bool = False
     """Whether the cluster has principals, so that its peers need certificates."""
+    held_indexes: tuple[int, ...] = ()
+    """The entries of the skips of log time that are on probation."""
 
 
 def save_backup(
@@ -102,14 +107,16 @@ def _write(
     path: Path, meta: SnapshotMeta, content: Iterable[bytes], sha256: bytes, passphrase: bytes
 ) -> Recovered:
     chunks, ahead = tee(content)
-    label = _label(ahead)
+    label = _label(ahead, meta)
     del ahead  # or `tee` would keep all chunks for it
     write_backup(path, meta, chunks, sha256=sha256, passphrase=passphrase, label=label)
     return verify_backup(path, passphrase)
 
 
-def _label(content: Iterable[bytes]) -> bytes:
+def _label(content: Iterable[bytes], meta: SnapshotMeta) -> bytes:
     header = first_header(content)
+    if header.feature_level >= _POSITION_LEVEL:
+        return f"{header.cluster_id} {meta.term} {meta.index}".encode()
     return header.cluster_id.encode() if header.feature_level >= _LABEL_LEVEL else b""
 
 
@@ -122,7 +129,7 @@ def seal_backup(path: Path, passphrase: bytes) -> None:
     """Encrypts a clear backup in its place. After a `GaiaError` it is as it was."""
     meta = check_backup(path).meta
     with closing(read_backup(path)) as content:
-        label = _label(content)
+        label = _label(content, meta)
     replace_backup(path, meta, read_backup(path), passphrase, label)
 
 
@@ -134,11 +141,27 @@ def find_cluster_id(path: Path, passphrase: bytes = b"") -> str | None:
     try:
         label = read_label(path)
         if label:
-            return label.decode(errors="replace")
+            return label.partition(b" ")[0].decode(errors="replace")
         with closing(read_backup(path, b"" if label is None else passphrase)) as content:
             return first_header(content).cluster_id or None
     except (GaiaError, OSError):
         return None
+
+
+def find_position(path: Path, passphrase: bytes = b"") -> tuple[int, int] | None:
+    """Returns term and index of a backup's last entry; None if the file does not tell.
+
+    Only a sealed backup whose label lacks them needs its passphrase.
+    """
+    try:
+        label = read_label(path)
+        if label and b" " in label:
+            term, index = label.split()[1:3]
+            return int(term), int(index)
+        meta = read_meta(path, b"" if label is None else passphrase)
+    except (GaiaError, OSError, ValueError):
+        return None
+    return meta.term, meta.index
 
 
 def read_contents(path: Path, passphrase: bytes = b"") -> Contents | None:
@@ -178,6 +201,7 @@ def _verify(path: Path, passphrase: bytes) -> tuple[Recovered, StateMachine]:
         state_hash=_state_hash(machine),
         contents=count_contents(read_backup(path, passphrase)),
         secure=machine.secure,
+        held_indexes=tuple(gap.entry for gap in machine.calendar.gaps if not gap.lasting),
     )
     return found, machine
 

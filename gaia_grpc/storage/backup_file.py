@@ -87,9 +87,10 @@ def replace_backup(
         draft.unlink(missing_ok=True)
 
 
-def require_passphrase(path: Path, passphrase: bytes) -> None:
-    """Raises like `check_backup` unless the passphrase opens the file. Reads only its head."""
-    _open(path, passphrase).close()
+def read_meta(path: Path, passphrase: bytes = b"") -> SnapshotMeta:
+    """Reads only the header; raises like `check_backup`."""
+    with closing(_open(path, passphrase)) as file:
+        return read_header(file, str(path))[0].meta
 
 
 def check_backup(path: Path, passphrase: bytes = b"") -> SnapshotInfo:

@@ -75,9 +75,8 @@ def read_head(file: ReadableFile, where: str) -> Head:
     return Head(salt, head[label_at:tag_at], head[tag_at:crc_at], len(head))
 
 
-@lru_cache(
-    maxsize=1
-)  # a restore opens its file three times, and each key takes a third of a second
+# A command opens each file of a folder several times, and a key takes a third of a second.
+@lru_cache(maxsize=256)
 def _key(passphrase: bytes, salt: bytes) -> bytes:
     from cryptography.hazmat.primitives.kdf.scrypt import Scrypt
 

@@ -3,25 +3,40 @@
 from __future__ import annotations
 
 import hashlib
+import json
+import os
 import tarfile
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
 from gaia.command.v1 import snapshot_pb2
 
+from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep import backups, contents
+from gaia_grpc.cli.upkeep.backup_order import LAST_CLUSTER, Stored, read_folder
+from gaia_grpc.cli.upkeep.rotation import choose_old
 from gaia_grpc.cli.upkeep.setup_copy import PassphraseNeededError, find_setup, save_setup
 from gaia_grpc.errors import StorageError, StorageFullError
 from gaia_grpc.node.snapshots.contents import count_contents
 from gaia_grpc.raft.types import Index, SnapshotMeta, Term
-from gaia_grpc.recovery import find_cluster_id, read_contents, save_backup, verify_backup
+from gaia_grpc.recovery import (
+    find_cluster_id,
+    read_contents,
+    save_backup,
+    seal_backup,
+    verify_backup,
+)
 from gaia_grpc.state.base.snapshot_codec import varint
 from gaia_grpc.storage.backup_file import read_backup, read_label, write_backup
+from gaia_grpc.testing import Cluster
 from tests.cli.conftest import Gaia
+from tests.support.patience import PATIENCE_S
 
 META = SnapshotMeta(Index(1), Term(1), b"")
 NOON_MS = 1_788_264_000_000
 DAY_MS = 86_400_000
+FUTURE = "gaia-22000101T023000Z.backup"
 
 
 def name(day: int) -> str:
@@ -158,7 +173,8 @@ def test_a_passphrase_encrypts_the_copies_and_what_was_clear_before(
     (root / "gaia/names.csv").symlink_to("unreadable")
     key = ("--passphrase-file", str(root / "key"))
     assert gaia("backup", str(tmp_path), "--keep", "5", *also, *key)[0] == 0
-    assert [path.read_bytes()[:8] for path in tmp_path.iterdir()] == [b"GAIASEAL"] * 5
+    starts = [path.read_bytes()[:8] for path in tmp_path.iterdir() if path.name != LAST_CLUSTER]
+    assert starts == [b"GAIASEAL"] * 5
     assert verify_backup(tmp_path / name(1), b"key") == verify_backup(released)
     saved = find_setup(tmp_path, b"key")
     assert ((saved.etc / "names.csv").read_text(), saved.passphrase) == ("Ana Berg", b"key")
@@ -188,3 +204,100 @@ def test_a_clear_copy_stays_until_it_is_sealed_and_does_not_come_back(
     [refusal] = save_setup(tmp_path, "north", paths)
     assert "--passphrase-file" in refusal
     assert [path.name for path in tmp_path.iterdir()] == ["setup-north.sealed"]
+
+
+def put(path, cluster_id, term, index, passphrase=b"", level=18):
+    """Writes a backup that is only a header, with the label of its feature level."""
+    content = [snapshot({"header": {"cluster_id": cluster_id, "feature_level": level}})]
+    write_backup(path, SnapshotMeta(Index(index), Term(term), b""), content)
+    if passphrase:
+        seal_backup(path, passphrase)
+    return path
+
+
+@pytest.mark.parametrize(
+    ("sealed_with", "opened_with", "level"), [(b"", b"", 18), (b"k", b"k", 18), (b"k", b"", 19)]
+)
+def test_the_newest_backup_is_the_last_in_the_log_whatever_its_date(
+    tmp_path, quick_keys, sealed_with, opened_with, level
+):
+    places = {FUTURE: (2, 90), name(2): (2, 100), name(1): (3, 95)}
+    paths = [put(tmp_path / key, "north", *at, sealed_with, level) for key, at in places.items()]
+    assert backups.find_newest(tmp_path, opened_with) == paths[2]
+    files = read_folder(tmp_path, opened_with)
+    assert {each.cluster_id for each in files} == {"north"}
+    assert choose_old(files, 2, paths[2]) == paths[:1]
+    # The backup of a peer that was behind replaces no better one.
+    assert choose_old(files, 1, paths[0]) == paths[1:2]
+
+
+def test_a_date_in_the_future_is_reported_and_is_not_fresh(tmp_path):
+    now = datetime(2026, 1, 9, tzinfo=UTC)
+    put(tmp_path / FUTURE, "north", 1, 20)
+    assert not backups.check_backups(tmp_path, now).well
+    put(tmp_path / name(1), "north", 1, 10)
+    assert "190 hours old" in backups.check_backups(tmp_path, now).text
+    [found] = backups.check_dates(tmp_path, now)
+    assert (found.warning, FUTURE in found.text) == (True, True)
+
+
+def test_after_a_restore_the_new_clusters_backup_is_the_newest(gaia, tmp_path):
+    lost = [put(tmp_path / each, "lost", 99, 10**9) for each in (FUTURE, name(2))]
+    put(tmp_path / name(3), "restored", 1, 5)
+    assert backups.find_newest(tmp_path).name == name(3), "as an older release has left it"
+    made = json.loads(gaia("backup", str(tmp_path), "--keep", "1", "--json")[1])["file"]
+    behind = Path(made).rename(tmp_path / "gaia-19700101T000000Z.backup")
+    assert json.loads(gaia("restore", str(tmp_path), "--check", "--json")[1])["file"] == str(behind)
+    assert all(each.exists() for each in lost)
+
+
+def test_each_skip_on_probation_holds_the_backups_from_before_it():
+    files = [Stored(Path(name(day)), "north", (1, day * 10)) for day in range(1, 11)]
+    files.append(Stored(Path("mine.backup"), "north", (1, 1)))
+
+    def deleted(*held):
+        return [path.name for path in choose_old(files, 2, Path(name(10)), held)]
+
+    assert deleted() == [name(day) for day in range(1, 9)]
+    assert deleted(30) == [name(day) for day in range(3, 9)]
+    assert deleted(25, 65) == [name(day) for day in (3, 4, 7, 8)]
+
+
+def test_the_copies_can_be_read_back_by_hand(gaia, tmp_path, setup, quick_keys):
+    root, also = setup
+    key, to = ("--passphrase-file", str(root / "key")), ("--copies-to", str(root / "back"))
+    assert gaia("backup", str(tmp_path), "--keep", "1", *also, *key)[0] == 0
+    assert "--passphrase-file" in gaia("restore", str(tmp_path), *to)[2]
+    assert gaia("restore", str(tmp_path), *to, *key)[0] == 0
+    assert (root / "back/tls/ca.pem").read_text() == "our CA"
+    assert "exists" in gaia("restore", str(tmp_path), *to, *key)[2]
+
+
+def test_what_root_adds_belongs_to_the_owner_of_the_folder(gaia, tmp_path, setup):
+    (tmp_path / "other.txt").touch()
+    if os.geteuid() == 0:
+        os.chown(tmp_path, 4321, 4321)
+    assert gaia("backup", str(tmp_path), "--keep", "1", *setup[1])[0] == 0
+    strangers = [
+        each for each in tmp_path.rglob("*") if each.stat().st_uid != tmp_path.stat().st_uid
+    ]
+    assert strangers == ([tmp_path / "other.txt"] if os.geteuid() == 0 else [])
+
+
+def test_keep_waits_until_a_skip_of_log_time_is_confirmed(tmp_path):
+    def back_up(day):
+        assert main(["backup", str(tmp_path), "--keep", "1", *own]) == 0
+        max(tmp_path.iterdir()).rename(tmp_path / name(day))
+        return sorted(each.name for each in tmp_path.iterdir())
+
+    with Cluster(1, program=("-m", "tests.support.shifted_peer")) as cluster:
+        own = ("--cluster", cluster.addresses[0])
+        back_up(1)
+        cluster.kill("n1")
+        cluster.set_environment("n1", {"PEER_WALL_SHIFT_S": str(100 * 86_400)})
+        cluster.restart("n1", timeout=PATIENCE_S)
+        assert main(["clock", *own]) == 0  # waits for the skip
+        back_up(2)
+        assert back_up(3) == [name(1), name(3)]
+        assert main(["clock", "confirm", "--yes", *own]) == 0
+        assert back_up(4) == [name(4)]

@@ -3,19 +3,26 @@
 from __future__ import annotations
 
 import json
+import re
+from contextlib import closing
 from datetime import UTC, datetime, timedelta
+from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
 import pytest
 from gaia.cluster.v1 import cluster_pb2
 
+from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep import backups, machine
+from gaia_grpc.cli.upkeep.backup_order import date_of, new_file
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.peers import check_peers
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.testing import Cluster
 from tests.cli.conftest import Gaia
+from tests.support.patience import PATIENCE_S
+from tests.support.ports import free_port
 
 NOW = datetime(2026, 9, 1, 8, tzinfo=UTC)
 NOW_MS = 1_788_249_600_000
@@ -103,20 +110,9 @@ def test_this_machine_is_measured(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     )
 
 
-def test_only_the_newest_backups_are_kept_and_nothing_else_is_deleted(tmp_path: Path) -> None:
-    made = [backups.new_file(tmp_path, NOW + timedelta(days=day)) for day in range(5)]
-    for path in (*made, tmp_path / "school.backup", tmp_path / "gaia-.backup"):
-        path.touch()
-    assert backups.drop_old(sorted(tmp_path.iterdir()), 3, made[-1]) == made[:2]
-    # The clock was set back: the file that was made now is the oldest by its name.
-    assert backups.drop_old(sorted(tmp_path.iterdir()), 1, made[2]) == made[3:]
-    assert backups.find_newest(tmp_path) == made[2]
-    assert len(list(tmp_path.iterdir())) == 3
-
-
 def test_old_and_missing_backups_are_faults(tmp_path: Path) -> None:
     assert "none" in backups.check_backups(tmp_path, NOW).text
-    backups.new_file(tmp_path, NOW).touch()
+    new_file(tmp_path, NOW).touch()
     assert backups.check_backups(tmp_path, NOW + timedelta(hours=25)) == Finding(
         "backups", True, "1, the newest is 25 hours old"
     )
@@ -168,3 +164,27 @@ def test_log_time_is_compared_with_the_clocks_of_most_peers(lag_ms, level, advic
     [found] = [each for each in check_peers(peers, NOW_MS, NOW_MS) if each.subject == "log time"]
     assert (found.well, found.warning) == (True, bool(advice))
     assert advice in found.text
+
+
+def test_each_peer_knows_of_the_last_good_backup_also_after_a_restart(tmp_path: Path) -> None:
+    def times_s():
+        found = []
+        for port in ports.values():
+            with closing(HTTPConnection("127.0.0.1", port, timeout=PATIENCE_S)) as connection:
+                connection.request("GET", "/metrics")
+                page = connection.getresponse().read().decode()
+            found += re.findall(r"^gaia_backup_last_success_timestamp_seconds (\S+)", page, re.M)
+        return [float(each) for each in found]
+
+    ports = {name: free_port() for name in ("n1", "n2", "n3")}
+    variables = {name: {"GAIA_METRICS_LISTEN": str(port)} for name, port in ports.items()}
+    with Cluster(3, secure=True, environment_of=variables) as cluster:
+        own = ("--credentials", str(cluster.credentials))
+        assert main(["backup", "/proc/unwritable.backup", *own]) != 0
+        assert times_s() == [0, 0, 0]
+        assert main(["backup", str(tmp_path), "--keep", "1", *own]) == 0
+        told = times_s()
+        assert min(told) >= int(date_of(backups.find_newest(tmp_path)).timestamp())
+        cluster.kill(*ports)
+        cluster.restart(*ports, timeout=PATIENCE_S)
+        assert times_s() == told

@@ -45,7 +45,10 @@ async def paged(
     for seconds in (0.0004, 0.002, 0.002, 60.0):
         writes.add(seconds)
     times = LogTimes(writes, snapshots, leaders=3, disk_full=True)
-    reader = Reader(peer.node, lambda: times, peer.port.calls, peer.port.metric_gate)
+    port = peer.port
+    reader = Reader(
+        peer.node, lambda: times, port.calls, port.metric_gate, port.services.last_backup
+    )
     certificates = None if folder is None else ServedCertificates(folder)
     served = MetricsPage(config, reader, peer.port.services.guard, certificates)
     await served.start()

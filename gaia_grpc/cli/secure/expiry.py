@@ -8,9 +8,26 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from cryptography import x509
+
     from gaia_grpc.common.credentials import Credentials
 
 LOOK_TIMEOUT_S = 2.0
+
+
+async def shown_certificates(addresses: Iterable[str]) -> dict[str, x509.Certificate]:
+    """Returns the certificate of each address that shows one."""
+    from cryptography import x509
+
+    from gaia_grpc.common.tls_look import shown_certificate
+
+    looks = {address: shown_certificate(address, LOOK_TIMEOUT_S) for address in set(addresses)}
+    shown = await asyncio.gather(*looks.values(), return_exceptions=True)
+    return {
+        address: x509.load_der_x509_certificate(each)
+        for address, each in sorted(zip(looks, shown, strict=True))
+        if isinstance(each, bytes)
+    }
 
 
 async def days_left(addresses: Iterable[str], credentials: Credentials) -> int | None:
@@ -20,11 +37,7 @@ async def days_left(addresses: Iterable[str], credentials: Credentials) -> int |
     """
     from cryptography import x509
 
-    from gaia_grpc.common.tls_look import shown_certificate
-
-    looks = (shown_certificate(address, LOOK_TIMEOUT_S) for address in addresses)
-    shown = await asyncio.gather(*looks, return_exceptions=True)
-    found = [x509.load_der_x509_certificate(each) for each in shown if isinstance(each, bytes)]
+    found = list((await shown_certificates(addresses)).values())
     if credentials.ca:
         found += x509.load_pem_x509_certificates(credentials.ca)
     today = datetime.now(UTC)

@@ -19,22 +19,24 @@ from gaia_grpc.cli.options import (
     parse_cluster,
     run_async,
 )
-from gaia_grpc.cli.output import print_note, print_plain_json, printable
+from gaia_grpc.cli.output import counted, print_note, print_plain_json, printable
 from gaia_grpc.cli.serve import Engine, EngineCredentials
-from gaia_grpc.cli.upkeep import backups, contents
+from gaia_grpc.cli.upkeep import backup_order, backups, contents, rotation
 from gaia_grpc.cli.upkeep.backups import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.drill import run_drill
 from gaia_grpc.cli.upkeep.sealing import seal_folder
-from gaia_grpc.cli.upkeep.setup_copy import save_setup
+from gaia_grpc.cli.upkeep.setup_copy import save_setup, unpack_setup
 from gaia_grpc.common.addresses import split_address
 from gaia_grpc.errors import ConfigError, GaiaError, StorageDamagedError, UnavailableError
 
 if TYPE_CHECKING:
     from gaia.cluster.v1 import cluster_pb2
 
+    from gaia_grpc.cli.upkeep.peers import Answers
     from gaia_grpc.recovery import CellTarget, Recovered
 
 TIMEOUT_S = 600.0
+REPORT_TIMEOUT_S = 5.0
 
 AlsoOption = Annotated[
     list[Path] | None,
@@ -76,29 +78,68 @@ def backup(
     if keep is not None:
         if not folder.is_dir():
             raise ConfigError(f"--keep: {folder} is not a directory")
-        file = backups.new_file(folder, datetime.now(UTC))
+        file = backup_order.new_file(folder, datetime.now(UTC))
     if file.exists() and not force:
         raise ConfigError(f"{file} exists; --force replaces it")
     if not file.absolute().parent.is_dir():
         raise ConfigError(f"{file.absolute().parent} is not a directory")
     passphrase = read_passphrase(passphrase_file)
+    peers: Answers = {}
     if data_dir is not None:
         from gaia_grpc.recovery import back_up_directory
 
         found = back_up_directory(data_dir, file.absolute(), passphrase)
     else:
-        found = _download(parse_cluster(cluster), file.absolute(), passphrase)
+        peers = _find_peers(parse_cluster(cluster))
+        found = _download(peers, parse_cluster(cluster), file.absolute(), passphrase)
     _print_result("backup", found, file, json_output)
     if keep is not None:
-        if also:
-            _warn(save_setup(folder, found.cluster_id, also, passphrase))
-        # Only now, when the new file is complete and was read again.
-        groups = backups.group_by_cluster(folder, passphrase)
-        for old in backups.drop_old(groups.get(found.cluster_id, []), keep, file):
-            print_note(f"deleted {old}")
-        if passphrase and also:
-            _warn(seal_folder(folder, found.cluster_id, also, passphrase))
-        _warn(each.text for each in backups.check_others(groups, found.cluster_id))
+        try:
+            _tidy(file, found, keep, also or [], passphrase)
+        finally:
+            _warn(rotation.give_to_owner(folder))
+    _warn(_report(peers, found.cluster_id))
+
+
+def _tidy(new: Path, found: Recovered, keep: int, also: list[Path], passphrase: bytes) -> None:
+    """Copies the set-up and deletes old backups. `new` is complete, and was read again."""
+    folder, cluster_id = new.parent, found.cluster_id
+    files = backup_order.read_folder(folder, passphrase)
+    backup_order.note_last_cluster(folder, cluster_id, files)
+    if also:
+        _warn(save_setup(folder, cluster_id, also, passphrase))
+    own = [each for each in files if each.cluster_id == cluster_id]
+    old = rotation.choose_old(own, keep, new, found.held_indexes)
+    for path in old:
+        path.unlink(missing_ok=True)
+        print_note(f"deleted {path}")
+    if held := len(rotation.choose_old(own, keep, new)) - len(old):
+        print_note(f"kept {counted(held, 'more backup')} from before a skip: see `gaia clock`")
+    if passphrase and also:
+        _warn(seal_folder(folder, cluster_id, also, passphrase))
+    groups = backups.group_by_cluster(folder, passphrase)
+    _warn(each.text for each in backups.check_others(groups, cluster_id))
+    _warn(each.text for each in backups.check_dates(folder, datetime.now(UTC)))
+
+
+def _report(peers: Answers, cluster_id: str) -> Iterator[str]:
+    """Tells each peer of the backup, for its Prometheus metric; yields who was not told."""
+    import grpc
+    from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
+
+    from gaia_grpc.cli.rpc import open_channel, to_command_error
+
+    for address, status in peers.items():
+        if status is None or status.cluster_id != cluster_id:
+            continue
+        try:
+            with open_channel(address) as channel:
+                stub = cluster_pb2_grpc.ClusterServiceStub(channel)
+                stub.ReportBackup(cluster_pb2.ReportBackupRequest(), timeout=REPORT_TIMEOUT_S)
+        except grpc.RpcError as error:
+            # An older release has no such metric.
+            if error.code() != grpc.StatusCode.UNIMPLEMENTED:
+                yield f"{address} was not told of the backup: {to_command_error(error).message}"
 
 
 def _warn(troubles: Iterable[str]) -> None:
@@ -119,6 +160,12 @@ Check = Annotated[bool, typer.Option("--check", help="Only check the file; write
 Drill = Annotated[
     bool, typer.Option("--drill", help="Restore, start the new cluster, then delete it again.")
 ]
+CopiesTo = Annotated[
+    Path | None,
+    typer.Option(
+        "--copies-to", metavar="DIR", help="Only write the copies of --also to a new DIR."
+    ),
+]
 OldTls = Annotated[
     Path | None,
     typer.Option("--tls", metavar="DIR", help="Keep the CA of a secure cluster: its old tls/."),
@@ -132,6 +179,7 @@ def restore(
     peer_listen: PeerListen = "127.0.0.1:50151",
     check: Check = False,
     drill: Drill = False,
+    copies_to: CopiesTo = None,
     passphrase_file: PassphraseOption = None,
     tls: OldTls = None,
     engine: Engine = None,
@@ -143,11 +191,16 @@ def restore(
     """Create a new cluster of one peer with the data of a backup. Other peers can join it."""
     from gaia_grpc.recovery import CellTarget, restore_directory, verify_backup
 
-    if bool(data_dir or engine) + check + drill != 1:
-        raise ConfigError("give either --data-dir DIR, --engine URL, --check or --drill")
+    if bool(data_dir or engine) + check + drill + bool(copies_to) != 1:
+        raise ConfigError(
+            "give either --data-dir DIR, --engine URL, --check, --drill or --copies-to DIR"
+        )
     passphrase = read_passphrase(passphrase_file)
     if file.is_dir():
         file = _choose_newest(file, passphrase)
+    if copies_to:
+        _unpack(file, copies_to, passphrase, json_output)
+        return
     if drill:
         _try(file, passphrase, json_output)
         return
@@ -178,17 +231,26 @@ def restore(
 
 
 def _choose_newest(folder: Path, passphrase: bytes) -> Path:
-    """Returns the newest backup, with a warning if the folder holds those of several clusters."""
-    newest = backups.find_newest(folder)
+    """Returns the newest backup, with a warning for each reason to doubt that it is meant."""
+    newest = backups.find_newest(folder, passphrase)
     for cluster_id, files in backups.group_by_cluster(folder, passphrase).items():
-        if cluster_id is not None and newest not in files:
-            print_note(
-                printable(
-                    f"warning: {newest.name} is the newest, but {files[-1]} is of another "
-                    f"cluster, {cluster_id}: name that file if you mean it"
-                )
-            )
+        if newest not in files:
+            whose = f"of another cluster, {cluster_id}" if cluster_id else "unreadable"
+            text = f"{newest.name} is the newest, but {files[-1]} is {whose}"
+            _warn([f"{text}: name that file if you mean it"])
+    _warn(each.text for each in backups.check_dates(folder, datetime.now(UTC)))
     return newest
+
+
+def _unpack(file: Path, target: Path, passphrase: bytes, json_output: bool) -> None:
+    if target.exists():
+        raise ConfigError(f"--copies-to: {target} exists; name a new folder")
+    with _advise_on_damage():
+        source = unpack_setup(file, target, passphrase)
+    if json_output:
+        print_plain_json({"file": str(source), "folder": str(target)})
+    else:
+        print(f"{target} has the files of {source}, not encrypted: delete it when you are done")
 
 
 def _restore_cell(
@@ -247,17 +309,21 @@ def _advise_on_damage() -> Iterator[None]:
         ) from error
 
 
-def _download(addresses: list[str], file: Path, passphrase: bytes) -> Recovered:
+def _find_peers(addresses: list[str]) -> Answers:
+    from gaia_grpc.cli.connect import peer_statuses, require_peer
+
+    require_peer(addresses)
+    return peer_statuses(addresses, 2.0)
+
+
+def _download(answers: Answers, addresses: list[str], file: Path, passphrase: bytes) -> Recovered:
     """Makes the leader take a snapshot, and downloads it."""
     import grpc
     from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
 
-    from gaia_grpc.cli.connect import peer_statuses, require_peer
     from gaia_grpc.cli.rpc import open_channel, to_command_error
     from gaia_grpc.recovery import save_backup
 
-    require_peer(addresses)
-    answers = peer_statuses(addresses, 2.0)
     address, status = _choose_source(answers, addresses)
     try:
         with open_channel(address) as channel:

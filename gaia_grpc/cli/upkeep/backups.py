@@ -1,16 +1,22 @@
-"""A folder of backups: the names of its files, which are kept, their age and their clusters."""
+"""A folder of backups: its newest one, their age and their clusters."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
 from gaia_grpc.cli.output import counted
+from gaia_grpc.cli.upkeep.backup_order import (
+    date_of,
+    find_backups,
+    is_ahead,
+    read_folder,
+    sort_by_log,
+)
 from gaia_grpc.cli.upkeep.contents import DOUBT, describe
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.common.bounded import read_small
@@ -18,8 +24,6 @@ from gaia_grpc.errors import ConfigError, GaiaError
 
 TOO_OLD = timedelta(hours=36)
 """A daily backup that failed once is older."""
-_NAME = re.compile(r"gaia-(\d{8}T\d{6}Z)\.backup")
-_TIME = "%Y%m%dT%H%M%SZ"
 
 PassphraseOption = Annotated[
     Path | None,
@@ -44,75 +48,55 @@ def read_passphrase(path: Path | None) -> bytes:
     return passphrase
 
 
-def new_file(folder: Path, now: datetime) -> Path:
-    """Returns the path of a backup that is made now."""
-    return folder / f"gaia-{now:{_TIME}}.backup"
-
-
-def is_rotated(path: Path) -> bool:
-    """Returns whether `--keep` has named the file."""
-    return _NAME.fullmatch(path.name) is not None
-
-
-def find_backups(folder: Path) -> list[Path]:
-    """Returns the backups in a folder, oldest first. Other files there do not count."""
-    try:
-        return sorted(path for path in folder.iterdir() if is_rotated(path))
-    except OSError as error:
-        raise ConfigError(f"{folder}: {error.strerror}") from error
-
-
-def find_newest(folder: Path) -> Path:
+def find_newest(folder: Path, passphrase: bytes = b"") -> Path:
     """Returns the newest backup in a folder. Raises `ConfigError` if there is none."""
-    found = find_backups(folder)
+    found = find_backups(folder, passphrase)
     if not found:
         raise ConfigError(f"{folder} has no file of `gaia backup --keep`")
-    return found[-1]
+    return found[-1].path
 
 
 def group_by_cluster(folder: Path, passphrase: bytes) -> dict[str | None, list[Path]]:
-    """Returns all `*.backup` files by the id of their cluster, each list in the order of names.
+    """Returns all `*.backup` files by the id of their cluster, each list in the order of its log.
 
     The key of files that do not tell their cluster is None.
     """
-    from gaia_grpc.recovery import find_cluster_id
-
     groups: dict[str | None, list[Path]] = {}
-    for path in sorted(folder.glob("*.backup")):
-        if path.is_file():
-            groups.setdefault(find_cluster_id(path, passphrase), []).append(path)
+    for each in sort_by_log(read_folder(folder, passphrase)):
+        groups.setdefault(each.cluster_id, []).append(each.path)
     return groups
 
 
-def drop_old(files: Sequence[Path], keep: int, newest: Path) -> list[Path]:
-    """Deletes all backups of one cluster but `keep`; returns the deleted ones.
-
-    It never deletes `newest`, or a file that somebody has named.
-    """
-    others = [path for path in files if is_rotated(path) and path != newest]
-    old = others[: max(len(others) - (keep - 1), 0)]
-    for path in old:
-        path.unlink(missing_ok=True)
-    return old
-
-
-def check_backups(folder: Path | None, now: datetime) -> Finding:
-    """Judges the age of the newest backup."""
+def check_backups(folder: Path | None, now: datetime, passphrase: bytes = b"") -> Finding:
+    """Judges the age of the newest backup. A date in the future tells no age."""
     if folder is None:
         return Finding("backups", False, "not checked: add --backups DIR with their folder")
     command = f"let a timer run `gaia backup {folder} --keep 14` every day"
     if not folder.exists():
         return Finding("backups", False, f"{folder} does not exist: create it, and {command}")
-    found = find_backups(folder)
+    found = [each.path for each in find_backups(folder, passphrase)]
     if not found:
         return Finding("backups", False, f"{folder} has none: {command}")
-    made = datetime.strptime(found[-1].name[5:21], _TIME).replace(tzinfo=UTC)
-    hours = (now - made) / timedelta(hours=1)
-    if now - made > TOO_OLD:
+    dates = [date for path in found if not is_ahead(path, now) and (date := date_of(path))]
+    if not dates:
+        text = f"all are dated in the future: correct the clock, and {command}"
+        return Finding("backups", False, text)
+    hours = (now - dates[-1]) / timedelta(hours=1)
+    if now - dates[-1] > TOO_OLD:
         return Finding("backups", False, f"the newest is {hours:.0f} hours old: {command}")
     return Finding(
         "backups", True, f"{len(found)}, the newest is {counted(round(max(hours, 0)), 'hour')} old"
     )
+
+
+def check_dates(folder: Path, now: datetime) -> Iterator[Finding]:
+    """Warns of the backups whose names have a date in the future."""
+    if ahead := sorted(path for path in folder.glob("*.backup") if is_ahead(path, now)):
+        text = (
+            f"{counted(len(ahead), 'file')} dated in the future, such as {ahead[-1].name}: a clock "
+            "was wrong, or this machine's is. Restores and --keep go by the order of the log"
+        )
+        yield Finding("dates of the backups", True, text, warning=True)
 
 
 def check_files(folder: Path, cluster_id: str | None, passphrase: bytes) -> Iterator[Finding]:
@@ -121,8 +105,7 @@ def check_files(folder: Path, cluster_id: str | None, passphrase: bytes) -> Iter
     `cluster_id` is that of the running cluster. If none answers, that of the newest backup counts.
     """
     groups = group_by_cluster(folder, passphrase)
-    for newest in find_backups(folder)[-1:]:
-        its_id = next((key for key, files in groups.items() if newest in files), None)
+    for newest, its_id, _ in find_backups(folder, passphrase)[-1:]:
         cluster_id = cluster_id or its_id
         if its_id not in (None, cluster_id):
             text = (

@@ -17,24 +17,25 @@ from gaia_grpc.cli.options import (
     JsonOption,
     TimeoutOption,
     parse_cluster,
-    run_async,
 )
-from gaia_grpc.cli.output import counted, print_plain_json
+from gaia_grpc.cli.output import print_plain_json
+from gaia_grpc.cli.upkeep import programs
 from gaia_grpc.cli.upkeep.backups import (
     PassphraseOption,
     check_backups,
+    check_dates,
     check_files,
     read_passphrase,
 )
+from gaia_grpc.cli.upkeep.certificates import check_certificates, find_misdated
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.machine import check_directory, check_open_files, check_ports
 from gaia_grpc.cli.upkeep.peers import check_peers
 from gaia_grpc.common.credentials import find_credentials
+from gaia_grpc.errors import ConfigError
 
 if TYPE_CHECKING:
     from gaia.cluster.v1 import cluster_pb2
-
-LEAST_DAYS = 30
 
 
 def doctor(
@@ -48,13 +49,21 @@ def doctor(
         typer.Option("--backups", metavar="DIR", help="The folder of `gaia backup --keep`."),
     ] = None,
     passphrase_file: PassphraseOption = None,
+    pages: Annotated[
+        str,
+        typer.Option("--pages", metavar="URL", help="Address of the pages, if not of `gaia init`."),
+    ] = "",
     timeout: TimeoutOption = 2.0,
     json_output: JsonOption = False,
 ) -> int:
     """Check a cluster and this machine, and say what to do. Exits with 1 on a problem."""
     found: list[Finding] = []
     passphrase = read_passphrase(passphrase_file)
-    for finding in _check_all(parse_cluster(cluster), data_dir, backups, passphrase, timeout):
+    if pages and not pages.startswith(("http://", "https://")):
+        raise ConfigError(f"--pages: {pages!r} does not begin with https:// or http://")
+    for finding in _check_all(
+        parse_cluster(cluster), data_dir, backups, passphrase, pages, timeout
+    ):
         found.append(finding)
         if not json_output:
             print(finding.line(), flush=True)
@@ -68,22 +77,31 @@ def _check_all(
     data_dir: Path | None,
     backups: Path | None,
     passphrase: bytes,
+    pages: str,
     timeout_s: float,
 ) -> Iterator[Finding]:
     from gaia_grpc.cli.connect import peer_statuses
 
     began_ms = time.time_ns() // 1_000_000
     answers = peer_statuses(addresses, timeout_s)
-    yield from check_peers(answers, began_ms, time.time_ns() // 1_000_000)
+    ended_ms, now = time.time_ns() // 1_000_000, datetime.now(UTC)
     living = [address for address, answer in answers.items() if answer]
-    yield from _check_certificates(living)
+    silent = [address for address, answer in answers.items() if not answer]
+    credentials = find_credentials(None)
+    misdated = find_misdated(silent, now) if credentials and silent else {}
+    yield from check_peers(answers, began_ms, ended_ms, misdated)
+    if credentials is not None:
+        yield from check_certificates(living, credentials, now)
+    is_writable = any(each.writable for each in answers.values() if each)
+    yield from _check_programs(living if is_writable else [], pages, timeout_s)
     known = {address for each in answers.values() if each for address in _addresses(each.peers)}
     yield check_ports(known or addresses)
     yield check_open_files()
     if data_dir is not None:
         yield check_directory(data_dir)
-    yield check_backups(backups, datetime.now(UTC))
+    yield check_backups(backups, now, passphrase)
     if backups is not None and backups.is_dir():
+        yield from check_dates(backups, now)
         running = (each.cluster_id for each in answers.values() if each and each.cluster_id)
         yield from check_files(backups, next(running, None), passphrase)
 
@@ -93,15 +111,14 @@ def _addresses(members: Iterable[cluster_pb2.PeerStatus]) -> Iterator[str]:
         yield from (member.client_address, member.peer_address)
 
 
-def _check_certificates(addresses: list[str]) -> Iterator[Finding]:
-    credentials = find_credentials(None)
-    if credentials is None:
-        return
-    from gaia_grpc.cli.secure.expiry import days_left
-
-    days = run_async(days_left(addresses, credentials))
-    if days is not None:
-        text = f"{counted(days, 'day')} left"
-        if days < LEAST_DAYS:
-            text += ": renew what the peers do not renew themselves, see `gaia alerts`"
-        yield Finding("certificates", days >= LEAST_DAYS, text)
+def _check_programs(living: list[str], pages: str, timeout_s: float) -> Iterator[Finding]:
+    """`living` is empty unless the cluster accepts writes."""
+    try:
+        settings = programs.find_settings()
+    except ConfigError as error:
+        settings = None
+        yield Finding("pages", True, f"not checked: {error.message}", warning=True)
+    if urls := [pages] if pages else programs.find_urls(settings) if settings else []:
+        yield from programs.check_pages(urls, timeout_s, datetime.now(UTC))
+    if living:
+        yield from programs.check_grader(living, timeout_s, expected=settings is not None)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
 from gaia_grpc.cli.clock import length_text, troubles
@@ -28,17 +29,44 @@ def release_of(version: str, feature_level: int) -> str:
     return "0.2.0" if version == "0.1.0" and feature_level > FIRST_RELEASE_LEVEL else version
 
 
-def check_peers(answers: Answers, began_ms: int, ended_ms: int) -> Iterator[Finding]:
-    """Checks the answers of all peers, which came between two times of this machine's clock."""
+def check_peers(
+    answers: Answers, began_ms: int, ended_ms: int, misdated: Mapping[str, str] | None = None
+) -> Iterator[Finding]:
+    """Checks the answers of all peers, which came between two times of this machine's clock.
+
+    `misdated` has the silent peers whose certificate is not valid now, each with its dates.
+    """
     living = [answer for answer in answers.values() if answer]
-    yield _check_leader(answers, living)
+    if misdated:
+        yield from _explain_misdated(answers, misdated, ended_ms)
+    else:
+        yield _check_leader(answers, living)
     if living:
         yield _check_versions(living)
-        yield _check_clocks(living, began_ms, ended_ms)
+        if not misdated:
+            yield _check_clocks(living, began_ms, ended_ms)
         yield from _check_log_time(living)
     for answer in living:
         if answer.HasField("resources"):
             yield _check_disk(answer)
+
+
+def _explain_misdated(
+    answers: Answers, misdated: Mapping[str, str], now_ms: int
+) -> Iterator[Finding]:
+    """A peer makes its certificate by its own clock, and then nobody can talk to it."""
+    text = f"{', '.join(misdated)} runs, but its certificate is not valid now: see the clocks"
+    if off := [
+        address for address, each in answers.items() if not each and address not in misdated
+    ]:
+        text += f"; {', '.join(off)} does not answer: start it"
+    yield Finding("peers", False, text)
+    shown = ", ".join(f"the certificate of {at} is valid {dates}" for at, dates in misdated.items())
+    text = (
+        f"this machine has {datetime.fromtimestamp(now_ms / 1000, UTC):%Y-%m-%d}, but "
+        f"{shown}: turn on NTP (timedatectl set-ntp true) where the date is wrong"
+    )
+    yield Finding("clocks", False, text)
 
 
 def _check_leader(answers: Answers, living: Living) -> Finding:

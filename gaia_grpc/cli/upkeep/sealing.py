@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from gaia_grpc.cli.upkeep import backups, setup_copy
+from gaia_grpc.cli.upkeep.backup_order import date_of
 from gaia_grpc.errors import GaiaError
 
 
@@ -29,7 +30,7 @@ def seal_folder(
             try:
                 if is_encrypted(file):
                     continue
-                if key in own and backups.is_rotated(file):
+                if key in own and date_of(file):
                     seal_backup(file, passphrase)
                 else:
                     yield f"{file} is not encrypted"

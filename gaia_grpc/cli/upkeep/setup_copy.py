@@ -59,32 +59,49 @@ def find_setup(backups: Path, passphrase: bytes = b"") -> SavedSetup:
     Raises `PassphraseNeededError`, `StorageError` for a wrong passphrase, and `ConfigError`.
     A passphrase that nothing needs is ignored.
     """
-    from gaia_grpc.recovery import find_cluster_id, is_encrypted, read_archive, require_passphrase
+    from gaia_grpc.recovery import is_encrypted
 
-    newest = find_newest(backups)
-    sealed = is_encrypted(newest)
-    if sealed and not passphrase:
-        raise PassphraseNeededError(f"{newest} is encrypted: its passphrase is needed")
-    if sealed:
-        require_passphrase(newest, passphrase)
-    source = backups / f"setup-{find_cluster_id(newest, passphrase)}"
-    files = _read_clear(source)
-    # Beside an archive, a folder is the newer one: sealing removes it.
-    if _archive(source).exists() and (passphrase or not files):
-        source = _archive(source)
-        if not passphrase:
-            raise PassphraseNeededError(f"{source} is encrypted: its passphrase is needed")
-        files = read_archive(source, passphrase) | files
+    newest = find_newest(backups, passphrase)
+    source, files = _read_setup(newest, passphrase)
     if not {PurePosixPath("tls"), PurePosixPath("gaia")} <= files.keys():
         raise ConfigError(
             f"{backups} has no copy of the set-up for {newest.name}: if that file is damaged, move "
             "it away; otherwise use `gaia restore`"
         )
     folder = Path(tempfile.mkdtemp(prefix="gaia-setup-"))
-    saved = SavedSetup(newest, folder, source, passphrase if sealed else b"")
+    saved = SavedSetup(newest, folder, source, passphrase if is_encrypted(newest) else b"")
     weakref.finalize(saved, shutil.rmtree, folder, ignore_errors=True)
     _write_clear(folder, files, {})
     return saved
+
+
+def unpack_setup(backup: Path, target: Path, passphrase: bytes) -> Path:
+    """Writes the copies beside a backup into a new folder; returns where they were."""
+    try:
+        source, files = _read_setup(backup, passphrase)
+    except PassphraseNeededError as error:
+        raise ConfigError(f"{error.message}; add --passphrase-file") from error
+    if not files:
+        raise ConfigError(f"{backup.parent} has no copies of `--also` for {backup.name}")
+    _write_clear(target, files, {})
+    return source
+
+
+def _read_setup(backup: Path, passphrase: bytes) -> tuple[Path, Files]:
+    from gaia_grpc.recovery import find_cluster_id, is_encrypted, read_archive, read_meta
+
+    if is_encrypted(backup):
+        if not passphrase:
+            raise PassphraseNeededError(f"{backup} is encrypted: its passphrase is needed")
+        read_meta(backup, passphrase)  # names a wrong passphrase as the cause
+    folder = backup.with_name(f"setup-{find_cluster_id(backup, passphrase)}")
+    archive, files = _archive(folder), _read_clear(folder)
+    if not archive.exists() or (files and not passphrase):
+        return folder, files
+    if not passphrase:
+        raise PassphraseNeededError(f"{archive} is encrypted: its passphrase is needed")
+    # Beside an archive, a folder is the newer one: sealing removes it.
+    return archive, read_archive(archive, passphrase) | files
 
 
 def save_setup(

@@ -51,6 +51,11 @@ def families(reading: Reading) -> Iterator[Metric]:
         yield from _of_budgets(reading.budgets)
     if reading.records is not None:
         yield from _of_records(reading.records)
+    yield _gauge(
+        "gaia_backup_last_success_timestamp_seconds",
+        "When the last backup was written and verified; 0 if this peer knows of none",
+        reading.last_backup_ms / 1000,
+    )
     yield from _of_calls(reading.calls.ended)
     yield _gauge("gaia_calls_running", "Calls with one answer that run now", reading.calls.running)
     yield _gauge("gaia_streams_open", "Subscriptions and watches", reading.calls.streams)

@@ -203,6 +203,8 @@ def make_page(
     tls: PeerCredentials | None,
 ) -> MetricsPage:
     """Returns the page of a peer, which is not open yet."""
-    reader = Reader(replicated, snapshots.times, port.calls, port.metric_gate)
+    reader = Reader(
+        replicated, snapshots.times, port.calls, port.metric_gate, port.services.last_backup
+    )
     certificates = None if tls is None else ServedCertificates(tls.folder)
     return MetricsPage(config, reader, port.services.guard, certificates)

@@ -11,6 +11,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.node.api import LogTimes, NodeStatus, ReadConsistency, ReplicatedLog
 from gaia_grpc.services.ingress import read
+from gaia_grpc.services.last_backup import LastBackup
 from gaia_grpc.services.metrics.gate import MetricGate
 from gaia_grpc.services.port.calls import Calls
 
@@ -26,6 +27,8 @@ class Reading:
     status: NodeStatus
     calls: Calls
     gate: MetricGate
+    last_backup_ms: int
+    """By this peer's clock; 0 if it knows of none."""
     times: LogTimes | None = None
     """None before the peer takes part in its cluster."""
     queue: task_pb2.GetQueueStatsResponse | None = None
@@ -44,14 +47,17 @@ class Reader:
         times: Callable[[], LogTimes | None],
         calls: Calls,
         gate: MetricGate,
+        last_backup: LastBackup,
     ) -> None:
         self._log = log
         self._times = times
         self._calls = calls
         self._gate = gate
+        self._last_backup = last_backup
 
     async def read(self) -> Reading:
         status, times = self._log.status(), self._times()
+        own = status, self._calls, self._gate, self._last_backup.wall_ms(status.cluster_id), times
         try:
             stats = query_pb2.Query(get_queue_stats=task_pb2.GetQueueStatsRequest(by_type=True))
             queue = (await self._ask(stats)).get_queue_stats
@@ -62,8 +68,8 @@ class Reader:
             first = query_pb2.Query(list_budgets=task_pb2.ListBudgetsRequest(page_size=MOST_LABELS))
             budgets = (await self._ask(first)).list_budgets.budgets
         except GaiaError:
-            return Reading(status, self._calls, self._gate, times)
-        return Reading(status, self._calls, self._gate, times, queue, counted, limits, budgets)
+            return Reading(*own)
+        return Reading(*own, queue, counted, limits, budgets)
 
     async def _ask(self, query: query_pb2.Query) -> query_pb2.QueryResult:
         return await read(self._log, query, ReadConsistency.LOCAL, TIMEOUT_S)

@@ -1204,6 +1204,40 @@ class DownloadSnapshotResponse(_message.Message):
 Global___DownloadSnapshotResponse: _TypeAlias = DownloadSnapshotResponse  # noqa: Y015
 
 @_typing.final
+class ReportBackupRequest(_message.Message):
+    """ReportBackupRequest reports a good backup."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReportBackupRequest: _TypeAlias = ReportBackupRequest  # noqa: Y015
+
+@_typing.final
+class ReportBackupResponse(_message.Message):
+    """ReportBackupResponse confirms the report."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReportBackupResponse: _TypeAlias = ReportBackupResponse  # noqa: Y015
+
+@_typing.final
 class SnapshotFile(_message.Message):
     """SnapshotFile describes a snapshot file."""
 

@@ -99,6 +99,11 @@ class ClusterServiceStub(object):
                 request_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.DownloadSnapshotRequest.SerializeToString,
                 response_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.DownloadSnapshotResponse.FromString,
                 _registered_method=True)
+        self.ReportBackup = channel.unary_unary(
+                '/gaia.cluster.v1.ClusterService/ReportBackup',
+                request_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.ReportBackupRequest.SerializeToString,
+                response_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.ReportBackupResponse.FromString,
+                _registered_method=True)
 
 
 class ClusterServiceServicer(object):
@@ -198,6 +203,14 @@ class ClusterServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def ReportBackup(self, request, context):
+        """ReportBackup tells the answering peer that a backup was written and verified just now. The peer
+        shows that time to Prometheus. `gaia backup` calls it at every peer.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_ClusterServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -260,6 +273,11 @@ def add_ClusterServiceServicer_to_server(servicer, server):
                     servicer.DownloadSnapshot,
                     request_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.DownloadSnapshotRequest.FromString,
                     response_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.DownloadSnapshotResponse.SerializeToString,
+            ),
+            'ReportBackup': grpc.unary_unary_rpc_method_handler(
+                    servicer.ReportBackup,
+                    request_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.ReportBackupRequest.FromString,
+                    response_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.ReportBackupResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -591,6 +609,33 @@ class ClusterService(object):
             '/gaia.cluster.v1.ClusterService/DownloadSnapshot',
             gaia_dot_cluster_dot_v1_dot_cluster__pb2.DownloadSnapshotRequest.SerializeToString,
             gaia_dot_cluster_dot_v1_dot_cluster__pb2.DownloadSnapshotResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ReportBackup(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.cluster.v1.ClusterService/ReportBackup',
+            gaia_dot_cluster_dot_v1_dot_cluster__pb2.ReportBackupRequest.SerializeToString,
+            gaia_dot_cluster_dot_v1_dot_cluster__pb2.ReportBackupResponse.FromString,
             options,
             channel_credentials,
             insecure,

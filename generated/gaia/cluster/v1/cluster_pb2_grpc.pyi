@@ -70,6 +70,10 @@ class ClusterServiceStub:
     """TakeSnapshot makes the answering peer write a snapshot now."""
     DownloadSnapshot: _grpc.UnaryStreamMultiCallable[_cluster_pb2.DownloadSnapshotRequest, _cluster_pb2.DownloadSnapshotResponse]
     """DownloadSnapshot sends the newest snapshot file of the answering peer, as a backup."""
+    ReportBackup: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.ReportBackupRequest, _cluster_pb2.ReportBackupResponse]
+    """ReportBackup tells the answering peer that a backup was written and verified just now. The peer
+    shows that time to Prometheus. `gaia backup` calls it at every peer.
+    """
 
 @_typing.type_check_only
 class ClusterServiceAsyncStub(ClusterServiceStub):
@@ -113,6 +117,10 @@ class ClusterServiceAsyncStub(ClusterServiceStub):
     """TakeSnapshot makes the answering peer write a snapshot now."""
     DownloadSnapshot: _aio.UnaryStreamMultiCallable[_cluster_pb2.DownloadSnapshotRequest, _cluster_pb2.DownloadSnapshotResponse]  # type: ignore[assignment]
     """DownloadSnapshot sends the newest snapshot file of the answering peer, as a backup."""
+    ReportBackup: _aio.UnaryUnaryMultiCallable[_cluster_pb2.ReportBackupRequest, _cluster_pb2.ReportBackupResponse]  # type: ignore[assignment]
+    """ReportBackup tells the answering peer that a backup was written and verified just now. The peer
+    shows that time to Prometheus. `gaia backup` calls it at every peer.
+    """
 
 class ClusterServiceServicer:
     """ClusterService shows the status of the cluster and changes its settings and members.
@@ -213,5 +221,14 @@ class ClusterServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_abc.Iterator[_cluster_pb2.DownloadSnapshotResponse], _abc.AsyncIterator[_cluster_pb2.DownloadSnapshotResponse]]:
         """DownloadSnapshot sends the newest snapshot file of the answering peer, as a backup."""
+
+    def ReportBackup(
+        self,
+        request: _cluster_pb2.ReportBackupRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_cluster_pb2.ReportBackupResponse, _abc.Awaitable[_cluster_pb2.ReportBackupResponse]]:
+        """ReportBackup tells the answering peer that a backup was written and verified just now. The peer
+        shows that time to Prometheus. `gaia backup` calls it at every peer.
+        """
 
 def add_ClusterServiceServicer_to_server(servicer: ClusterServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -1,0 +1,109 @@
+"""The order of the backups in a folder. It is that of the log, since a name has a clock's date.
+
+The logs of two clusters have no common order: a restore goes back to an earlier entry. So a folder
+with several clusters has a file that names the one whose backup was added last.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import NamedTuple
+
+from gaia_grpc.common.bounded import read_small
+from gaia_grpc.common.private_files import write_private
+from gaia_grpc.errors import ConfigError
+
+LAST_CLUSTER = "gaia-last-cluster"
+MAX_AHEAD = timedelta(hours=1)
+"""The clocks of two machines may differ a little."""
+_NAME = re.compile(r"gaia-\d{8}T\d{6}Z\.backup")
+_FORMAT = "gaia-%Y%m%dT%H%M%SZ.backup"
+
+
+class Stored(NamedTuple):
+    """A backup. What its file does not tell, being damaged or encrypted, is None."""
+
+    path: Path
+    cluster_id: str | None
+    position: tuple[int, int] | None
+    """Term and index of its last entry."""
+
+
+def new_file(folder: Path, now: datetime) -> Path:
+    """Returns the path of a backup that is made now."""
+    return folder / f"{now:{_FORMAT}}"
+
+
+def date_of(path: Path) -> datetime | None:
+    """Returns the date in the name; None unless `--keep` has named the file."""
+    try:
+        is_dated = _NAME.fullmatch(path.name)
+        return datetime.strptime(path.name, _FORMAT).replace(tzinfo=UTC) if is_dated else None
+    except ValueError:
+        return None
+
+
+def is_ahead(path: Path, now: datetime) -> bool:
+    """Returns whether the name has a date in the future."""
+    return (date_of(path) or now) - now > MAX_AHEAD
+
+
+def read_folder(folder: Path, passphrase: bytes) -> list[Stored]:
+    """Returns all `*.backup` files in the order of their names."""
+    from gaia_grpc.recovery import find_cluster_id, find_position
+
+    try:
+        paths = sorted(each for each in folder.iterdir() if each.suffix == ".backup")
+    except OSError as error:
+        raise ConfigError(f"{folder}: {error.strerror}") from error
+    return [
+        Stored(path, find_cluster_id(path, passphrase), find_position(path, passphrase))
+        for path in paths
+        if path.is_file()
+    ]
+
+
+def sort_by_log(files: Sequence[Stored]) -> list[Stored]:
+    """Sorts the files of each cluster among themselves. One without a position keeps its place."""
+    result = list(files)
+    for cluster_id in {each.cluster_id for each in files}:
+        own = [
+            (each.position, at)
+            for at, each in enumerate(files)
+            if each.cluster_id == cluster_id and each.position
+        ]
+        for (_, place), (_, at) in zip(own, sorted(own), strict=True):
+            result[place] = files[at]
+    return result
+
+
+def find_backups(folder: Path, passphrase: bytes = b"") -> list[Stored]:
+    """Returns the backups that `--keep` has named, oldest first."""
+    files = [each for each in read_folder(folder, passphrase) if date_of(each.path)]
+    last = _find_last_cluster(folder, files)
+    # An unreadable file may be the newest one, and must not be passed over in silence.
+    return sorted(sort_by_log(files), key=lambda each: each.cluster_id in (last, None))
+
+
+def note_last_cluster(folder: Path, cluster_id: str, files: Iterable[Stored]) -> None:
+    """Records that this cluster has just added a backup, if the folder has others."""
+    path = folder / LAST_CLUSTER
+    if path.exists() or any(each.cluster_id not in (cluster_id, None) for each in files):
+        write_private(path, f"{cluster_id}\n".encode())
+
+
+def _find_last_cluster(folder: Path, files: Sequence[Stored]) -> str | None:
+    known = [each for each in files if each.cluster_id]
+    try:
+        noted = read_small(folder / LAST_CLUSTER).decode(errors="replace").strip()
+    except OSError:
+        noted = ""
+    if any(each.cluster_id == noted for each in known):
+        return noted
+    # Older releases wrote no such file, so only the dates are left.
+    now = datetime.now(UTC)
+    believable = [each for each in known if not is_ahead(each.path, now)] or known
+    return believable[-1].cluster_id if believable else None
