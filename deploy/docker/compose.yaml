@@ -1,4 +1,4 @@
-# Three peers, the web pages and a grader:  docker compose -f deploy/docker/compose.yaml up
+# Three peers, the web pages, a grader and backups:  docker compose -f deploy/docker/compose.yaml up
 # The first start needs GAIA_BOOTSTRAP=true before that command; it creates the cluster.
 # Only this machine reaches the ports. In the network of the containers there is no TLS.
 name: gaia
@@ -90,8 +90,27 @@ services:
     tmpfs: [/tmp]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
+  backup:
+    image: gaia
+    pull_policy: never
+    init: true # a shell as the first process ignores the signal to stop
+    # At its start and then every day. After a failure it tries again in five minutes.
+    entrypoint:
+      - sh
+      - -c
+      - while true; do if gaia backup /var/lib/gaia --keep 14; then sleep 1d; else sleep 5m; fi; done
+    environment:
+      GAIA_CLUSTER: n1:50051,n2:50051,n3:50051
+    restart: unless-stopped
+    depends_on: [n1, n2, n3]
+    read_only: true
+    tmpfs: [/tmp]
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    volumes: ["${GAIA_BACKUPS:-backups}:/var/lib/gaia"]
 
 volumes:
+  backups:
   n1:
   n2:
   n3:

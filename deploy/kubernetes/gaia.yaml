@@ -304,3 +304,70 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+---
+# Give it a storageClassName whose disks are not those of the peers.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: gaia-backups
+  labels: {app: gaia-backup}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 20Gi
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: gaia-backup
+  labels: {app: gaia-backup}
+spec:
+  schedule: "30 2 * * *"
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      # A failed backup is repeated after growing pauses. It must end before the next one is due.
+      backoffLimit: 100
+      activeDeadlineSeconds: 43200
+      template:
+        metadata:
+          labels: {app: gaia-backup, gaia-client: "true"}
+        spec:
+          restartPolicy: OnFailure
+          enableServiceLinks: false
+          automountServiceAccountToken: false
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 10001
+            runAsGroup: 10001
+            fsGroup: 10001
+            fsGroupChangePolicy: OnRootMismatch
+            seccompProfile:
+              type: RuntimeDefault
+          containers:
+            - name: backup
+              image: gaia
+              args: [backup, /var/lib/gaia, --keep, "14"]
+              env:
+                - name: GAIA_CLUSTER
+                  value: gaia-0.gaia-peers:50051,gaia-1.gaia-peers:50051,gaia-2.gaia-peers:50051
+              # To verify the file, it builds the whole state, as a peer does.
+              resources:
+                requests:
+                  cpu: 100m
+                  memory: 256Mi
+                limits:
+                  memory: 4Gi
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities:
+                  drop: [ALL]
+              volumeMounts:
+                - name: backups
+                  mountPath: /var/lib/gaia
+          volumes:
+            - name: backups
+              persistentVolumeClaim:
+                claimName: gaia-backups

@@ -173,3 +173,36 @@ groups:
         annotations:
           summary: The log time of {{ $labels.job }} does not fit the clocks of its peers.
           description: "`gaia doctor` says by how much, and what to do."
+
+      - alert: GaiaBackupOld
+        # One peer that knows of a backup is enough. A time in the future does not count. The last
+        # line is for peers without a data directory, which forget the time when they restart.
+        expr: >-
+          max by (job) (gaia_backup_last_success_timestamp_seconds)
+          unless on (job) (time() - gaia_backup_last_success_timestamp_seconds < 36 * 3600 > -3600)
+          unless on (job) (time() - max_over_time(gaia_backup_last_success_timestamp_seconds[36h]) < 36 * 3600 > -3600)
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has no good backup from the last 36 hours."
+          description: Read the log of the job that runs `gaia backup`, such as `journalctl -u gaia-backup`.
+
+      # These two need the job `pages` of prometheus.yml.
+      - alert: GaiaPagesDown
+        expr: probe_success{app="gaia-web"} == 0 or up{app="gaia-web",job="pages"} == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: The pages do not answer at {{ $labels.instance }}, or the blackbox exporter is down.
+          description: "`gaia doctor` on their machine says why."
+
+      - alert: GaiaPagesCertificateExpires
+        expr: probe_ssl_earliest_cert_expiry{app="gaia-web"} - time() < 30 * 86400
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}.
+          description: Renew it. Once it has ended, browsers refuse the pages.

@@ -25,6 +25,16 @@ def test_kubernetes_replaces_no_peer_by_itself():
     assert re.search(r"updateStrategy:\s+type: OnDelete", MANIFEST.read_text())
 
 
+def test_compose_repeats_a_failed_backup_soon_and_a_good_one_the_next_day():
+    [loop] = re.findall(r"- (while .*)", COMPOSE.read_text())
+    stand_ins = (
+        "n=0; gaia() { n=$((n+1)); echo $1; [ $n = 2 ]; }; "
+        "sleep() { echo $1; [ $n = 1 ] || exit 0; }"
+    )
+    said = subprocess.check_output(["sh", "-c", f"{stand_ins}; {loop}"], text=True)
+    assert said.split() == ["backup", "5m", "backup", "1d"]
+
+
 @long
 def test_compose_builds_the_image_once_with_the_extras_and_pulls_none():
     program = find_program("docker-compose", "conda-forge: docker-compose")

@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 import subprocess
 
 import pytest
@@ -29,6 +30,28 @@ def files(labels, open_files):
     }
 
 
+def backup(*values):
+    """The time of the last backup at each peer of a cluster. A test begins at the time 0."""
+    name = 'gaia_backup_last_success_timestamp_seconds{{job="gaia-north",instance="{}"}}'
+    return peer(NORTH) | {name.format(at): each for at, each in enumerate(values)}
+
+
+def pages(success, days_left):
+    labels = '{job="pages",app="gaia-web",instance="u"}'
+    ends = f"{days_left * 86_400}+0x130"
+    return peer(NORTH) | {
+        f"probe_success{labels}": success,
+        f"probe_ssl_earliest_cert_expiry{labels}": ends,
+    }
+
+
+def hours_ago(hours):
+    return f"{-hours * 3_600}+0x130"
+
+
+BACKUP_OLD = ["GaiaBackupOld gaia-north"]
+NEVER = hours_ago(500_000)
+"""The metric is 0 then, which is as long ago."""
 # Series with a value for each minute, a minute, and the alerts that fire then as "NAME JOB".
 CASES = {
     "all is well": (peer(NORTH) | peer(SOUTH), 10, []),
@@ -89,6 +112,16 @@ CASES = {
         10,
         [f"Gaia{name} gaia-north" for name in ("LimitPaused", "BudgetLow", "BudgetSpent")],
     ),
+    "a backup is missed": (backup(hours_ago(37), hours_ago(60)), 70, BACKUP_OLD),
+    "there never was a backup": (backup(NEVER, NEVER), 70, BACKUP_OLD),
+    "a missed backup is made up for": (backup(f"{-48 * 3_600}+0x30 1800+0x99"), 70, []),
+    "only one peer knows of the backup": (backup(NEVER, hours_ago(30)), 70, []),
+    "the peer has forgotten the backup": (backup("-60 -60 -1800000000+0x130"), 70, []),
+    "a backup is dated in the future": (backup(hours_ago(-8_000), hours_ago(40)), 70, BACKUP_OLD),
+    "the clock is right again": (backup("9999999 9999999 120+0x130"), 70, []),
+    "the pages are well": (pages(ALWAYS, 31), 70, []),
+    "the pages are down": (pages(FALLS, 31), 10, ["GaiaPagesDown pages"]),
+    "their certificate ends": (pages(ALWAYS, 29), 70, ["GaiaPagesCertificateExpires pages"]),
     "later errors give one alert": (
         peer(NORTH) | {HANDLED: "1 1 2+0x9", f"gaia_internal_errors_total{{{NORTH}}}": "1 1 2+0x9"},
         6,
@@ -105,9 +138,11 @@ def promtool(*words):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-@pytest.mark.parametrize("name", ["prometheus.yml", "kubernetes.yml"])
-def test_prometheus_accepts_the_configuration(name):
-    promtool("check", "config", DEPLOY / "prometheus" / name)
+@pytest.mark.parametrize("name", ["prometheus.yml", "local.yml", "kubernetes.yml"])
+def test_prometheus_accepts_the_configuration(name, tmp_path):
+    shutil.copytree(DEPLOY / "prometheus", tmp_path, dirs_exist_ok=True)
+    (tmp_path / "gaia-token").touch()
+    promtool("check", "config", tmp_path / name)
 
 
 def test_each_trouble_raises_its_alerts_once_and_no_others(tmp_path):
