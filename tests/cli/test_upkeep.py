@@ -155,7 +155,7 @@ def test_the_doctor_looks_at_a_real_cluster(gaia: Gaia, cluster3: Cluster, tmp_p
         (70_000, 14, ""),
         (720_000, 13, "12 minutes behind, so tokens"),
         (200 * 86_400_000, 14, "clock.max_skip=201d"),
-        (-3 * 86_400_000, 14, "3 days ahead"),
+        (-4 * 86_400_000, 14, "4 days ahead"),
     ],
 )
 def test_log_time_is_compared_with_the_clocks_of_most_peers(lag_ms, level, advice):
