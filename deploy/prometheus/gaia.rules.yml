@@ -166,6 +166,14 @@ groups:
           summary: A certificate of {{ $labels.job }} ends soon, and no peer renews it.
           description: "`gaia status` says which."
 
+      - alert: GaiaClockSkipped
+        expr: max by (job) (gaia_operational_alerts{pattern="clock_skipped"}) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The log time of {{ $labels.job }} has skipped far ahead, and will soon erase data.
+          description: "`gaia clock` says when. If the date is wrong, correct the clocks before then."
+
       - alert: GaiaClockWrong
         expr: max by (job) (gaia_operational_alerts{pattern="clock_wrong"}) > 0
         labels:

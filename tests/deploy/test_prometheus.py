@@ -112,6 +112,11 @@ CASES = {
         10,
         [f"Gaia{name} gaia-north" for name in ("LimitPaused", "BudgetLow", "BudgetSpent")],
     ),
+    "log time has skipped": (
+        peer(NORTH) | {f'gaia_operational_alerts{{{NORTH},pattern="clock_skipped"}}': ALWAYS},
+        10,
+        ["GaiaClockSkipped gaia-north"],
+    ),
     "a backup is missed": (backup(hours_ago(37), hours_ago(60)), 70, BACKUP_OLD),
     "there never was a backup": (backup(NEVER, NEVER), 70, BACKUP_OLD),
     "a missed backup is made up for": (backup(f"{-48 * 3_600}+0x30 1800+0x99"), 70, []),
