@@ -14,7 +14,7 @@ fail() {
 [ -f "$clone/pyproject.toml" ] || fail "run the copy of this script that is in a clone of GAIA"
 "$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))' ||
     fail "$python is not Python 3.11 or newer: name one in the variable PYTHON"
-umask 022 # the user gaia runs the program
+umask 022 # other users run the programs
 mkdir -p "$prefix" 2>/dev/null && [ -w "$prefix" ] || fail "$prefix can't be written: use sudo"
 [ -x "$prefix/bin/pip" ] || "$python" -m venv "$prefix" ||
     fail "Python can't make a virtual environment (Debian and Ubuntu: apt install python3-venv)"

@@ -18,11 +18,13 @@ class Settings:
 
     host: str = ""
     first: bool = False
-    """Whether this machine founded the cluster, or took over from the one that did."""
+    """Whether this machine has the pages: it founded the cluster, or took over from that one."""
     url: str = ""
     behind_proxy: bool = False
     backups: str = ""
     """Folder of the nightly backups; empty on a machine that makes none."""
+    encrypt: bool | None = None
+    """Whether the backups are encrypted; None until the operator has decided."""
     signin_issuer: str = ""
     signin_client: str = ""
     signin_domain: str = ""
@@ -51,6 +53,7 @@ class Choices:
     tls_cert: Path | None = None
     tls_key: Path | None = None
     signin_secret: Path | None = None
+    passphrase_file: Path | None = None
     roster: Path | None = None
     teachers: list[str] = field(default_factory=list)
     apps: list[str] = field(default_factory=list)
@@ -76,6 +79,8 @@ class Choices:
             raise ConfigError("--tls-cert and --tls-key belong together")
         if self.tls_cert and self.given.get("behind_proxy"):
             raise ConfigError("give either --tls-cert or --behind-proxy")
+        if self.passphrase_file and self.given.get("encrypt") is False:
+            raise ConfigError("give either --passphrase-file or --no-encrypt")
         for name in self.apps:
             if not is_plain_id(name):
                 raise ConfigError(f"--app: the name {name!r} {PLAIN_RULE}")

@@ -21,6 +21,7 @@ from tests.support.certificates import now
 NAME = "gaia.oak.example"
 URL = f"https://{NAME}" if os.geteuid() == 0 else f"https://{NAME}:8443"
 """Only root may listen on port 443."""
+TLS = ("--url", URL, "--tls-cert", "fullchain.pem", "--tls-key", "privkey.pem")
 STUDENTS = {"s-1": "Ana Berg", "s-2": "Ben Ott", "s-3": "Cem Ay"}
 
 
@@ -31,6 +32,11 @@ class Done(NamedTuple):
     @property
     def token(self):
         [found] = re.findall(r"gaia init --join-token (gaia-join\S+)", self.said)
+        return found
+
+    @property
+    def key(self):
+        [found] = re.findall(r"^    ((?:\w{4}-){6}\w{4})\s*$", self.said, re.M)
         return found
 
 
@@ -70,6 +76,30 @@ class Machine:
         done = self.gaia("init", *flags)
         assert done.code == 0, done.said
         return done
+
+    def write(self, *flags):
+        """Runs `gaia init` without a systemctl, so that it only writes files."""
+        with redirect_stdout(io.StringIO()) as said, redirect_stderr(said):
+            return Done(main(["init", "--root", str(self.root), *flags]), said.getvalue())
+
+    def ids(self):
+        """Returns the ids of each user and its group."""
+        rows = (line.split(":") for line in (self.root / "etc/passwd").read_text().splitlines())
+        return {"root": (0, 0)} | {row[0]: (int(row[2]), int(row[3])) for row in rows}
+
+    def owner(self, path):
+        """Returns USER:GROUP of a file."""
+        found, ids = (self.root / path).stat(), self.ids()
+        [user] = (name for name in ids if ids[name][0] == found.st_uid)
+        [group] = (name for name in ids if ids[name][1] == found.st_gid)
+        return f"{user}:{group}"
+
+    def accepts(self, credentials):
+        """Returns whether the cluster takes the token in this text of a credentials file."""
+        (self.root / "tried.json").write_text(credentials)
+        done = self.gaia("access", "list", "--credentials", str(self.root / "tried.json"))
+        assert done.code == 0 or "token" in done.said, done.said
+        return done.code == 0
 
     def systemctl(self, *words):
         code = subprocess.run([self._systemctl, *words], check=False).returncode
@@ -124,6 +154,13 @@ def make_machines(folder, count):
     draw = random.SystemRandom()
     network = f"127.{draw.randrange(2, 250)}.{draw.randrange(250)}"
     return [Machine(folder, f"{network}.{11 + number}") for number in range(count)]
+
+
+def answering(monkeypatch, *answers):
+    """Makes the input a terminal, at which somebody types these lines."""
+    terminal = io.StringIO("".join(f"{each}\n" for each in answers))
+    terminal.isatty = lambda: True
+    monkeypatch.setattr("sys.stdin", terminal)
 
 
 def write_inputs(folder):

@@ -1,10 +1,13 @@
 """A stand-in for systemctl: `systemctl.py ROOT VERB [UNIT]` runs the units below ROOT.
 
-It runs a unit's own command lines with its environment files, and knows nothing of its sandbox.
+It runs a unit's own command lines with its drop-ins, environment files and credentials. It knows
+nothing of users and the sandbox; tests/systemd has those.
 """
 
 import os
+import re
 import shlex
+import shutil
 import signal
 import socket
 import subprocess
@@ -42,28 +45,27 @@ def stop():
     PID.unlink(missing_ok=True)
 
 
-def as_user(unit):
-    """Returns the arguments with which a process gets the unit's user, if AS_USER is set.
-
-    That is not the default, since Python and the tests' folders are often for root alone.
-    """
-    passwd = ROOT / "etc/passwd"
-    if not os.environ.get("AS_USER") or not passwd.exists():
-        return {}
-    [line] = [each for each in passwd.read_text().splitlines() if each.startswith(unit["User"])]
-    return {"user": int(line.split(":")[2]), "group": int(line.split(":")[3]), "extra_groups": []}
-
-
 def start():
     if NAME.endswith(".timer"):
         PID.write_text("")
         return 0
     unit, variables = pairs(UNIT), {"PATH": os.defpath}
+    for drop_in in sorted(UNIT.with_name(f"{NAME}.d").glob("*.conf")):
+        unit |= pairs(drop_in)
+    if "LoadCredential" in unit:
+        name, source = unit["LoadCredential"].split(":")
+        folder = ROOT / "run/credentials" / NAME
+        folder.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(source, folder / name)  # a missing file fails the start
+        variables["CREDENTIALS_DIRECTORY"] = str(folder)
     file = Path(unit["EnvironmentFile"].removeprefix("-"))
     variables |= pairs(file) if file.exists() else {}
     command = []
     for word in shlex.split(unit["ExecStart"]):
-        command += shlex.split(variables.get(word[1:], "")) if word[0] == "$" else [word]
+        if re.fullmatch(r"\$\w+", word):
+            command += shlex.split(variables.get(word[1:], ""))
+        else:
+            command.append(re.sub(r"\$\{(\w+)\}", lambda found: variables.get(found[1], ""), word))
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager, LOG.open("ab") as log:
         manager.bind("")
         manager.settimeout(0.05)
@@ -71,7 +73,7 @@ def start():
         place = {"cwd": unit.get("WorkingDirectory", "/"), "umask": int(unit["UMask"], 8)}
         streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
         process = subprocess.Popen(
-            command, env=variables, start_new_session=True, **place, **streams, **as_user(unit)
+            command, env=variables, start_new_session=True, **place, **streams
         )
         if unit.get("Type") == "oneshot":
             return process.wait()
@@ -111,8 +113,9 @@ def main():
         if VERB == "disable":
             ENABLED.unlink()
     elif VERB in ("start", "restart"):
-        stop()
-        return start()
+        if VERB == "restart":
+            stop()
+        return 0 if is_active() else start()
     else:
         assert VERB == "daemon-reload"
     return 0
