@@ -133,7 +133,7 @@ def confirm(
         effect = "erases for good what is past its retention"
     else:
         effect = ""
-    if effect and not yes and not clock.ahead_ms:
+    if effect and not yes and (clock.behind_ms or not clock.ahead_ms):
         raise ConfigError(f"this {effect}. If it is now {now} UTC, add --yes")
     request = cluster_pb2.ConfirmSkipsRequest()
     answer = ask(cluster, lambda peer: peer.cluster.ConfirmSkips, request, CORRECTION_TIMEOUT_S)
@@ -150,8 +150,9 @@ def take_back(
         typer.Option(
             metavar="TIME",
             help="The real time at which log time went wrong, as 2027-03-01 or 2027-03-01T08:30Z; "
-            "UTC unless it names a zone. Needed only if no skip explains the lead: for a cluster "
-            "that was created with a wrong clock, any time before that.",
+            "UTC unless it names a zone. It picks the first skip from then on that is long enough. "
+            "If no skip explains the lead, all later times move: for a cluster that was created "
+            "with a wrong clock, name any time before that.",
         ),
     ] = "",
     yes: YesOption = False,

@@ -110,7 +110,9 @@ def category_lines(stats):
     for marker, name in CATEGORIES.items():
         outcomes = [outcome for keywords, outcome in tests.values() if marker in keywords]
         passed = outcomes.count("passed")
-        verdict = "not run" if not outcomes else "ok" if passed == len(outcomes) else "FAILED"
+        verdict = "ok" if outcomes and passed == len(outcomes) else "not run"
+        if "failed" in outcomes or "error" in outcomes:
+            verdict = "FAILED"
         lines.append(f"  {name:<13} {verdict:<7} {passed} of {len(outcomes)} scenarios passed")
     return lines
 

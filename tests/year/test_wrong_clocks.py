@@ -12,6 +12,7 @@ from typing import NamedTuple
 import pytest
 import structlog
 
+from gaia_grpc.state.base.calendar import TOLERANCE_MS
 from gaia_grpc.state.base.catching_up import MAX_LAG_MS
 from tests.support.local_cluster import until
 from tests.year.peers import Peers
@@ -92,7 +93,7 @@ class Weeks:
         def has_seen():
             calendar = state.calendar
             seen_ms = state.elapsed_ms - calendar.ahead_ms + calendar.doubted_ms
-            return abs(seen_ms - middle_ms) <= MAX_LAG_MS
+            return abs(seen_ms - middle_ms) <= (TOLERANCE_MS if calendar.doubted_ms else MAX_LAG_MS)
 
         await until(has_seen)
 

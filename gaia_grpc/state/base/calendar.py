@@ -22,6 +22,8 @@ MAX_GAPS: Final = 16
 MAX_SKIPS: Final = 32
 TOLERANCE_MS: Final = 300_000
 """Clocks that differ by less agree: machines without NTP drift by minutes."""
+RESTART_MS: Final = 900_000
+"""An outage of up to this length is taken for a restart."""
 NOTHING: Final = snapshot_pb2.OWED_UNSPECIFIED
 UPGRADE: Final = snapshot_pb2.OWED_UPGRADE
 RESTORE: Final = snapshot_pb2.OWED_RESTORE
@@ -110,12 +112,19 @@ class Calendar:
         threes = zip(held, held[1:], held[2:], strict=False)
         return min(threes, key=lambda at: gaps[at[2]].work_ms - gaps[at[0]].work_ms)[1:]
 
-    def corrections(self) -> list[Shift]:
+    def corrections(self, since_ms: int = 0) -> list[Shift]:
         """Returns the shifts that take `ahead_ms` back, the latest first; none if the skips don't
-        explain it. One wrong skip is likelier than several, and a later one than an earlier."""
+        explain it.
+
+        The likeliest cause is a skip of just that length, then the latest longer one, then several.
+        With `since_ms` it is the first that is long enough and ends after that time.
+        """
         left_ms, shifts = self.ahead_ms, list[Shift]()
-        enough = [skip for skip in self.skips if skip.length_ms >= left_ms - TOLERANCE_MS]
-        for skip in reversed(enough or self.skips):
+        skips = [skip for skip in self.skips if skip.at_ms + skip.length_ms > since_ms]
+        enough = [skip for skip in skips if skip.length_ms >= left_ms - TOLERANCE_MS]
+        exact = [skip for skip in enough if skip.length_ms <= left_ms + RESTART_MS]
+        blamed = enough[:1] if since_ms else exact or enough
+        for skip in reversed(blamed or skips):
             if left_ms <= TOLERANCE_MS:
                 break
             # From the middle of a true outage: timers reach into its start, late metrics its end.

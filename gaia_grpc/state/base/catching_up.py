@@ -5,7 +5,8 @@ timers, however many tasks and outcomes are kept: these are in work time (calend
 
     skip                                      tokens       students' data
     up to a day                               end          ends
-    over a day: on probation                  end          ends after clock.erase_after of work time
+    on probation: over a day, or over an      end          ends after clock.erase_after of work time
+      hour while the peers were running
     the first after a restore; confirmed      end          keeps the time that it had left
     the first after wrong clocks are right    end          keeps the time that it had left
     the first after the upgrade to level 14   lengthened   keeps the time that it had left
@@ -32,6 +33,7 @@ from gaia_grpc.state.base import refusal, topics
 from gaia_grpc.state.base.calendar import (
     MAX_SKIPS,
     NOTHING,
+    RESTART_MS,
     RESTORE,
     TOLERANCE_MS,
     UPGRADE,
@@ -46,7 +48,10 @@ MAX_LAG_MS: Final = 3_000
 """Log time may be this far behind without a skip."""
 LESSON_OVER_MS: Final = 900_000
 """No alert of a student outlasts this much silence."""
-DAY_MS: Final = 86_400_000
+UNLOGGED_MS: Final = 90_000
+"""An idle cluster may have run this long after its last entry, and dated audit lines so."""
+HOUR_MS: Final = 3_600_000
+DAY_MS: Final = 24 * HOUR_MS
 WEEK_MS: Final = 7 * DAY_MS
 LOG_TIME: Final = "log_time"
 """The subject of `CLOCK_SKIPPED`."""
@@ -110,7 +115,7 @@ class CatchingUp:
         calendar, lag_ms = self._calendar, body.to_ms - now_ms
         if self._is_doubted(lag_ms):
             return abs(lag_ms - calendar.doubted_ms) > TOLERANCE_MS or not calendar.doubted_ms
-        if lag_ms > MAX_LAG_MS or self._outage_while_ahead_ms(lag_ms):
+        if lag_ms > MAX_LAG_MS or self._outage_while_ahead_ms(body, lag_ms):
             return True
         is_ahead = lag_ms < -TOLERANCE_MS
         is_news = is_ahead != calendar.is_ahead or calendar.doubted_ms > 0
@@ -124,14 +129,19 @@ class CatchingUp:
         if self._is_doubted(lag_ms):
             if not calendar.doubted_ms:
                 self._doubt(after_outage=not body.while_running)
-            calendar.doubted_ms = lag_ms
+            elif calendar.doubted_at_ms and not body.while_running:
+                # Right or wrong, the clocks show how long the peers were off since.
+                outage_ms = lag_ms - calendar.doubted_ms
+                if outage_ms > 0 and not self._is_doubted(outage_ms + TOLERANCE_MS):
+                    self.skip(outage_ms)
+            calendar.doubted_ms = body.to_ms - context.now_ms
         else:
             is_healed = lag_ms >= -TOLERANCE_MS and bool(
                 calendar.ahead_ms or calendar.doubted_at_ms
             )
             if is_healed and calendar.ahead_ms:
-                self._lose_lead(after_outage=not body.while_running)
-            if length_ms := self._outage_while_ahead_ms(lag_ms) or max(lag_ms, 0):
+                self._lose_lead(after_outage=lag_ms > RESTART_MS and not body.while_running)
+            if length_ms := self._outage_while_ahead_ms(body, lag_ms) or max(lag_ms, 0):
                 self.skip(length_ms, body.clocks < 2, body.while_running, is_healed)
             # Otherwise one clock that is behind could take back what the others have shown.
             if body.agreed:
@@ -146,19 +156,20 @@ class CatchingUp:
     def _doubt(self, *, after_outage: bool) -> None:
         if self._has_probation:
             if after_outage:
+                self.skip(UNLOGGED_MS)
                 self._effects.end_alerts()
                 self._effects.end_lessons()
             self.erase_expired()  # dates the newest alerts before the outage
             self._calendar.doubted_at_ms = self._context.now_ms
         self._context.report(CLOCK_WRONG, BEHIND)
 
-    def _outage_while_ahead_ms(self, lag_ms: int) -> int:
-        """Returns how much of its lead log time has lost, if a skip gave it that lead.
+    def _outage_while_ahead_ms(self, body: command_pb2.CatchUp, lag_ms: int) -> int:
+        """Returns how much of its lead log time has lost in an outage, if a skip gave it that lead.
 
         Without such a skip it is the clocks that are wrong, and their progress is no outage.
         """
         lost_ms = lag_ms + self._calendar.ahead_ms
-        is_outage = lag_ms < -TOLERANCE_MS and lost_ms > MAX_LAG_MS
+        is_outage = lag_ms < -TOLERANCE_MS and lost_ms > MAX_LAG_MS and not body.while_running
         return lost_ms if is_outage and self._calendar.corrections() else 0
 
     def _lose_lead(self, *, after_outage: bool) -> None:
@@ -207,9 +218,11 @@ class CatchingUp:
         at_ms, is_reported = context.now_ms, False
         if calendar.owed != NOTHING or is_confirmed or (late and length_ms > TOLERANCE_MS):
             self._add_gap(at_ms, length_ms, lasting=True)
-        elif length_ms > DAY_MS and (by_one_clock or self._has_probation):
-            is_reported = self._has_probation and (running or length_ms > WEEK_MS)
+        elif self._has_probation and length_ms > (HOUR_MS if running else DAY_MS):
+            is_reported = running or length_ms > WEEK_MS
             self._add_gap(at_ms, length_ms, lasting=False, reported=is_reported)
+        elif by_one_clock and length_ms > DAY_MS:
+            self._add_gap(at_ms, length_ms, lasting=False)
         self._remember(Skip(at_ms, length_ms))
         if calendar.owed == UPGRADE:
             for postpone in self._effects.postponers:
@@ -223,10 +236,12 @@ class CatchingUp:
     def _make_up_for_outage(self, length_ms: int) -> None:
         """Carries out a doubted skip where it belongs: before all that was recorded since."""
         calendar, at_ms = self._calendar, self._calendar.doubted_at_ms
-        calendar.doubted_ms = calendar.doubted_at_ms = 0
+        calendar.doubted_ms = calendar.doubted_at_ms = calendar.ahead_ms = 0
         self._move(Shift(at_ms, length_ms))
         self._add_gap(at_ms, length_ms, lasting=True)
         self._remember(Skip(at_ms, length_ms))
+        calendar.gaps.sort()
+        calendar.skips.sort()
         self._context.report(CLOCK_WRONG, BEHIND, over=True)
 
     def _add_gap(self, at_ms: int, length_ms: int, lasting: bool, reported: bool = False) -> None:
@@ -245,8 +260,9 @@ class CatchingUp:
         context = self._context
         probation_ms = context.settings.milliseconds("clock.erase_after")
         end = timestamp(context.now_ms + probation_ms).ToJsonString()[:16].replace("T", " ")
+        unit_ms = DAY_MS if length_ms > 2 * DAY_MS else HOUR_MS
         return (
-            f"log time skipped {length_ms // DAY_MS} day(s)"
+            f"log time skipped {format_duration(length_ms // unit_ms * unit_ms)}"
             f"{' while the peers were running' if running else ''}. Written answers, past windows, "
             "alerts, lessons, audit records and backups that are past their retention by the new "
             f"date will be erased after the cluster has run for {format_duration(probation_ms)}: "
@@ -271,11 +287,16 @@ class CatchingUp:
     def take_back(self, body: command_pb2.TakeBackSkips) -> command_pb2.CommandResult:
         context, calendar = self._context, self._calendar
         if not calendar.ahead_ms or calendar.doubted_ms:
-            raise _not_now("log time is not ahead of the peers' clocks; correct them first")
+            raise _not_now(
+                "log time is not ahead of the peers' clocks, so there is nothing to take back"
+            )
         if not 0 <= body.since_ms <= context.now_ms - calendar.ahead_ms:
             raise refusal.invalid("since_ms", "the time at which log time went wrong is not past")
-        own = [Shift(body.since_ms, -calendar.ahead_ms)]
-        shifts = own if body.since_ms else calendar.corrections()
+        shifts = calendar.corrections(body.since_ms)
+        if body.since_ms and not shifts:
+            if calendar.corrections():
+                raise refusal.invalid("since_ms", "the skip that explains the lead is earlier")
+            shifts = [Shift(body.since_ms, -calendar.ahead_ms)]
         if not shifts:
             raise _not_now(
                 "no skip explains that log time is ahead, so the peers' clocks are probably "

@@ -253,6 +253,8 @@ class Timelines:
             timeline = self._timelines[timeline_id]
             due_ms = timeline.touched_ms + TIMELINE_IDLE_MS
             due_ms += calendar.spared_ms(timeline.touched_ms, lasting=is_old)
+            if not is_old:  # a later batch may be due sooner than this one, by joined gaps
+                due_ms = min(due_ms, now_ms + TIMELINE_IDLE_MS)
             if due_ms > bound_ms:
                 heapq.heapreplace(self._due, (due_ms, timeline_id))
                 continue

@@ -877,8 +877,8 @@ class TakeBackSkipsRequest(_message.Message):
     SINCE_MS_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     since_ms: _builtins.int
-    """Real time at which log time went wrong, in milliseconds since 1970. 0 takes the skips that
-    explain its lead.
+    """Real time at which log time went wrong, in milliseconds since 1970. It picks the first skip
+    from then on that explains the lead; without any, all later times move. 0 takes the likeliest.
     """
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
