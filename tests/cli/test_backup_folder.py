@@ -301,3 +301,19 @@ def test_keep_waits_until_a_skip_of_log_time_is_confirmed(tmp_path):
         assert back_up(3) == [name(1), name(3)]
         assert main(["clock", "confirm", "--yes", *own]) == 0
         assert back_up(4) == [name(4)]
+
+
+def test_a_link_in_another_users_folder_is_not_copied_and_neither_is_a_pipe(tmp_path):
+    if os.geteuid() != 0:
+        pytest.skip("only root can give files away")
+    (tmp_path / "ca.key").write_text("secret")
+    folders = [tmp_path / "own", tmp_path / "web"]
+    for folder in folders:
+        folder.mkdir()
+        (folder / "link").symlink_to(tmp_path / "ca.key")
+    os.chown(folders[1], 54_321, 54_321)
+    os.mkfifo(folders[1] / "pipe")
+    told = [each.partition(" is not copied: ")[2] for each in save_setup(tmp_path, "c", folders)]
+    assert told == ["it is a link in another user's folder", "it is neither a file nor a folder"]
+    copy = tmp_path / "setup-c"
+    assert [path for path in copy.rglob("*") if path.is_file()] == [copy / "own/link"]

@@ -24,6 +24,7 @@ ALLOWED = [
     r"built without discovery for Kubernetes",
     # Rights that a container may lack.
     r"needs a mount namespace|mounting a small file system is not allowed",
+    r"only root can give files away",
 ]
 if not shutil.which("micromamba"):
     ALLOWED.append(r"grpcurl")  # `.ci/run` gets it from conda-forge

@@ -6,11 +6,15 @@ It is the folder `setup-CLUSTER/`, or with a passphrase the sealed archive `setu
 
 from __future__ import annotations
 
+import os
 import shutil
+import stat
 import tempfile
 import weakref
 from collections.abc import Generator, Iterable, Iterator
+from contextlib import ExitStack
 from dataclasses import dataclass, field
+from errno import EINVAL, ELOOP
 from pathlib import Path, PurePosixPath
 
 from gaia_grpc.cli.upkeep.backups import find_newest
@@ -153,19 +157,49 @@ def _archive(folder: Path) -> Path:
     return folder.with_name(folder.name + _SEALED)
 
 
-def _update(files: Files, source: Path, name: PurePosixPath) -> Iterator[str]:
-    try:
-        content = None if source.is_dir() else source.read_bytes()
-        names = {each.name for each in source.iterdir()} if content is None else set()
-    except OSError as error:
-        yield f"{source} is not copied: {error.strerror}"
-        return
-    depth = len(name.parts)
-    for gone in [each for each in files if name in each.parents and each.parts[depth] not in names]:
-        del files[gone]
-    files[name] = content
-    for each in sorted(names):
-        yield from _update(files, source / each, name / each)
+def _update(
+    files: Files, source: Path, name: PurePosixPath, parent: int | None = None
+) -> Iterator[str]:
+    """Copies a file or a folder. `parent` is the open folder that it lies in."""
+    with ExitStack() as stack:
+        try:
+            descriptor = _open(source, parent)
+            stack.callback(os.close, descriptor)
+            content, names = _read(descriptor)
+        except OSError as error:
+            why = (
+                "it is a link in another user's folder" if error.errno == ELOOP else error.strerror
+            )
+            yield f"{source} is not copied: {why}"
+            return
+        depth = len(name.parts)
+        below = [each for each in files if name in each.parents]
+        for gone in [each for each in below if each.parts[depth] not in names]:
+            del files[gone]
+        files[name] = content
+        for each in sorted(names):
+            yield from _update(files, source / each, name / each, descriptor)
+
+
+def _open(source: Path, parent: int | None) -> int:
+    """Follows no link that another user could have made. The backup may read the CA's key, and a
+    restore would hand it to the user in whose folder a link to it lay."""
+    flags = os.O_RDONLY | os.O_NONBLOCK
+    if parent is None:
+        return os.open(source, flags)
+    is_trusted = os.fstat(parent).st_uid in (0, os.geteuid())
+    return os.open(source.name, flags if is_trusted else flags | os.O_NOFOLLOW, dir_fd=parent)
+
+
+def _read(descriptor: int) -> tuple[bytes | None, set[str]]:
+    """Returns the content of a file, or the names in a folder."""
+    mode = os.fstat(descriptor).st_mode
+    if stat.S_ISDIR(mode):
+        return None, set(os.listdir(descriptor))
+    if not stat.S_ISREG(mode):
+        raise OSError(EINVAL, "it is neither a file nor a folder")
+    with open(descriptor, "rb", closefd=False) as file:
+        return file.read(), set()
 
 
 def _read_clear(folder: Path) -> Files:
