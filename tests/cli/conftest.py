@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Callable
 
 import pytest
@@ -32,3 +33,12 @@ def gaia(
         return code, captured.out, captured.err
 
     return run
+
+
+@pytest.fixture
+def quick_keys(monkeypatch):
+    """scrypt takes a third of a second for each file."""
+    monkeypatch.setattr(
+        "gaia_grpc.storage.sealed_file._key",
+        lambda *parts: hashlib.sha256(b"".join(parts)).digest(),
+    )

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
+import re
 import tarfile
+import tempfile
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -16,12 +17,18 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep import backups, contents
 from gaia_grpc.cli.upkeep.backup_order import LAST_CLUSTER, Stored, read_folder
 from gaia_grpc.cli.upkeep.rotation import choose_old
-from gaia_grpc.cli.upkeep.setup_copy import PassphraseNeededError, find_setup, save_setup
+from gaia_grpc.cli.upkeep.setup_copy import (
+    PassphraseNeededError,
+    find_setup,
+    save_setup,
+    unpack_setup,
+)
 from gaia_grpc.errors import StorageError, StorageFullError
 from gaia_grpc.node.snapshots.contents import count_contents
 from gaia_grpc.raft.types import Index, SnapshotMeta, Term
 from gaia_grpc.recovery import (
     find_cluster_id,
+    is_encrypted,
     read_contents,
     save_backup,
     seal_backup,
@@ -136,15 +143,6 @@ def test_contents_count_each_thing_once_and_go_by_the_calendar() -> None:
     advice = contents.advise_after_restore(found, found.find_valid_tokens(NOON_MS + DAY_MS))
     assert "2026-09-01 12:00:00" in advice
     assert "teacher: kim, lee\n" in advice
-
-
-@pytest.fixture
-def quick_keys(monkeypatch):
-    """scrypt takes a third of a second for each file."""
-    monkeypatch.setattr(
-        "gaia_grpc.storage.sealed_file._key",
-        lambda *parts: hashlib.sha256(b"".join(parts)).digest(),
-    )
 
 
 @pytest.fixture
@@ -317,3 +315,58 @@ def test_a_link_in_another_users_folder_is_not_copied_and_neither_is_a_pipe(tmp_
     assert told == ["it is a link in another user's folder", "it is neither a file nor a folder"]
     copy = tmp_path / "setup-c"
     assert [path for path in copy.rglob("*") if path.is_file()] == [copy / "own/link"]
+
+
+def test_another_passphrase_destroys_no_copy(tmp_path, setup, quick_keys):
+    def save(key):
+        (setup[0] / "tls/ca.pem").write_bytes(key)
+        return [*save_setup(tmp_path, "north", [setup[0] / "tls"], key)]
+
+    def read(key):
+        target = Path(tempfile.mkdtemp(dir=setup[0]))
+        unpack_setup(put(tmp_path / name(1), "north", 1, 1, key), target, key)
+        return (target / "tls/ca.pem").read_bytes()
+
+    assert save(b"true") == []
+    for key in [b"slip", b"other"] * 4:
+        [warning] = save(key)
+    assert [read(key) for key in (b"true", b"slip", b"other")] == [b"true", b"slip", b"other"]
+    assert "is kept as setup-north." in warning
+    for key in (b"a", b"b", b"c", b"d"):
+        save(key)
+    assert (len([*tmp_path.glob("setup-*")]), read(b"slip")) == (6, b"slip")
+    with pytest.raises(StorageError, match="another passphrase"):
+        read(b"true")
+
+
+def test_what_is_clear_is_sealed_without_also_or_else_named(gaia, tmp_path, setup, quick_keys):
+    root, also = setup
+    keep, key = ("backup", str(tmp_path), "--keep", "5"), ("--passphrase-file", str(root / "key"))
+    assert "not encrypted" not in gaia(*keep, *also)[2]
+    backups.find_newest(tmp_path).rename(tmp_path / name(1))
+    assert gaia("backup", str(tmp_path / "mine.backup"))[0] == 0
+    assert "not encrypted" not in gaia(*keep, *key)[2]
+    assert [path.is_file() and is_encrypted(path) for path in tmp_path.iterdir()] == [True] * 4
+
+    backups.find_newest(tmp_path).rename(tmp_path / name(2))
+    assert "not encrypted" in gaia(*keep)[2]
+    (tmp_path / "setup-south").mkdir()
+    for said in (
+        gaia("backup", str(tmp_path / "late.backup"))[2],
+        gaia("doctor", "--backups", str(tmp_path))[1],
+    ):
+        assert re.search("not encrypted.*late.backup, setup-south", said)
+
+
+def test_each_command_takes_a_recovery_key_as_typed_from_paper(gaia, tmp_path, setup, quick_keys):
+    root, also = setup
+    printed = "-".join(["AB01"] * 7)
+    keep, key = ("backup", str(tmp_path), "--keep", "5"), ("--passphrase-file", str(root / "key"))
+    (root / "key").write_text(printed)
+    assert gaia(*keep, *also, *key)[0] == 0
+    first = backups.find_newest(tmp_path).rename(tmp_path / name(1))
+    (root / "key").write_text("abol " * 7)
+    assert gaia("restore", str(first), "--check", *key)[0] == 0
+    assert gaia("restore", str(tmp_path), "--copies-to", str(root / "back"), *key)[0] == 0
+    assert f"{name(1)} holds" in gaia("doctor", "--backups", str(tmp_path), *key)[1]
+    assert verify_backup(Path(json.loads(gaia(*keep, *key, "--json")[1])["file"]), printed.encode())

@@ -10,7 +10,7 @@ from gaia_grpc.cli.init.choices import LOCAL_BACKUPS
 from gaia_grpc.cli.init.files import BACKUP, TIMER
 from gaia_grpc.cli.init.machine import DATA, Machine
 from gaia_grpc.cli.init.programs import Wanted, equip, is_wanted
-from gaia_grpc.cli.upkeep.backups import find_newest, group_by_cluster
+from gaia_grpc.cli.upkeep.backups import check_clear, find_newest, group_by_cluster
 
 
 def start_backups(machine: Machine, status: GetStatusResponse | None) -> None:
@@ -34,6 +34,8 @@ def start_backups(machine: Machine, status: GetStatusResponse | None) -> None:
         return
     machine.ok("backups", f"every night; the newest is {find_newest(folder)}")
     _check_command(machine)
+    for finding in check_clear(folder):
+        machine.warn("backups", finding.text)
     is_here = folder.stat().st_dev == machine.path(DATA).stat().st_dev
     if machine.settings.backups == LOCAL_BACKUPS and is_here:
         machine.warn("backups", "they are lost with this disk: name a mounted share with --backups")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import secrets
 import sys
 from dataclasses import replace
@@ -14,30 +13,23 @@ import typer
 from gaia_grpc.cli.init.choices import Choices
 from gaia_grpc.cli.init.files import RECOVERY_KEY
 from gaia_grpc.cli.init.machine import PRIVATE, Machine
-from gaia_grpc.cli.upkeep.backups import read_passphrase
+from gaia_grpc.cli.upkeep.passphrase import (
+    KEY_LENGTH,
+    find_files,
+    find_spelling,
+    in_groups,
+    read_passphrase,
+    spellings,
+)
 from gaia_grpc.cli.upkeep.setup_copy import PassphraseNeededError, SavedSetup, find_setup
 from gaia_grpc.errors import ConfigError, StorageDamagedError, StorageError
 
 ALPHABET: Final = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 """Crockford's Base32, which has no two characters that look alike."""
-LENGTH: Final = 28
-"""140 bits."""
-_MISREAD: Final = str.maketrans("OIL", "011")
 
 
 def make_key() -> bytes:
-    return _in_groups("".join(secrets.choice(ALPHABET) for _ in range(LENGTH)))
-
-
-def _in_groups(characters: str) -> bytes:
-    return "-".join(re.findall("....", characters)).encode()
-
-
-def _spellings(typed: bytes) -> list[bytes]:
-    """Returns what somebody may mean: a key as it was printed, or a passphrase as it is."""
-    plain = re.sub(r"[\W_]", "", typed.decode(errors="replace")).upper().translate(_MISREAD)
-    printed = [_in_groups(plain)] if len(plain) == LENGTH else []
-    return list(dict.fromkeys([*printed, typed]))
+    return in_groups("".join(secrets.choice(ALPHABET) for _ in range(KEY_LENGTH)))
 
 
 def open_backups(machine: Machine, name: Path, given: bytes) -> tuple[SavedSetup, bytes]:
@@ -48,7 +40,7 @@ def open_backups(machine: Machine, name: Path, given: bytes) -> tuple[SavedSetup
     except PassphraseNeededError:
         typed = given or _read_own(machine)
     while True:
-        for key in _spellings(typed) if typed else ():
+        for key in spellings(typed) if typed else ():
             try:
                 return find_setup(folder, key), key
             except StorageDamagedError:
@@ -88,12 +80,14 @@ def choose(machine: Machine, choices: Choices, key: bytes, *, is_new: bool) -> b
             "a new folder with --backups"
         )
     if key and has_key and not (choices.restore or choices.take_over):
-        if _read_own(machine) not in _spellings(key):
+        if _read_own(machine) not in spellings(key):
             raise ConfigError(
                 f"--passphrase-file: the backups have another key. To change it, move {file} "
                 "away first; older backups still need that one"
             )
         key = b""
+    elif key and not (choices.restore or choices.take_over):
+        key = _match(key, machine.path(settings.backups), may_differ=bool(asked))
     if not (key or has_key) and (asked or (is_new and asked is None) or machine.record.key_due):
         key, machine.record.key_due = make_key(), True
     if key or has_key:
@@ -107,6 +101,17 @@ def choose(machine: Machine, choices: Choices, key: bytes, *, is_new: bool) -> b
             "with --encrypt"
         )
     return key
+
+
+def _match(key: bytes, folder: Path, *, may_differ: bool) -> bytes:
+    """Returns the key as the folder has it. With a slip in it, the paper opens no new backup."""
+    found = find_spelling(key, folder) if folder.is_dir() else None
+    if not (found or may_differ) and find_files(folder, sealed=True):
+        raise ConfigError(
+            f"--passphrase-file: that is not the recovery key of {folder}. If it is meant to be a "
+            "new key, add --encrypt"
+        )
+    return found or key
 
 
 def store(machine: Machine, key: bytes) -> None:

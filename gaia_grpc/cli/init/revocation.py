@@ -19,10 +19,10 @@ _GIVEN_NAME: Final = re.compile(r"n\d+")
 
 async def end_lost_tokens(
     client: Client, status: GetStatusResponse, *, has_new_file: bool, takes_over: bool
-) -> list[str]:
+) -> dict[str, bool]:
     """Ends this machine's older tokens, and those of machines that are no members.
 
-    Returns the names of their principals.
+    Returns the names of their principals, and for each whether a person still has a token of it.
     """
     members = {each.node_id for each in status.peers}
     # A peer that was named by hand may be the founder.
@@ -30,7 +30,7 @@ async def end_lost_tokens(
         has_new_file if status.node_id == FIRST_PEER else takes_over and FIRST_PEER not in members
     )
     is_restored = takes_over and has_new_file and len(members) == 1
-    ended = []
+    ended = {}
     for principal in [each async for each in _list_operators(client)]:
         name, tokens = principal.principal_id, principal.credentials
         job, _, node_id = name.partition("-")
@@ -46,7 +46,7 @@ async def end_lost_tokens(
                 principal_id=name, credential_id=token.credential_id
             )
             await client.call(lambda peer: peer.access.RevokeCredential, request)
-        ended += [name] * bool(lost)
+            ended[name] = name == FOUNDER and len(tokens) > 1
     return ended
 
 

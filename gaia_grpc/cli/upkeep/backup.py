@@ -22,8 +22,8 @@ from gaia_grpc.cli.options import (
 from gaia_grpc.cli.output import counted, print_note, print_plain_json, printable
 from gaia_grpc.cli.serve import Engine, EngineCredentials
 from gaia_grpc.cli.upkeep import backup_order, backups, contents, rotation
-from gaia_grpc.cli.upkeep.backups import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.drill import run_drill
+from gaia_grpc.cli.upkeep.passphrase import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.sealing import seal_folder
 from gaia_grpc.cli.upkeep.setup_copy import save_setup, unpack_setup
 from gaia_grpc.common.addresses import split_address
@@ -83,7 +83,7 @@ def backup(
         raise ConfigError(f"{file} exists; --force replaces it")
     if not file.absolute().parent.is_dir():
         raise ConfigError(f"{file.absolute().parent} is not a directory")
-    passphrase = read_passphrase(passphrase_file)
+    passphrase = read_passphrase(passphrase_file, folder if keep else None)
     peers: Answers = {}
     if data_dir is not None:
         from gaia_grpc.recovery import back_up_directory
@@ -98,6 +98,7 @@ def backup(
             _tidy(file, found, keep, also or [], passphrase)
         finally:
             _warn(rotation.give_to_owner(folder))
+    _warn(each.text for each in backups.check_clear(file.parent))
     _warn(_report(peers, found.cluster_id))
 
 
@@ -115,7 +116,7 @@ def _tidy(new: Path, found: Recovered, keep: int, also: list[Path], passphrase: 
         print_note(f"deleted {path}")
     if held := len(rotation.choose_old(own, keep, new)) - len(old):
         print_note(f"kept {counted(held, 'more backup')} from before a skip: see `gaia clock`")
-    if passphrase and also:
+    if passphrase:
         _warn(seal_folder(folder, cluster_id, also, passphrase))
     groups = backups.group_by_cluster(folder, passphrase)
     _warn(each.text for each in backups.check_others(groups, cluster_id))
@@ -195,7 +196,7 @@ def restore(
         raise ConfigError(
             "give either --data-dir DIR, --engine URL, --check, --drill or --copies-to DIR"
         )
-    passphrase = read_passphrase(passphrase_file)
+    passphrase = read_passphrase(passphrase_file, file)
     if file.is_dir():
         file = _choose_newest(file, passphrase)
     if copies_to:

@@ -5,9 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 from pathlib import Path
-from typing import Annotated
-
-import typer
 
 from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.upkeep.backup_order import (
@@ -19,33 +16,12 @@ from gaia_grpc.cli.upkeep.backup_order import (
 )
 from gaia_grpc.cli.upkeep.contents import DOUBT, describe
 from gaia_grpc.cli.upkeep.finding import Finding
-from gaia_grpc.common.bounded import read_small
+from gaia_grpc.cli.upkeep.passphrase import find_files
 from gaia_grpc.errors import ConfigError, GaiaError
 
 TOO_OLD = timedelta(hours=36)
 """A daily backup that failed once is older."""
-
-PassphraseOption = Annotated[
-    Path | None,
-    typer.Option(
-        "--passphrase-file",
-        metavar="P",
-        help="Encrypt the backup with the passphrase in the file P, or open such a backup.",
-    ),
-]
-
-
-def read_passphrase(path: Path | None) -> bytes:
-    """Returns the content of the file without the line end that editors add."""
-    if path is None:
-        return b""
-    try:
-        passphrase = read_small(path).rstrip(b"\r\n")
-    except OSError as error:
-        raise ConfigError(f"--passphrase-file {path}: {error.strerror}") from error
-    if not passphrase:
-        raise ConfigError(f"--passphrase-file {path}: the file is empty")
-    return passphrase
+MAX_NAMES = 5
 
 
 def find_newest(folder: Path, passphrase: bytes = b"") -> Path:
@@ -115,6 +91,20 @@ def check_files(folder: Path, cluster_id: str | None, passphrase: bytes) -> Iter
             yield Finding("cluster of the backups", True, text, warning=True)
         yield _check_contents(newest, passphrase)
     yield from check_others(groups, cluster_id)
+    yield from check_clear(folder)
+
+
+def check_clear(folder: Path) -> Iterator[Finding]:
+    """Warns of clear backups and copies among encrypted ones, where nobody expects them."""
+    clear = [path.name for path in find_files(folder, sealed=False)]
+    if clear and find_files(folder, sealed=True):
+        names = ", ".join(clear[:MAX_NAMES])
+        more = f" and {len(clear) - MAX_NAMES} more" if clear[MAX_NAMES:] else ""
+        text = (
+            f"not encrypted, though other files in {folder} are: {names}{more}. `gaia backup "
+            "--keep` with --passphrase-file encrypts those of its cluster; move the others away"
+        )
+        yield Finding("clear backups", True, text, warning=True)
 
 
 def _check_contents(file: Path, passphrase: bytes) -> Finding:

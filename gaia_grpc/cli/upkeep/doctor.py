@@ -21,15 +21,14 @@ from gaia_grpc.cli.options import (
 from gaia_grpc.cli.output import print_plain_json
 from gaia_grpc.cli.upkeep import programs
 from gaia_grpc.cli.upkeep.backups import (
-    PassphraseOption,
     check_backups,
     check_dates,
     check_files,
-    read_passphrase,
 )
 from gaia_grpc.cli.upkeep.certificates import check_certificates, find_misdated
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.machine import check_directory, check_open_files, check_ports
+from gaia_grpc.cli.upkeep.passphrase import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.peers import check_peers
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import ConfigError
@@ -58,7 +57,7 @@ def doctor(
 ) -> int:
     """Check a cluster and this machine, and say what to do. Exits with 1 on a problem."""
     found: list[Finding] = []
-    passphrase = read_passphrase(passphrase_file)
+    passphrase = read_passphrase(passphrase_file, backups)
     if pages and not pages.startswith(("http://", "https://")):
         raise ConfigError(f"--pages: {pages!r} does not begin with https:// or http://")
     for finding in _check_all(

@@ -2,6 +2,7 @@
 
 Each cluster has a copy of its own, so a cluster that was created by mistake replaces no other's.
 It is the folder `setup-CLUSTER/`, or with a passphrase the sealed archive `setup-CLUSTER.sealed`.
+An archive that the passphrase does not open is set aside as `setup-CLUSTER.N.sealed`.
 """
 
 from __future__ import annotations
@@ -11,8 +12,8 @@ import shutil
 import stat
 import tempfile
 import weakref
-from collections.abc import Generator, Iterable, Iterator
-from contextlib import ExitStack
+from collections.abc import Iterable, Iterator
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from errno import EINVAL, ELOOP
 from pathlib import Path, PurePosixPath
@@ -24,6 +25,7 @@ from gaia_grpc.errors import ConfigError, GaiaError
 Files = dict[PurePosixPath, bytes | None]
 """The content of each file by its path in the copy; None for a folder."""
 
+MAX_SET_ASIDE = 5
 _SEALED = ".sealed"
 _CA = PurePosixPath("tls/ca.pem")
 
@@ -92,20 +94,21 @@ def unpack_setup(backup: Path, target: Path, passphrase: bytes) -> Path:
 
 
 def _read_setup(backup: Path, passphrase: bytes) -> tuple[Path, Files]:
-    from gaia_grpc.recovery import find_cluster_id, is_encrypted, read_archive, read_meta
+    from gaia_grpc.recovery import find_cluster_id, is_encrypted, read_meta
 
     if is_encrypted(backup):
         if not passphrase:
             raise PassphraseNeededError(f"{backup} is encrypted: its passphrase is needed")
         read_meta(backup, passphrase)  # names a wrong passphrase as the cause
     folder = backup.with_name(f"setup-{find_cluster_id(backup, passphrase)}")
-    archive, files = _archive(folder), _read_clear(folder)
-    if not archive.exists() or (files and not passphrase):
+    archives, files = _find_archives(folder), _read_clear(folder)
+    if not archives or (files and not passphrase):
         return folder, files
     if not passphrase:
-        raise PassphraseNeededError(f"{archive} is encrypted: its passphrase is needed")
+        raise PassphraseNeededError(f"{archives[0]} is encrypted: its passphrase is needed")
+    archive, sealed = _read_first(archives, passphrase)
     # Beside an archive, a folder is the newer one: sealing removes it.
-    return archive, read_archive(archive, passphrase) | files
+    return archive, sealed | files
 
 
 def save_setup(
@@ -125,11 +128,16 @@ def save_setup(
         )
     elif paths or (passphrase and folder.is_dir()):
         old = _read_clear(folder)
-        files = (yield from _read_sealed(_archive(folder), passphrase)) | old
+        files: Files = {}
+        opened = None
+        if passphrase and (archives := _find_archives(folder)):
+            with suppress(GaiaError):
+                opened, files = _read_first(archives, passphrase)
+        files |= old
         for path in paths:
             yield from _update(files, path, PurePosixPath(path.resolve().name))
         if passphrase:
-            _seal(folder, files, passphrase)
+            yield from _seal(folder, files, passphrase, opened)
         else:
             _write_clear(folder, files, old)
 
@@ -225,19 +233,46 @@ def _write_clear(folder: Path, files: Files, old: Files) -> None:
             write_private(folder / name, content)
 
 
-def _read_sealed(archive: Path, passphrase: bytes) -> Generator[str, None, Files]:
+def _find_set_aside(folder: Path) -> dict[int, Path]:
+    """Returns the archives that were set aside by their numbers, the last one first."""
+    found = {path.suffixes[-2][1:]: path for path in folder.parent.glob(f"{folder.name}.*.sealed")}
+    numbered = ((int(key), path) for key, path in found.items() if key.isdecimal())
+    return dict(sorted(numbered, reverse=True))
+
+
+def _find_archives(folder: Path) -> list[Path]:
+    return [each for each in (_archive(folder), *_find_set_aside(folder).values()) if each.exists()]
+
+
+def _read_first(archives: list[Path], passphrase: bytes) -> tuple[Path, Files]:
+    """Reads the first archive that the passphrase opens; else raises the error of the first."""
     from gaia_grpc.recovery import read_archive
 
-    try:
-        return read_archive(archive, passphrase) if archive.exists() else {}
-    except GaiaError as error:
-        yield f"{error.message.partition('; ')[0]}; it is replaced"
-        return {}
+    errors = []
+    for archive in archives:
+        try:
+            return archive, read_archive(archive, passphrase)
+        except GaiaError as error:
+            errors.append(error)
+    raise errors[0]
 
 
-def _seal(folder: Path, files: Files, passphrase: bytes) -> None:
+def _seal(folder: Path, files: Files, passphrase: bytes, opened: Path | None) -> Iterator[str]:
+    """Writes the archive in place of `opened`, so that each passphrase has only one."""
     from gaia_grpc.recovery import write_archive
 
-    write_archive(_archive(folder), files, passphrase)
+    archive = _archive(folder)
+    if opened != archive and archive.exists():
+        number = max(_find_set_aside(folder), default=0) + 1
+        aside = archive.rename(folder.with_name(f"{folder.name}.{number}{_SEALED}"))
+        yield (
+            f"{archive} has another passphrase, or is damaged. It is kept as {aside.name} for the "
+            f"older backups; the last {MAX_SET_ASIDE} such files stay"
+        )
+    write_archive(archive, files, passphrase)
+    if opened and opened != archive:
+        opened.unlink()
+    for path in list(_find_set_aside(folder).values())[MAX_SET_ASIDE:]:
+        path.unlink()
     if folder.is_dir():
         shutil.rmtree(folder)

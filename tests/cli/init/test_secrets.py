@@ -6,6 +6,9 @@ from pathlib import Path
 
 import pytest
 
+from gaia_grpc.cli.init.peer import Peer
+from gaia_grpc.cli.upkeep.setup_copy import save_setup
+from gaia_grpc.errors import StartupError
 from gaia_grpc.recovery import is_encrypted
 from gaia_grpc.testing import Cluster
 from tests.cli.init.school import answering
@@ -30,6 +33,43 @@ def test_a_new_key_is_shown_once_and_never_replaced_by_mistake(machines):
     file.unlink()
     assert "gaia-recovery.key is missing" in machine.write(*new).said
     assert machine.write(*new, "--encrypt").key != key
+
+
+def test_a_key_that_is_given_again_must_open_the_folder(machines, quick_keys):
+    machine = machines[0]
+    new, file = ("--new", "--host", machine.host, "--backups", BACKUPS), machine.root / KEY
+    key = machine.write(*new).key
+    [*save_setup(Path("share/gaia"), "north", [Path("export")], key.encode())]
+    file.unlink()
+    Path("slip").write_text(f"U{key[1:]}")
+    done = machine.write(*new, "--passphrase-file", "slip")
+    assert (done.code != 0, "--encrypt" in done.said, file.exists()) == (True, True, False)
+    Path("paper").write_text(key.lower().replace("-", " "))
+    assert machine.write(*new, "--passphrase-file", "paper").code == 0
+    assert file.read_text() == f"{key}\n"
+    file.unlink()
+    assert machine.write(*new, "--passphrase-file", "slip", "--encrypt").code == 0
+    assert file.read_text() == f"U{key[1:]}\n"
+
+
+@pytest.mark.e2e
+def test_an_interrupted_adoption_ends_no_token(machines, monkeypatch):
+    def fail(*_):
+        raise StartupError("no majority")
+
+    machine = machines[0]
+    monkeypatch.setattr("gaia_grpc.cli.init.steps.start_programs", lambda *_: None)  # saves time
+    monkeypatch.setattr("gaia_grpc.cli.init.steps.start_backups", lambda *_: None)
+    machine.init("--new", "--host", machine.host, "--no-encrypt")
+    taken_along = (machine.root / OPERATOR).read_text()
+    for name in (OPERATOR, "etc/gaia/init.json"):
+        (machine.root / name).unlink()
+    with monkeypatch.context() as patch:
+        patch.setattr(Peer, "_wait", fail)
+        assert "no majority" in machine.gaia("init").said
+    machine.init()
+    assert machine.accepts(taken_along)
+    assert "nothing was changed" in machine.init().said
 
 
 def test_a_script_may_bring_its_own_passphrase(machines):
@@ -82,11 +122,17 @@ def test_an_old_clear_backup_restores_and_encryption_is_offered(machines, monkey
     done = machine.init("--restore", BACKUPS, "--host", machine.host, "--backups", BACKUPS)
     assert done.token
     assert "run `gaia init --encrypt`" in done.said
+    assert "have ended: operator\n" in done.said
+    assert "have a valid token:\n    nobody\n" in done.said
 
+    shutil.copy(min(folder.glob("*.backup")), folder / "mine.backup")
     answering(monkeypatch, "", "y")
     assert machine.init().key
     assert {each.suffix for each in folder.glob("setup-*")} == {".sealed"}
     assert all(map(is_encrypted, folder.glob("*.backup")))
+
+    (folder / "setup-south").mkdir()
+    assert "not encrypted, though other files" in machine.init("--encrypt").said
 
     machine.lose_disk()
     monkeypatch.setattr("sys.stdin.isatty", lambda: False)
