@@ -81,6 +81,7 @@ async def test_histories_over_jetstream_are_what_was_promised(kind: str, tmp_pat
     assert outcome.passed
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("bug", "kinds", "finders"),
     [

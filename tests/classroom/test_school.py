@@ -72,6 +72,7 @@ def test_the_demo_command_tells_what_it_does(
     assert "metrics 240 of 240 acknowledged" in printed or "240" in printed
 
 
+@pytest.mark.long
 @pytest.mark.e2e
 def test_two_schools_reconcile_in_cells_of_both_engines(capsys) -> None:
     assert main(["demo", "--cells", "--students", "6", "--minutes", "1", "--json"]) == 0

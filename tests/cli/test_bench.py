@@ -118,8 +118,7 @@ def test_every_case_runs(
         monkeypatch.setenv("http_proxy", f"http://127.0.0.1:{closed.getsockname()[1]}")
         assert main(["bench", "--quick", "--out", str(tmp_path)]) == 0
     report = json.loads((tmp_path / "bench.json").read_text())
-    # The comparison with earlier code needs the history of git, which a copy may lack.
-    names = [each["name"] for each in report["figures"] if "the code before" not in each["name"]]
+    names = [each["name"] for each in report["figures"]]
     assert len(names) == len(set(names)) == 65
     # A few clock ticks may be too little to measure.
     zero = [figure["name"] for figure in report["figures"] if not figure["value"] > 0]

@@ -42,6 +42,7 @@ NAMES = [
     "answers",
     "locks",
     "classrooms",
+    "clock",
     "settings",
     "call",
     "bench",

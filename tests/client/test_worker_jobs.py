@@ -355,14 +355,19 @@ async def test_a_handler_that_blocks_the_loop_is_named_in_the_log(
 
     @worker.task("grade")
     async def grade(job: Job) -> bytes:
-        until = time.monotonic() + 0.3
-        while time.monotonic() < until:
-            continue
+        # Only a pause between two heartbeats shows it, and the first try may fall into a call.
+        while "make it a plain function" not in caplog.text:
+            until = time.monotonic() + 0.3
+            while time.monotonic() < until:
+                continue
+            beats = len(queue.lines("heartbeat"))
+            await queue.until(lambda beats=beats: len(queue.lines("heartbeat")) > beats)
+            await asyncio.sleep(0.005)
         return b""
 
     async with worker:
-        await queue.until(lambda: len(queue.lines("heartbeat")) >= 2)
-    assert any("make it a plain function" in record.message for record in caplog.records)
+        await queue.until(lambda: bool(queue.lines("complete")))
+    assert "make it a plain function" in caplog.text
 
 
 async def test_the_job_is_found_from_deep_inside_in_both_kinds_of_handlers(

@@ -28,9 +28,8 @@ MUTANTS = (
         "B27",
         "apply uses the hash of a string",
         MACHINE,
-        "        context.now_ms = max(context.now_ms, command.elapsed_ms)\n",
-        "        context.now_ms = max(context.now_ms, command.elapsed_ms)"
-        " + hash(command.request_id) % 2\n",
+        "command.elapsed_ms - context.calendar.taken_back_ms)\n",
+        "command.elapsed_ms - context.calendar.taken_back_ms) + hash(command.request_id) % 2\n",
         (MACHINES,),
         limit_s=90,
     ),

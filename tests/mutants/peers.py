@@ -72,8 +72,8 @@ MUTANTS = (
         "B17",
         "a change of leader cuts every lease by a minute",
         LEADER_TIME,
-        "        self.clock.start(applier.machine.elapsed_ms)",
-        "        self.clock.start(applier.machine.elapsed_ms + 60_000)",
+        "        self.clock.start(applier.machine.stamp_ms)",
+        "        self.clock.start(applier.machine.stamp_ms + 60_000)",
         (LEASES + "test_b17_three_changes_of_leader_inside_one_lease",),
     ),
     Mutant(

@@ -40,6 +40,7 @@ def test_no_name_is_used_twice() -> None:
     ]
 
 
+@pytest.mark.long
 @pytest.mark.timeout(900)
 def test_the_mutants_of_the_core_are_killed() -> None:
     """Only a fast one of each class; `make mutants` runs all."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import fcntl
 import gc
+import os
 import sys
 from pathlib import Path
 
@@ -94,6 +95,8 @@ def pytest_collection_modifyitems(config, items):
     for item in items:
         if not SLOW.isdisjoint((item.path, *item.path.parents)):
             item.add_marker(pytest.mark.slow)
+        if item.get_closest_marker("long") and not os.environ.get("GAIA_LONG"):
+            item.add_marker(pytest.mark.skip(reason="needs GAIA_LONG=1"))
     if is_quick(config):
         config.hook.pytest_deselected(items=[i for i in items if i.get_closest_marker("slow")])
         items[:] = [item for item in items if not item.get_closest_marker("slow")]

@@ -140,6 +140,7 @@ def test_answers_end_by_the_calendar_but_an_outage_costs_no_task(quiz):
     assert quiz.seen().state == OPEN
     newer = quiz.submit()
     skip(quiz, DAY_MS)
+    quiz.do(confirm_skips={})
     assert [each.answer_id for each in quiz.answers()] == [newer]
     assert b"Annabel" not in whole(quiz.machine)
 
