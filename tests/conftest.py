@@ -25,8 +25,8 @@ from tests.support.patience import PATIENCE_S
 
 pytest_plugins = [
     "gaia_grpc.testing.plugin",
-    "tests.support.forked_peers",
     "tests.support.quick_run",
+    "tests.support.forked_peers",
     "tests.support.skips",
 ]
 

@@ -21,9 +21,11 @@ from types import SimpleNamespace
 import pytest
 
 from gaia_grpc.testing import peer_environment, process
+from tests.support.quick_run import is_quick
 
 SERVERS = 3
-"""The peers of a cluster come from different ones, so that their hash seeds differ."""
+"""The peers of a cluster come from different ones, so that their hash seeds differ; not so in the
+quick run."""
 USUAL_START = ("benchmarks", "compat", "server", "testing")
 """Folders of tests that are about the processes themselves."""
 SERVE = [sys.executable, *process.PROGRAM, "serve", "--node-id"]
@@ -82,12 +84,13 @@ class Fork:
 
 
 @pytest.fixture(scope="session")
-def fork_servers():
+def fork_servers(pytestconfig):
     """Returns the servers, which start when they are first needed."""
     environment = _of_interpreter(peer_environment())
+    count = 1 if is_quick(pytestconfig) else SERVERS
     with ExitStack() as stack:
         yield functools.cache(
-            lambda: [stack.enter_context(ForkServer(environment)) for _ in range(SERVERS)]
+            lambda: [stack.enter_context(ForkServer(environment)) for _ in range(count)]
         )
 
 
@@ -95,7 +98,8 @@ def fork_servers():
 def forked_peers(request, fork_servers):
     def start(command, *, env, stdout, **options):
         if command[: len(SERVE)] == SERVE and request.path.parent.name not in USUAL_START:
-            server = fork_servers()[ord(command[len(SERVE)][-1]) % SERVERS]
+            servers = fork_servers()
+            server = servers[ord(command[len(SERVE)][-1]) % len(servers)]
             if _of_interpreter(env) == server.environment:
                 arguments = command[SERVE.index("serve") :]
                 return Fork(server, server.ask([arguments, env, os.getcwd(), stdout.name]))

@@ -14,9 +14,10 @@ TESTS = Path(__file__).resolve().parents[1]
 SLOW = frozenset(
     TESTS / name
     for name in (
-        "benchmarks", "chaos", "classroom", "cli", "compat", "deploy", "e2e", "evaluation",
-        "grading", "limits", "mutants", "node", "report", "rosters", "server",
-        "services/two_worlds", "sim", "testing", "web", "year",
+        "benchmarks", "chaos", "classroom", "cli", "client", "compat", "deploy", "e2e",
+        "evaluation", "grading", "limits", "mutants", "node", "report", "rosters", "server",
+        "services/streams", "services/two_worlds", "sim", "state/detector", "systemd", "testing",
+        "web", "year", "storage/test_sealed_file.py", "test_recovery.py",
         # These read the whole source or manual, or need more than the extra `test`.
         "contract/test_architecture.py", "contract/test_code_map.py",
         "contract/test_environment.py", "contract/test_pages.py", "contract/test_reference.py",
