@@ -98,7 +98,6 @@ async def test_calls_made_at_once_travel_together_and_fail_alone(client: Client)
     assert {type(each) for each in missing} == {NotFoundError}
 
 
-@pytest.mark.slow
 async def test_grouped_calls_over_a_killed_leader_are_each_done_once(cluster3: Cluster) -> None:
     """Answers of whole groups are lost. Each call is repeated with its own request_id."""
     async with Client.connect(cluster3.addresses) as client:
@@ -142,7 +141,6 @@ async def claim_at_once(client: Client, payload: bytes) -> list[task_pb2.Task]:
     return [task for answer in answers for task in answer.tasks]
 
 
-@pytest.mark.slow
 async def test_no_call_waits_for_the_slowest_of_its_group(cluster3: Cluster) -> None:
     """Without a majority writes wait for one. A wrong request is told at once all the same, and a
     short timeout is kept."""
@@ -164,7 +162,6 @@ async def test_no_call_waits_for_the_slowest_of_its_group(cluster3: Cluster) -> 
         assert len([each async for each in client.tasks.list(task_type="slow")]) == 5
 
 
-@pytest.mark.slow
 async def test_calls_end_when_their_client_is_closed(cluster3: Cluster) -> None:
     async with Client.connect(cluster3.addresses) as client:
         calls = [asyncio.create_task(client.tasks.enqueue("closed")) for _ in range(20)]

@@ -17,7 +17,8 @@ SLOW = frozenset(
         "benchmarks", "chaos", "classroom", "cli", "client", "compat", "deploy", "e2e",
         "evaluation", "grading", "limits", "mutants", "node", "report", "rosters", "server",
         "services/streams", "services/two_worlds", "sim", "state/detector", "systemd", "testing",
-        "web", "year", "storage/test_sealed_file.py", "test_recovery.py",
+        "web", "year", "services/test_batches.py", "storage/test_sealed_file.py",
+        "test_recovery.py",
         # These read the whole source or manual, or need more than the extra `test`.
         "contract/test_architecture.py", "contract/test_code_map.py",
         "contract/test_environment.py", "contract/test_pages.py", "contract/test_reference.py",
