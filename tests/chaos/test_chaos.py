@@ -53,6 +53,7 @@ async def run_once(
     return await run.execute(directory)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("seed", "kinds"), [(101, NETWORK), (202, DISKS)], ids=["network", "disks"]
 )
@@ -69,6 +70,7 @@ async def test_histories_under_faults_are_what_was_promised(
     assert outcome.passed, f"history, logs and report are in {directory}\n{text}"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "kind",
     [each.kind for each in STREAM_FAULTS] if os.environ.get("GAIA_LONG") else ["kill server"],

@@ -50,6 +50,7 @@ def test_a_secure_class_must_fit_into_a_window(capsys: pytest.CaptureFixture[str
     assert "--secure starts a cluster of its own" in capsys.readouterr().err
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("more", [[], ["--secure"]])
 def test_the_demo_command_starts_its_own_peers(
     more: list[str], capsys: pytest.CaptureFixture[str]

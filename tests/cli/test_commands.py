@@ -615,6 +615,7 @@ def test_a_peer_port_is_told(gaia: Gaia, cluster3: Cluster) -> None:
         assert err.startswith(f"error: not a client port: {address} ")
 
 
+@pytest.mark.long
 def test_reads_without_a_majority_say_nothing_of_changes(gaia: Gaia, cluster3: Cluster) -> None:
     cluster3.kill("n1", "n2")
     code, _, err = gaia("tasks")

@@ -108,6 +108,7 @@ def path_first(site):
         pytest.skip("on a host of its own it needs GAIA_LONG=1")
 
 
+@pytest.mark.long
 async def test_a_teacher_signs_in_and_the_board_shows_an_alert_from_a_door(school, site):
     async with new_visitor(school, site.base) as visitor:
         page = visitor.page

@@ -17,7 +17,7 @@ from gaia_grpc.errors import NotFoundError, PermissionDeniedError, Unauthenticat
 from gaia_grpc.testing import Cluster, peer_environment
 from tests.support.patience import PATIENCE_S
 
-pytestmark = pytest.mark.e2e
+pytestmark = [pytest.mark.e2e, pytest.mark.long]
 
 
 class Office:

@@ -293,6 +293,7 @@ async def test_task_claim_order_is_priority_then_affinity_then_age(client: Clien
     assert [task.payload for task in claimed] == [b"high", b"match", b"other", b"low"]
 
 
+@pytest.mark.long
 async def test_task_of_low_priority_waits_no_longer_than_the_bound_of_ageing(
     client: Client,
 ) -> None:

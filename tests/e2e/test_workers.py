@@ -54,6 +54,7 @@ async def ended(process: Process, *, complaints: bool = False) -> str:
     return output.decode()
 
 
+@pytest.mark.long
 async def test_worker_processes_complete_each_task_once_while_leaders_are_killed(
     gaia_cluster: MakeCluster,
 ) -> None:

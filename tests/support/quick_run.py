@@ -94,11 +94,12 @@ def pytest_make_collect_report(collector):
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
+    is_whole = not names_tests(config)
     for item in items:
         if not SLOW.isdisjoint((item.path, *item.path.parents)):
             item.add_marker(pytest.mark.slow)
-        if item.get_closest_marker("long") and not os.environ.get("GAIA_LONG"):
-            item.add_marker(pytest.mark.skip(reason="needs GAIA_LONG=1"))
+        if item.get_closest_marker("long") and is_whole and not os.environ.get("GAIA_LONG"):
+            item.add_marker(pytest.mark.skip(reason="needs GAIA_LONG=1, or to be named"))
     if is_quick(config):
         config.hook.pytest_deselected(items=[i for i in items if i.get_closest_marker("slow")])
         items[:] = [item for item in items if not item.get_closest_marker("slow")]

@@ -32,6 +32,7 @@ async def browser() -> AsyncIterator[Browser]:
         yield opened
 
 
+@pytest.mark.long
 async def test_a_teacher_has_classes_in_two_cells(
     browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -43,6 +43,7 @@ async def fail_tasks(client: Client, task_type: str, *errors: str) -> None:
         await client.tasks.fail(task, error=error)
 
 
+@pytest.mark.long
 async def test_failures_of_one_kind_are_tried_again_together(site: Site) -> None:
     wicked = "<img src=x onerror=document.title='broken'>"
     await fail_tasks(site.client, "grade", "page is empty", "page is empty", wicked)

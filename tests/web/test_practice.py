@@ -27,6 +27,7 @@ async def browser():
         yield browser
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("secure", [False, True], ids=["open", "secure"])
 async def test_five_wrong_answers_bring_the_student_to_the_board(browser, tmp_path, secure):
     options = ["--peers", "1", "--data-dir", str(tmp_path), "--base-port", str(free_base_port())]

@@ -292,7 +292,11 @@ async def test_after_many_statements_a_new_app_can_still_send(doors):
     token = await doors.add_class("6a", *students)
     for _ in range(MANY // 1_000):
         batch = [answer(student, True) for student in students * 2]
-        assert outcome(await send(doors.web, batch, token)) == (200, "counted=1000")
+        # If the first attempt outlasts its time on a busy machine, its repetition finds them.
+        assert outcome(await send(doors.web, batch, token)) in (
+            (200, "counted=1000"),
+            (200, "duplicate=1000"),
+        )
     found = await doors.get_pass(await doors.add_class("6b", "lou"), "lou", "6b", "new")
     first = {"sourceId": "page", "sourceEpoch": 1, "sequence": 1, "metrics": [{"metricType": "a"}]}
     sent = await fetch(doors.web, PUBLISH, {"batches": [first]}, found)

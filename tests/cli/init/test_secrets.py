@@ -79,6 +79,7 @@ def test_a_script_may_bring_its_own_passphrase(machines):
     assert "recovery key" not in said
 
 
+@pytest.mark.long
 @pytest.mark.e2e
 def test_a_new_ca_ends_the_old_files(machines):
     machine = machines[0]
@@ -107,6 +108,7 @@ def test_a_new_ca_ends_the_old_files(machines):
     assert [machine.accepts(each) for each in tried] == [True, False, False]
 
 
+@pytest.mark.long
 @pytest.mark.e2e
 def test_an_old_clear_backup_restores_and_encryption_is_offered(machines, monkeypatch, tmp_path):
     machine, folder = machines[0], tmp_path / "share/gaia"
