@@ -1,4 +1,4 @@
-"""What `gaia backup --keep` does to its folder once the new backup is complete."""
+"""Tidies the folder of `gaia backup --keep` once the new backup is complete."""
 
 from __future__ import annotations
 

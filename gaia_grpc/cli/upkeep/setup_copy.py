@@ -42,7 +42,7 @@ class SavedSetup:
     folder: Path
     """Has the copies in the clear. It is temporary, and is deleted with this object."""
     source: Path
-    """Where the copies lie among the backups; for messages."""
+    """The place of the copies among the backups; for messages."""
     passphrase: bytes = field(repr=False)
     """Opens `backup`; empty if that is not encrypted."""
 

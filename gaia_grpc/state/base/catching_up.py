@@ -58,7 +58,7 @@ LOG_TIME: Final = "log_time"
 
 
 class Effects(NamedTuple):
-    """What the tables do for the calendar."""
+    """The functions of the tables that the calendar calls."""
 
     postponers: Sequence[Callable[[int], None]]
     """Lengthen times that follow the calendar only since `CALENDAR_LEVEL`."""
