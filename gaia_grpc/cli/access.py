@@ -38,6 +38,7 @@ from gaia_grpc.cli.secure.handing_over import (
     hand_over,
     page_of,
 )
+from gaia_grpc.cli.upkeep.people import wide_door_text
 from gaia_grpc.common.credentials import (
     Credentials,
     find_credentials,
@@ -83,6 +84,12 @@ PrefixesOption = Annotated[
         "--prefix", metavar="NAME:", help="A door may change rosters with such ids; repeatable."
     ),
 ]
+LmsOnlyOption = Annotated[
+    bool | None,
+    typer.Option(
+        "--lms-only/--no-lms-only", help="The door acts only for people with its prefixes."
+    ),
+]
 StudentOption = Annotated[
     str, typer.Option("--student", metavar="ID", help="The only student of an app.")
 ]
@@ -101,6 +108,7 @@ def add(
     classrooms: ClassroomsOption = None,
     all_classrooms: AllClassroomsOption = False,
     prefixes: PrefixesOption = None,
+    lms_only: LmsOnlyOption = None,
     student: StudentOption = "",
     label: Annotated[str, typer.Option("--label", help="Name of the token's device.")] = "",
     expires: ExpiresOption = None,
@@ -120,8 +128,7 @@ def add(
         raise ConfigError(f"--role: {role!r} is not one of {', '.join(ROLES)}")
     if count and folder is None:
         raise ConfigError("--count needs --to DIR for the files")
-    width = max(2, len(str(count)))
-    names = [f"{name}-{number:0{width}}" for number in range(1, (count or 0) + 1)] or [name]
+    names = _numbered(name, count or 0)
     wanted = access_pb2.PutPrincipalRequest(
         role=access_pb2.Role.Value(f"ROLE_{role.upper()}"),
         teacher_id=teacher,
@@ -129,6 +136,7 @@ def add(
         student_id=student,
         all_classrooms=all_classrooms,
         id_prefixes=prefixes or (),
+        lms_only=lms_only,
     )
     lifetime = parse_duration("--expires", expires)
     page = page_of(wanted.role, pages) if link else None
@@ -147,8 +155,7 @@ def add(
             )
             async with _removed_on_failure(client, each):
                 hand_over(each, await _issue(client, issue), folder, page)
-            if role == "teacher":
-                await _warn_if_on_no_roster(client, each, teacher or each)
+            await _advise(client, wanted)
 
     _with_client(cluster, run)
 
@@ -215,10 +222,11 @@ def set_classrooms(
     classrooms: ClassroomsOption = None,
     all_classrooms: AllClassroomsOption = False,
     prefixes: PrefixesOption = None,
+    lms_only: LmsOnlyOption = None,
     student: StudentOption = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
-    """Give an app other classrooms, or a door other prefixes. Its tokens stay."""
+    """Give an app other classrooms, or a door other prefixes and rights. Its tokens stay."""
     from gaia.access.v1 import access_pb2
 
     async def run(client: Client) -> None:
@@ -229,7 +237,8 @@ def set_classrooms(
             classroom_ids=classrooms or (),
             student_id=student or known.student_id,
             all_classrooms=all_classrooms,
-            id_prefixes=prefixes or (),
+            id_prefixes=prefixes or (() if lms_only is None else known.id_prefixes),
+            lms_only=lms_only,
         )
         answer = await client.call(lambda peer: peer.access.PutPrincipal, request)
         print(f"{name}: {', '.join(_reach(answer.principal)) or 'no classrooms'}")
@@ -370,6 +379,21 @@ async def _removed_on_failure(client: Client, name: str) -> AsyncIterator[None]:
         raise
 
 
+def _numbered(name: str, count: int) -> list[str]:
+    width = max(2, len(str(count)))
+    return [f"{name}-{number:0{width}}" for number in range(1, count + 1)] or [name]
+
+
+async def _advise(client: Client, added: access_pb2.PutPrincipalRequest) -> None:
+    from gaia.access.v1 import access_pb2
+
+    name = added.principal_id
+    if added.role == access_pb2.ROLE_TEACHER:
+        await _warn_if_on_no_roster(client, name, added.teacher_id or name)
+    elif added.id_prefixes and not added.HasField("lms_only"):
+        print_note(f"note: {wide_door_text(name)}")
+
+
 async def _warn_if_on_no_roster(client: Client, name: str, teacher_id: str) -> None:
     """After an import the rosters seldom know a teacher by the name that the operator uses."""
     if not [room async for room in client.classrooms.list(teacher_id=teacher_id)]:
@@ -414,7 +438,8 @@ def _reach(principal: access_pb2.Principal) -> list[str]:
     """Returns the classrooms of an app, or the prefixes of a door."""
     if principal.all_classrooms:
         return ["all classrooms"]
-    return [*principal.classroom_ids, *(f"{each}*" for each in principal.id_prefixes)]
+    only = "only " if principal.lms_only else ""
+    return [*principal.classroom_ids, *(f"{only}{each}*" for each in principal.id_prefixes)]
 
 
 async def _show_tokens(name: str, json_output: bool, client: Client) -> None:

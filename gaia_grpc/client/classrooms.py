@@ -85,16 +85,26 @@ class ClassroomsApi:
         self,
         classrooms: Sequence[classroom_pb2.ClassroomImport],
         *,
+        same_people: bool = False,
+        prefixed_ids: bool | None = None,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> classroom_pb2.ImportClassroomsResponse:
         """Creates, replaces and deletes many classrooms: all or none. Others stay.
 
         Raises `FailedPreconditionError` (CLASSROOM_CHANGED) for an outdated `expected_update_time`.
+        Its reason IDS_SHARED means that a school would get the id of another school's teacher or
+        student; `same_people` allows that. `prefixed_ids` tells later runs of `gaia classrooms
+        import` whether the ids of the client's school have its prefix.
         """
         return await self._connection.call(
             lambda peer: peer.classrooms.ImportClassrooms,
-            classroom_pb2.ImportClassroomsRequest(classrooms=classrooms, request_id=request_id),
+            classroom_pb2.ImportClassroomsRequest(
+                classrooms=classrooms,
+                same_people=same_people,
+                prefixed_ids=prefixed_ids,
+                request_id=request_id,
+            ),
             timeout=timeout,
         )
 

@@ -3,6 +3,8 @@
 dates.py     tells whether an enrollment or a term has begun or ended
 people.py    the ids of people, and who has left
 reader.py    reads an export into rosters, and says what it left out
+prefix.py    gives the ids of an export the school's prefix
+overlaps.py  finds the ids that several schools name
 plan.py      compares the rosters with the cluster, and checks all that a write would refuse
 writer.py    reads the cluster and makes the changes
 """

@@ -120,7 +120,7 @@ class StateMachine:
         self._pieces = tables.pieces
         self._rules = tables.rules
         self._claims = tables.claims
-        self._schools = tables.schools
+        self._scope = tables.scope
         self._catching_up = tables.catching_up
         parts = list(self._requests.parts)
         for table in self._tables:
@@ -252,10 +252,12 @@ class StateMachine:
             if handler is None:
                 raise unimplemented(name)
             now_ms = max(now_ms - self._context.calendar.taken_back_ms, self.elapsed_ms)
+            self._context.sight = None
             if self._context.secure:
                 self._rules.query(name, parsed, now_ms)
-            self._schools.check(parsed.school_id)
-            result = handler(getattr(parsed, name), now_ms)
+            body = getattr(parsed, name)
+            self._scope.enter(parsed.school_id, name, body)
+            result = handler(body, now_ms)
         except DecodeError:
             bad = refused(INVALID_ARGUMENT, "INVALID_ARGUMENT", "a query that can't be decoded")
             result = query_pb2.QueryResult(refusal=bad.refusal)
@@ -416,6 +418,7 @@ class StateMachine:
         self, name: str, command: command_pb2.Command, series: Series | None = None, number: int = 0
     ) -> bytes:
         """Returns the result of a command, which may be the call `number` of a series."""
+        self._context.sight = None
         if self._context.secure:
             try:
                 self._rules.command(name, command)
@@ -433,7 +436,8 @@ class StateMachine:
                     return repeated
                 if series is not None and number < series.below:
                     raise _ended(request_id)
-            self._context.school_id = self._schools.check(command.school_id, name)
+            body = getattr(command, name)
+            self._context.school_id = self._scope.enter(command.school_id, name, body)
             if handler is None:
                 raise unimplemented(name)
             level = required_level(name)
@@ -442,7 +446,7 @@ class StateMachine:
                     raise unimplemented(name)
                 raise feature_level_too_low(name, level)
             settings = self._context.settings
-            result = handler(getattr(command, name))
+            result = handler(body)
             transient = False
             if self._context.settings is not settings:
                 for table in self._tables:
@@ -453,6 +457,9 @@ class StateMachine:
         encoded = result.SerializeToString(deterministic=True)
         if request_id and not transient:
             outcome = replay.to_stored(result) if replay else encoded
+            if result.audited_student_ids:
+                result.ClearField("audited_student_ids")  # they would outlive a deleted student
+                outcome = result.SerializeToString(deterministic=True)
             if series is None:
                 self._requests.keep(command, outcome)
             else:

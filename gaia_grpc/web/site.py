@@ -28,7 +28,7 @@ class Site:
         self._tokens = tokens
         self.entrance = Entrance(cells.own.client.connection, tokens, config.pass_key)
         self.config = config
-        self.names = Names(config.doors.names, config.doors.id_column)
+        self.names = Names(config.doors.name_files)
         self.remote = Remote()
         self.also = config.also
         """Origins of other web processes, where a page can go on."""

@@ -9,12 +9,18 @@ import stat
 import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 import structlog
+from gaia.access.v1.access_pb2 import Principal
+from google.protobuf.json_format import ParseDict
 
+from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.init.programs import Wanted, _widen
 from gaia_grpc.cli.main import main
+from gaia_grpc.cli.upkeep.people import check_people
 from gaia_grpc.client.connection import Connection
 from tests.support.patience import PATIENCE_S
 from tests.support.secure_peer import serve_school
@@ -165,6 +171,37 @@ def test_an_app_for_all_classrooms_and_a_door(access):
     assert access("set", "lms", "--classroom", "5b")[:2] == (0, "lms: 5b\n")
     assert "allClassrooms" not in {key for key, value in principal(access, "lms").items() if value}
     assert access("set", "lms", "--all-classrooms")[:2] == (0, "lms: all classrooms\n")
+
+
+def test_the_door_of_an_lms_is_narrowed_by_its_operator(access, address):
+    def advice(**options):
+        return [each.text for each in check_people([address], PATIENCE_S, **options)]
+
+    def init(**fields):
+        """Returns the warnings of `gaia init` for the door, and whether it is narrow afterwards."""
+        wanted, warnings = Wanted(role="ROLE_DOOR", id_prefixes=["moodle:"], **fields), []
+        machine = SimpleNamespace(warn=lambda _, text: warnings.append(text), note_change=list)
+
+        async def work():
+            async with connect(address) as client:
+                known = ParseDict(before, Principal())
+                await _widen(machine, client, known, wanted)
+
+        before = principal(access, "web")
+        asyncio.run(work())
+        return warnings, principal(access, "web").get("lmsOnly", False)
+
+    assert "--lms-only" in access("add", "web", "--role", "door", "--prefix", "moodle:")[2]
+    [text] = advice(has_provider=False)
+    assert "gaia access set web --lms-only" in text
+    assert not advice(has_provider=True)
+    assert init(lms_only=True) == ([text], False)
+    assert access("set", "web", "--lms-only")[1] == "web: only moodle:*\n"
+    assert not advice(has_provider=False)
+    assert init(lms_only=True) == ([], True)
+    assert access("set", "web", "--prefix", "lms:")[1] == "web: only lms:*\n"
+    assert init(lms_only=False) == ([], False)
+    assert access("set", "web", "--no-lms-only")[1] == "web: lms:*, moodle:*\n"
 
 
 def test_a_renewed_token_lets_the_old_ones_end(access: Access) -> None:

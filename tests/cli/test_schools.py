@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from gaia_grpc.cli.main import main
+from gaia_grpc.cli.upkeep.people import check_people
 from tests.support.patience import PATIENCE_S
 from tests.support.two_cells import two_cells
 
@@ -81,6 +82,53 @@ async def test_an_operator_moves_a_school(
         await cells.south.aio.kill("n1")
         shown = json.loads(await run(f"{ALL} --json", 1))["cells"]
         assert [(each["writable"], each["schools"]) for each in shown] == [(True, 1), (False, None)]
+
+
+async def test_two_schools_count_their_people_from_1(run, tmp_path, monkeypatch):
+    def export(school, *students):
+        (folder := tmp_path / school).mkdir(exist_ok=True)
+        (folder / "classes.csv").write_text(f"sourcedId,title\n{school}-5b,Class 5b\n")
+        rows = "".join(f"{school}-5b,{each},student\n" for each in students)
+        head = f"classSourcedId,userSourcedId,role\n{school}-5b,7,teacher\n"
+        (folder / "enrollments.csv").write_text(head + rows)
+        return f"classrooms import {folder} --yes --school {school}"
+
+    async def doctor():
+        found = check_people(cells.north.addresses, PATIENCE_S, has_provider=False)
+        return " ".join(each.line() for each in await asyncio.to_thread(list, found))
+
+    async with two_cells(tmp_path) as cells:
+        monkeypatch.setenv("GAIA_CLUSTER", cells.north.addresses[0])
+        for school in ("oak", "elm", "ash"):
+            await run(f"schools put {school}")
+        await run(export("oak", 17, 18))
+        stopped = await run(export("elm", 17), 1)
+        assert "teacher 7 (elm, oak), student 17 (elm, oak)" in stopped
+        assert "no classrooms" in await run("classrooms list --school elm")
+
+        assert "needs --school" in await run(f"classrooms import {tmp_path} --prefix-ids", 2)
+        assert "more than 128" in await run(f"{export('elm', 'x' * 125)} --prefix-ids", 1)
+        assert "[schools.elm]" in await run(f"{export('elm', 17)} --prefix-ids")
+        assert "1 changed" in await run(export("elm", 17, 18))
+        assert "elm:7 students elm:17, elm:18" in await run("classrooms show elm:elm-5b")
+        assert "2 schools share no" in await doctor()
+
+        await run(f"{export('ash', 17)} --same-people")
+        assert "warning: schools share these ids: teacher 7" in await run(export("ash", 17, 19))
+        assert "would share these ids: student 18 (ash, oak)." in await run(export("ash", 18), 1)
+        assert "warn schools: they share 2 ids" in await doctor()
+        added = await run("classrooms add ash-5b --student 18")
+        assert "has these ids too: teacher 7, student 17, student 18" in added
+        exported = await run("classrooms export-student 17 --school oak")
+        assert ("oak-5b" in exported, "ash-5b" in exported, "warning" in exported) == (1, 0, 1)
+        forgotten = await run("classrooms forget-student 17 --yes --no-compact --school oak")
+        assert "1 membership warning: another school" in forgotten
+
+        await cells.new.classrooms.put("9z", teacher_ids=["elm:7"], student_ids=["18"])
+        assert "warning: the other cell has" in await run("schools move elm --to south")
+        assert "1 unchanged" in await run(export("elm", 17, 18))
+        assert "--same-people" in await run("schools move oak --to south", 1)
+        await run("schools move oak --to south --same-people")
 
 
 async def test_a_token_stays_in_its_secure_cell(

@@ -140,7 +140,10 @@ def _named_by_doors(machine: Machine) -> set[Path]:
         return set()  # the start of the pages reports it
     signin = doors.get("signin")
     secret = signin.get("client_secret_file") if isinstance(signin, dict) else None
-    names = (doors.get("names"), doors.get("lti_key_file"), secret)
+    schools = doors.get("schools")
+    tables = [doors, *(schools.values() if isinstance(schools, dict) else ())]
+    names = [each.get("names") for each in tables if isinstance(each, dict)]
+    names += [doors.get("lti_key_file"), secret]
     return {machine.path(ETC) / name for name in names if isinstance(name, str)}
 
 

@@ -15,15 +15,21 @@ from gaia_grpc.cli.output import (
     counted,
     print_cut_off,
     print_json,
+    print_note,
     print_table,
     time_text,
 )
+from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.schools.roster_import import import_rosters
 from gaia_grpc.cli.schools.student_export import export_student
 from gaia_grpc.errors import ConfigError, UnavailableError
 
 if TYPE_CHECKING:
-    from gaia.classroom.v1.classroom_pb2 import ChangeClassroomRequest, Classroom
+    from gaia.classroom.v1.classroom_pb2 import (
+        ChangeClassroomRequest,
+        ChangeClassroomResponse,
+        PutClassroomResponse,
+    )
 
 REACH_TIMEOUT_S = 5.0
 COMPACT_TIMEOUT_S = 60.0
@@ -135,10 +141,7 @@ def put_classroom(
         student_ids=_split(students),
     )
     answer = ask(cluster, lambda peer: peer.classrooms.PutClassroom, request)
-    if json_output:
-        print_json(answer)
-        return
-    _print_size(answer.classroom)
+    _print_change(answer, json_output)
 
 
 @app.command("add")
@@ -181,10 +184,7 @@ def _change(cluster: str, request: ChangeClassroomRequest, json_output: bool) ->
     if len(request.ListFields()) == 1:
         raise ConfigError("name somebody: --teacher ID or --student ID")
     answer = ask(cluster, lambda peer: peer.classrooms.ChangeClassroom, request)
-    if json_output:
-        print_json(answer)
-    else:
-        _print_size(answer.classroom)
+    _print_change(answer, json_output)
 
 
 @app.command("delete")
@@ -232,6 +232,8 @@ def forget_student(
 ) -> None:
     """Delete all data of a student: metrics, history, alerts, lessons and roster entries.
 
+    With --school, the records of other schools stay.
+
     Older backups and other copies still hold the data. Exits with 1 if a peer's disk does, too.
     """
     from gaia.classroom.v1 import classroom_pb2
@@ -253,6 +255,13 @@ def forget_student(
             f"{counted(answer.removed_answers, 'written answer')}, "
             f"{counted(answer.removed_memberships, 'membership')}"
         )
+    if answer.id_is_shared and SCHOOL.get():
+        print_note(
+            f"warning: another school has a student {student} too, so only the records in this "
+            "school's classrooms are deleted"
+        )
+    elif answer.id_is_shared:
+        print_note(f"warning: several schools had a student {student}; all have lost the data")
     if not compact:
         return
     left = _compact(cluster, answer.compact_through_index)
@@ -306,7 +315,20 @@ def _take_snapshot(address: str, through_index: int, deadline_s: float) -> str:
     return "it is behind the other peers"
 
 
-def _print_size(room: Classroom) -> None:
+def _print_change(
+    answer: PutClassroomResponse | ChangeClassroomResponse, json_output: bool
+) -> None:
+    from gaia_grpc.rosters.overlaps import CONSEQUENCE, MOST_NAMED
+
+    shared = [f"teacher {each}" for each in answer.shared.teacher_ids]
+    if shared := [*shared, *(f"student {each}" for each in answer.shared.student_ids)]:
+        more = f" and {len(shared) - MOST_NAMED:,} more" if shared[MOST_NAMED:] else ""
+        named = ", ".join(shared[:MOST_NAMED]) + more
+        print_note(f"warning: another school has these ids too: {named}; {CONSEQUENCE}")
+    if json_output:
+        print_json(answer)
+        return
+    room = answer.classroom
     teachers, students = len(room.teacher_ids), len(room.student_ids)
     print(f"{room.classroom_id}: {counted(teachers, 'teacher')}, {counted(students, 'student')}")
 

@@ -25,6 +25,7 @@ from gaia_grpc.cli.output import (
     print_table,
     time_text,
 )
+from gaia_grpc.cli.schools.roster_import import SameOption
 from gaia_grpc.errors import ConfigError
 
 if TYPE_CHECKING:
@@ -110,6 +111,7 @@ def move(
     school: SchoolId,
     to: To,
     cells: CellsOption = None,
+    same_people: SameOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
@@ -123,7 +125,7 @@ def move(
     async def work(client: Client) -> int:
         await check_target(client, to)
         doors = doors_in(cells) if cells else await doors_known_to(client)
-        return await move_school(client, school, to, door_to(doors, to))
+        return await move_school(client, school, to, door_to(doors, to), same_people=same_people)
 
     count = _run(cluster, work)
     if json_output:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from decimal import Decimal
 
 from gaia.answer.v1.answer_pb2 import Question
-from gaia.classroom.v1.classroom_pb2 import Classroom
+from gaia.classroom.v1.classroom_pb2 import Classroom, ClassroomImport
 from gaia.task.v1.task_pb2 import Budget
 
 from gaia_grpc.cli.output import print_note
@@ -20,11 +20,14 @@ from gaia_grpc.errors import (
     NotFoundError,
     UnimplementedError,
 )
+from gaia_grpc.rosters.overlaps import CONSEQUENCE, Person, describe
 
 LOOK_S = 0.2
 
 
-async def move_school(old: Client, school_id: str, to: str, door: Door) -> int:
+async def move_school(
+    old: Client, school_id: str, to: str, door: Door, *, same_people: bool = False
+) -> int:
     """Moves a school from the cell of `old` to the cell `to`; returns the number of classrooms."""
     here = [each async for each in old.schools.list() if each.school_id == school_id]
     if not here or not (here[0].open or here[0].moved_to_cell_id == to):
@@ -36,19 +39,29 @@ async def move_school(old: Client, school_id: str, to: str, door: Door) -> int:
         arrived = school_id in [each.school_id async for each in new.schools.list() if each.open]
         if not arrived:
             # Whatever the new cell refuses shows now, while the school still works.
-            copied = await _copy(await _rooms(old, school_id), new, school_id, ())
+            copied = await _copy(await _rooms(old, school_id), new, school_id, (), same_people)
             await _copy_questions(old, new, copied)
             await _copy_budget(old, new, school_id)
         await old.schools.close(school_id, to=to)
         rooms = await _rooms(old, school_id)
         if not arrived:
-            await _copy_questions(old, new, await _copy(rooms, new, school_id, copied))
+            copied = await _copy(rooms, new, school_id, copied, same_people)
+            await _copy_questions(old, new, copied)
             await _wait_for_locks(old)
             await new.schools.put(school_id)
     async with door.client(school_id) as school:
         for room in rooms:
             # A change in its name gives a classroom to the school.
             await school.classrooms.change(room.classroom_id)
+        if rooms and here[0].prefixed_ids:
+            first = (await school.classrooms.get(rooms[0].classroom_id)).classroom
+            unchanged = ClassroomImport(
+                classroom_id=first.classroom_id,
+                name=first.name,
+                teacher_ids=first.teacher_ids,
+                student_ids=first.student_ids,
+            )
+            await school.classrooms.import_all([unchanged], prefixed_ids=True)
     return len(rooms)
 
 
@@ -57,11 +70,20 @@ async def _rooms(client: Client, school_id: str) -> list[Classroom]:
 
 
 async def _copy(
-    rooms: Sequence[Classroom], new: Client, school_id: str, copied: Sequence[str]
+    rooms: Sequence[Classroom],
+    new: Client,
+    school_id: str,
+    copied: Sequence[str],
+    same_people: bool,
 ) -> list[str]:
-    """Copies all classrooms, or none if others have one of their ids. Returns the ids."""
+    """Copies all classrooms, or none if others have one of their ids. Returns the ids.
+
+    It only warns of teachers whom the other cell has, and only the first time.
+    """
     wanted = {room.classroom_id: _content(room) for room in rooms}
-    students = {student for room in rooms for student in room.student_ids}
+    students = set() if same_people else {each for room in rooms for each in room.student_ids}
+    teachers = {each for room in rooms for each in room.teacher_ids}
+    both: dict[Person, set[str]] = {}
     there = {room.classroom_id: room async for room in new.classrooms.list()}
     same = {name for name, room in there.items() if wanted.get(name) == _content(room)}
     for name, room in there.items():
@@ -72,7 +94,12 @@ async def _copy(
             what = f"a classroom {name!r}" if name in wanted else f"a student {shared[0]!r}"
             raise AlreadyExistsError(
                 f"the other cell has {what} already: the ids of all schools in a cell must differ"
+                + ("" if name in wanted else ", unless you add --same-people")
             )
+        for teacher_id in teachers.intersection(room.teacher_ids):
+            both.setdefault(Person("teacher", teacher_id), {school_id}).add(room.school_id)
+    if both and not copied and not same_people:
+        print_note(f"warning: the other cell has these ids too: {describe(both)}; {CONSEQUENCE}")
     for room in rooms:
         if room.classroom_id not in same:
             await new.classrooms.put(

@@ -13,6 +13,7 @@ import typer
 
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, run_async
 from gaia_grpc.cli.output import moment_text, print_note
+from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.errors import ConfigError, FailedPreconditionError, UnavailableError
 
 if TYPE_CHECKING:
@@ -48,8 +49,15 @@ def export_student(
         # JSON leaves these control characters as they are, and a terminal would obey them.
         text = text.translate({code: f"\\u{code:04x}" for code in range(0x7F, 0xA0)})
     _write(text.encode(), output)
-    if len(data.ListFields()) == 1:
+    if len(data.ListFields()) == 1 + data.id_is_shared:
         print_note(f"the cluster has no records of {student}; ids are case-sensitive")
+    if data.id_is_shared and SCHOOL.get():
+        print_note(
+            f"warning: another school has a student {student} too, so this has only the records "
+            "and calls that are known to be this school's"
+        )
+    elif data.id_is_shared:
+        print_note(f"warning: several schools have a student {student}; --school exports one")
     if silent:
         raise UnavailableError(f"the audit log is not complete: no answer from {', '.join(silent)}")
 
@@ -63,6 +71,8 @@ async def _read(cluster: str, student: str) -> tuple[StudentData, list[AuditEven
 
     async with connect(cluster) as client:
         data = await client.classrooms.export_student_data(student)
+        school_id = SCHOOL.get() if data.id_is_shared else None
+        rooms = [each async for each in client.classrooms.list()] if school_id else []
     request = access_pb2.ListAuditEventsRequest(
         page_size=1_000, target=f"student:{data.student_id}"
     )
@@ -73,6 +83,9 @@ async def _read(cluster: str, student: str) -> tuple[StudentData, list[AuditEven
             raise
         return data, [], []
     events = [event for each in found.values() for event in each.events]
+    if school_id:
+        own = {f"classroom:{each.classroom_id}" for each in rooms if each.school_id == school_id}
+        events = [each for each in events if each.school_id == school_id or each.target in own]
     for event in events:  # a call may have concerned other children too
         event.ClearField("student_ids")
         if event.target.startswith("student:") and event.target != request.target:

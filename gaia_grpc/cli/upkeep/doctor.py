@@ -30,6 +30,7 @@ from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.machine import check_directory, check_open_files, check_ports
 from gaia_grpc.cli.upkeep.passphrase import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.peers import check_peers
+from gaia_grpc.cli.upkeep.people import check_people
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import ConfigError
 
@@ -121,3 +122,5 @@ def _check_programs(living: list[str], pages: str, timeout_s: float) -> Iterator
         yield from programs.check_pages(urls, timeout_s, datetime.now(UTC))
     if living:
         yield from programs.check_grader(living, timeout_s, expected=settings is not None)
+        has_provider = settings is not None and bool(settings.signin_issuer)
+        yield from check_people(living, timeout_s, has_provider=has_provider)

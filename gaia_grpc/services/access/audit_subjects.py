@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import unicodedata
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 from typing import Any, Final
 
@@ -83,11 +83,11 @@ class NamedStudents:
         self._since_s = now_s()
         self._named: set[tuple[str, str, str]] = set()
 
-    def new_in(self, answer: Message, credential_id: str, method: str) -> list[str]:
-        """Returns the students of an answer that are not named yet, and remembers them."""
+    def new_of(self, student_ids: Iterable[str], credential_id: str, method: str) -> list[str]:
+        """Returns the students that are not named yet, and remembers them."""
         now_s = self._now_s()
         if now_s - self._since_s >= NAME_AGAIN_S or len(self._named) >= MAX_NAMED:
             self._named, self._since_s = set(), now_s
-        new = {(credential_id, method, each) for each in students_in(answer)} - self._named
+        new = {(credential_id, method, each) for each in student_ids} - self._named
         self._named |= new
         return sorted(student_id for _, _, student_id in new)

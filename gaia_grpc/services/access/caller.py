@@ -6,6 +6,7 @@ that several callers share runs in a task of its own, so each of its items has a
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any, Final, NamedTuple
@@ -53,6 +54,10 @@ SCHOOL: Final[ContextVar[str]] = ContextVar("school", default="")
 """The school that the call named; mostly empty."""
 
 
+CONCERNED: Final[ContextVar[Sequence[str]]] = ContextVar("concerned", default=())
+"""Students whom the call concerned although its answer does not name them; for the audit log."""
+
+
 class Origin(NamedTuple):
     """Where an item of a shared command comes from."""
 
@@ -73,6 +78,8 @@ def clear_origin() -> None:
         CALLER.set(None)
     if SCHOOL.get():
         SCHOOL.set("")
+    if CONCERNED.get():
+        CONCERNED.set(())
 
 
 def take_school(method: str, metadata: Metadata) -> None:

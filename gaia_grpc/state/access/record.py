@@ -82,6 +82,11 @@ class Principal:
     credentials: tuple[Credential, ...] = ()
     all_classrooms: bool = False
     id_prefixes: tuple[str, ...] = ()
+    lms_only: bool = False
+
+    def acts_for(self, *ids: str) -> bool:
+        """Returns False for a door of an LMS unless all ids are that LMS's."""
+        return not self.lms_only or all(each.startswith(self.id_prefixes) for each in ids)
 
     def message(self, *, credentials: bool = True) -> access_pb2.Principal:
         """Returns the principal as callers see it."""
@@ -93,6 +98,7 @@ class Principal:
             student_id=self.student_id,
             all_classrooms=self.all_classrooms,
             id_prefixes=self.id_prefixes,
+            lms_only=self.lms_only,
             credentials=[each.message() for each in self.credentials] if credentials else (),
             create_time=timestamp(self.create_ms),
             created_by=self.created_by,
@@ -109,6 +115,7 @@ class Principal:
             student_id=self.student_id,
             all_classrooms=self.all_classrooms,
             id_prefixes=self.id_prefixes,
+            lms_only=self.lms_only,
             create_ms=self.create_ms,
             created_by=self.created_by,
             credentials=[
@@ -146,6 +153,7 @@ def decode_principal(data: bytes) -> Principal:
         student_id=stored.student_id,
         all_classrooms=stored.all_classrooms,
         id_prefixes=tuple(stored.id_prefixes),
+        lms_only=stored.lms_only,
         create_ms=stored.create_ms,
         created_by=stored.created_by,
         credentials=tuple(

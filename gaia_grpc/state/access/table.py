@@ -29,7 +29,7 @@ from gaia_grpc.state.access.record import (
     signed_in_id,
 )
 from gaia_grpc.state.base import page_tokens, refusal, topics
-from gaia_grpc.state.base.commands import DOORS_LEVEL, PROBATION_LEVEL
+from gaia_grpc.state.base.commands import DOORS_LEVEL, PROBATION_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import refused
 from gaia_grpc.state.base.snapshot import Part, Section
@@ -104,8 +104,11 @@ class AccessTable:
         if not has_doors:
             body.ClearField("all_classrooms")
             body.ClearField("id_prefixes")
-        _check_fields(body, classrooms, has_doors)
         known = self._principals.get(body.principal_id)
+        if self._context.feature_level < SHARES_LEVEL or not body.HasField("lms_only"):
+            # A program that does not know the field must not widen a door.
+            body.lms_only = known is not None and known.lms_only and body.role == DOOR
+        _check_fields(body, classrooms, has_doors)
         if known is None:
             self._check_room()
             known = self._new(body.principal_id, body.role, teacher_id)
@@ -117,6 +120,7 @@ class AccessTable:
             student_id=body.student_id,
             all_classrooms=body.all_classrooms,
             id_prefixes=tuple(sorted(set(body.id_prefixes))),
+            lms_only=body.lms_only,
         )
         self._store(record)
         return command_pb2.CommandResult(principal=record.message())
@@ -249,11 +253,16 @@ class AccessTable:
 
     def bound_to(self, student_id: str) -> list[str]:
         """Returns the ids of the apps that send only this student's metrics, sorted."""
-        return [each for each in self._ids if self._principals[each].student_id == student_id]
+        return [each for each in self._ids if self._is_bound(self._principals[each], student_id)]
+
+    def _is_bound(self, known: Principal, student_id: str) -> bool:
+        return known.student_id == student_id and all(
+            self._context.sees(each, student_id) for each in known.classroom_ids or ("",)
+        )
 
     def forget_student(self, student_id: str) -> None:
         """Removes the apps that send only this student's metrics."""
-        bound = [each for each in self._principals.values() if each.student_id == student_id]
+        bound = [each for each in self._principals.values() if self._is_bound(each, student_id)]
         for known in bound:
             self._remove(known)
 
@@ -467,6 +476,8 @@ def _check_fields(
         raise refusal.invalid("teacher_id", "only a teacher has a teacher_id")
     if body.id_prefixes and body.role != DOOR:
         raise refusal.invalid("id_prefixes", "only a door has id_prefixes")
+    if body.lms_only and not body.id_prefixes:
+        raise refusal.invalid("lms_only", "lms_only is for a door that has a prefix")
     # Without the colon, a prefix such as "5" would cover the school's own classrooms.
     if not all(each.endswith(":") for each in body.id_prefixes):
         raise refusal.invalid("id_prefixes", "a prefix must end with a colon, like 'moodle:'")

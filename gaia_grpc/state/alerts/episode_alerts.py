@@ -298,12 +298,6 @@ class EpisodeAlerts:
                     self._close(episode, at_ms)
                 self.forget(episode)
 
-    def forget_student(self, student_id: str) -> None:
-        """Drops a student's episodes; the store drops the alerts."""
-        for episode in self.episodes.all():
-            if episode.key[1] == student_id:
-                self.forget(episode)
-
     def forget_classrooms(self, numbers: Collection[int], windows: Sequence[StudentWindow]) -> None:
         """Drops the episodes of deleted alerts and windows; the store drops the alerts."""
         places = {(window.timeline_id, *window.key) for window in windows}

@@ -149,9 +149,16 @@ class Interventions:
             if not found.alert_id:
                 raise not_found("timeline", found.timeline_id)
             return
-        if self._context.sight is not None and not found.alert_id:
-            found.classroom_id = _choose_classroom(timeline, found, self._context.sight)
+        sight = self._context.sight
+        if sight is not None and sight.teacher_id and not found.alert_id:
+            found.classroom_id = _choose_classroom(timeline, found, sight)
         window = self._window_of(found)
+        if sight is not None and not sight.teacher_id:
+            if window is not None and not sight.sees(window.classroom_id, found.student_id):
+                window = None
+            if window is None and not found.alert_id and not sight.sees_past(found.student_id):
+                # Without a classroom, the other school with this id would read it too.
+                found.classroom_id = min(sight.classrooms_with(found.student_id), default="")
         if window is None:
             return
         found.classroom_id = found.classroom_id or window.classroom_id
@@ -224,7 +231,10 @@ class Interventions:
     def forget_student(self, student_id: str) -> int:
         """Drops a student's interventions; returns how many."""
         numbers = [
-            number for number, record in self._records.items() if record.student_id == student_id
+            number
+            for number, record in self._records.items()
+            if record.student_id == student_id
+            and self._context.sees(record.classroom_id, student_id)
         ]
         for number in numbers:
             self._remove(number)

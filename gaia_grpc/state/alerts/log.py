@@ -252,15 +252,19 @@ class AlertLog:
             self._gone = 0
         return dropped
 
-    def erase(self, student_id: str, scope: Scope) -> int:
+    def erase(
+        self, student_id: str, scope: Scope, sees: Callable[[str, str], bool] | None = None
+    ) -> int:
         """Empties all events of a student in a timeline and classroom; returns how many.
 
-        An empty id stands for every student.
+        An empty id stands for every student. `sees` limits them by classroom and student.
         """
         count = 0
         for sequence in self._index.of(scope):
             event = self.get(sequence)
             if event is None or not event.student_id or student_id not in ("", event.student_id):
+                continue
+            if sees is not None and not sees(event.classroom_id, event.student_id):
                 continue
             if self._frozen_next <= sequence <= self._frozen_through:
                 self._erased.setdefault(sequence, event)

@@ -227,9 +227,9 @@ class ModelSeverities:
         for place in [place for place in self._severities if place[0] == timeline_id]:
             self._drop(place)
 
-    def forget_student(self, student_id: str) -> None:
-        """Drops a student's severities."""
-        for place in [place for place in self._severities if place[1] == student_id]:
+    def forget_student(self, student_id: str, selects: Callable[[Place], bool]) -> None:
+        """Drops the selected severities of a student."""
+        for place in [each for each in self._severities if each[1] == student_id and selects(each)]:
             self._drop(place)
 
     def forget_severity(self, timeline_id: str, key: Key) -> None:

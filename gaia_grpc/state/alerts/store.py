@@ -94,6 +94,11 @@ class AlertStore:
             raise refused(FAILED_PRECONDITION, "ALERT_RESOLVED", f"{alert_id} is resolved")
         return record
 
+    def of_student(self, student_id: str) -> list[AlertRecord]:
+        """The alerts of a student that the call reaches, by number."""
+        own = [each for each in self.records.values() if each.student_id == student_id]
+        return [each for each in own if self._context.sees(each.message().classroom_id, student_id)]
+
     def clock_ms(self, timeline_id: str) -> int:
         """The time on a timeline; log time if the timeline was dropped."""
         timeline = self._timelines.get(timeline_id)
@@ -208,9 +213,7 @@ class AlertStore:
         Each alert gets one more event, which names nobody. This scans all alerts, and the events of
         their classrooms: some 10 ms for 100,000.
         """
-        numbers = [
-            number for number, record in self.records.items() if record.student_id == student_id
-        ]
+        numbers = [record.number for record in self.of_student(student_id)]
         return self._erase(numbers, student_id), len(numbers)
 
     def forget_classrooms(self, classroom_ids: Collection[str]) -> int:
@@ -223,7 +226,8 @@ class AlertStore:
         """Drops alerts, and empties the student's events in their classrooms; returns how many."""
         alerts = [self.records[number].message() for number in numbers]
         scopes = sorted({(alert.timeline_id, alert.classroom_id) for alert in alerts})
-        events = sum([self.log.erase(student_id, scope) for scope in scopes])
+        sees = self._context.sees if student_id else None
+        events = sum([self.log.erase(student_id, scope, sees) for scope in scopes])
         for number, alert in zip(numbers, alerts, strict=True):
             self._frozen.changing(number)
             record = self.records.pop(number)

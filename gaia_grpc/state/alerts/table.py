@@ -48,6 +48,8 @@ class AlertsTable:
         classrooms: ClassroomTable,
         rates: AppRates,
     ) -> None:
+        self._context = context
+        self._timelines = timelines
         self._timers = TimelineTimers(context)
         self._store = AlertStore(context, timelines, self._timers, classrooms.teachers_of)
         self._notifier = AlertNotifier(context, self._store, classrooms, self._timers)
@@ -206,12 +208,24 @@ class AlertsTable:
 
     def timelines_of(self, student_id: str) -> list[str]:
         """Returns the timelines on which a student has alerts, sorted."""
-        own = [each for each in self._store.records.values() if each.student_id == student_id]
-        return sorted({record.message().timeline_id for record in own})
+        return sorted({each.message().timeline_id for each in self._store.of_student(student_id)})
 
     def episodes_of(self, student_id: str) -> list[Episode]:
         """Returns a student's episodes on all timelines, oldest first."""
-        return [each for each in self._episode_alerts.episodes.all() if each.key[1] == student_id]
+        own = [each for each in self._episode_alerts.episodes.all() if each.key[1] == student_id]
+        return [each for each in own if self._sees_episode(each)]
+
+    def _sees_episode(self, episode: Episode) -> bool:
+        record = self._store.get(episode.number)
+        if record is None:
+            return self._sees_window(episode.key[:3])
+        return self._context.sees(record.message().classroom_id, record.student_id)
+
+    def _sees_window(self, place: tuple[str, str, str]) -> bool:
+        """Returns whether the call reaches the window of a timeline, a student and an app."""
+        timeline = self._timelines.get(place[0])
+        window = None if timeline is None else timeline.windows.get(place[1:])
+        return self._context.sees("" if window is None else window.classroom_id, place[1])
 
     def lost_peers(self) -> tuple[str, ...]:
         """Members with an open alert because they do not answer, sorted."""
@@ -228,8 +242,14 @@ class AlertsTable:
     def forget_student(self, student_id: str) -> tuple[int, int]:
         """Drops a student's alerts, episodes and interventions, and empties their events; returns
         how many events and alerts."""
-        self._episode_alerts.forget_student(student_id)
-        self._model.forget_student(student_id)
+        for episode in self.episodes_of(student_id):
+            self._episode_alerts.forget(episode)
+        if self._context.sight is not None:
+            # An episode of another school may still rest on a window that is about to go.
+            windows = self._timelines.windows_of(student_id)
+            going = [each for each in windows if self._context.sees(each.classroom_id, student_id)]
+            self._episode_alerts.forget_classrooms((), going)
+        self._model.forget_student(student_id, self._sees_window)
         self._interventions.forget_student(student_id)
         return self._store.forget_student(student_id)
 

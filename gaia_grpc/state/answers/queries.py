@@ -24,8 +24,8 @@ MOST_EXAMPLES: Final = 60
 
 
 def visible_room(context: Context, store: AnswerStore, classroom_id: str) -> Room:
-    """Returns the records of a classroom. For another teacher it does not exist."""
-    if context.sight is not None and not context.sight.sees(classroom_id, ""):
+    """Returns the records of a classroom. For another teacher or school it does not exist."""
+    if not context.sees(classroom_id):
         raise refusal.not_found("classroom", classroom_id)
     return store.room(classroom_id)
 
@@ -96,7 +96,7 @@ class AnswerQueries:
         first = bisect_right(numbers, answer_number_of(page_tokens.decode(body, body.page_token)))
         page = answer_pb2.ListAnswersResponse()
         for place in range(first, len(numbers)):
-            if len(page.answers) == size or place - first == MOST_SEARCHED:
+            if place - first == MOST_SEARCHED:
                 page.next_page_token = page_tokens.encode(body, answer_id_of(numbers[place - 1]))
                 break
             answer = self._store.answers[numbers[place]]
@@ -105,6 +105,10 @@ class AnswerQueries:
                 and body.state in (0, STATES[answer.standing])
                 and (sight is None or sight.sees(body.classroom_id, answer.student_id))
             ):
+                # Only now, so that a token neither names a hidden answer nor tells of one.
+                if len(page.answers) == size:
+                    page.next_page_token = page_tokens.encode(body, page.answers[-1].answer_id)
+                    break
                 page.answers.append(answer.message())
         return query_pb2.QueryResult(list_answers=page)
 
@@ -134,12 +138,12 @@ class AnswerQueries:
     def get_mark(self, body: answer_pb2.GetMarkRequest, now_ms: int) -> query_pb2.QueryResult:
         """Returns the mark as it is now; the service does the waiting."""
         del now_ms
-        self._check_level()
         key = body.student_id, body.app_name, body.answer_key
-        answer = self._store.room(body.classroom_id).by_key.get(key)
+        answer = self._room(body.classroom_id).by_key.get(key)
         if answer is None:
             raise refusal.not_found("answer", body.answer_key)
-        return query_pb2.QueryResult(get_mark=answer_pb2.GetMarkResponse(mark=answer.mark()))
+        found = answer_pb2.GetMarkResponse(mark=answer.mark())
+        return query_pb2.QueryResult(get_mark=found, audited_student_ids=[body.student_id])
 
     # --- for workers
 
@@ -155,7 +159,7 @@ class AnswerQueries:
             return query_pb2.QueryResult(get_grading_work=answer_pb2.GetGradingWorkResponse())
         question = answers[0].question
         marked = [
-            (each.teacher_mark, each.text)
+            (each.teacher_mark, each.text, each.student_id)
             for each in self._store.of_question(question)
             if each.teacher_mark is not None
         ]
@@ -167,6 +171,8 @@ class AnswerQueries:
         )
         for answer in answers:
             work.answers.add(answer_id=answer.answer_id, text=answer.text)
-        for mark, text in sorted(marked)[-MOST_EXAMPLES:]:
+        writers = {each.student_id for each in answers}
+        for mark, text, student_id in sorted(marked)[-MOST_EXAMPLES:]:
             work.examples.add(text=text, verdict=mark.verdict)
-        return query_pb2.QueryResult(get_grading_work=work)
+            writers.add(student_id)
+        return query_pb2.QueryResult(get_grading_work=work, audited_student_ids=sorted(writers))

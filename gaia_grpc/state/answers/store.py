@@ -11,7 +11,7 @@ from typing import TypeAlias
 
 from gaia.command.v1 import answer_record_pb2
 
-from gaia_grpc.state.answers.record import RECORD_BYTES, STANDINGS, Answer, Question
+from gaia_grpc.state.answers.record import RECORD_BYTES, STANDINGS, WAITING, Answer, Question
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import FrozenInOrder, Part, Section, records_section
@@ -32,6 +32,8 @@ class Room:
     size_bytes: int = 0
     """Size of the answers."""
     proposals: int = 0
+    waiting: Counter[str] = field(default_factory=Counter)
+    """By student: answers that wait for a worker."""
 
 
 class AnswerStore:
@@ -199,6 +201,11 @@ class AnswerStore:
         for sums in (self, self._rooms[answer.question.classroom_id]):
             sums.size_bytes += size_bytes
             sums.proposals += proposals
+        if answer.standing == WAITING:
+            waiting = self._rooms[answer.question.classroom_id].waiting
+            waiting[answer.student_id] += step
+            if not waiting[answer.student_id]:
+                del waiting[answer.student_id]
 
     def _touch(self, answer: Answer) -> None:
         self._context.touch(topics.classroom_answers(answer.question.classroom_id))

@@ -15,13 +15,13 @@ Names without a handler are refused as UNIMPLEMENTED.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Final, Protocol, TypeAlias
 
 from gaia.command.v1 import command_pb2, query_pb2
 
 from gaia_grpc.state.base.calendar import Calendar
-from gaia_grpc.state.base.commands import FIRST_LEVEL
+from gaia_grpc.state.base.commands import FIRST_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.base.timers import Timers
@@ -66,20 +66,36 @@ class Judge(Protocol):
 
 
 class Sight(Protocol):
-    """The part of the classrooms that a teacher sees."""
+    """The records that a teacher or a school reaches; see schools/sight.py."""
 
-    teacher_id: str
+    @property
+    def teacher_id(self) -> str:
+        """Empty if only a school sets the limit."""
+        ...
+
+    @property
+    def school_id(self) -> str:
+        """Empty if only a teacher's rosters set the limit."""
+        ...
 
     def classrooms_with(self, student_id: str) -> Sequence[str]:
-        """Returns the teacher's classrooms whose rosters name the student, sorted."""
+        """Returns the classrooms in reach whose rosters name the student, sorted."""
         ...
 
     def sees(self, classroom_id: str, student_id: str) -> bool:
-        """Returns whether a roster names the teacher and the student; "" is every student."""
+        """Returns whether a record is in reach; "" is every student."""
+        ...
+
+    def sees_school(self, school_id: str) -> bool:
+        """Returns whether the records of a school are in reach; "" is no school."""
         ...
 
     def sees_student(self, student_id: str) -> bool:
-        """Returns whether the student is in any classroom of the teacher."""
+        """Returns False for a teacher who does not have the student."""
+        ...
+
+    def sees_past(self, student_id: str) -> bool:
+        """Returns whether what was measured in the student's earlier classrooms is in reach."""
         ...
 
 
@@ -114,9 +130,11 @@ class Context:
     `now_ms` is the log time, `index` the log index and `wall_ms` the leader's wall time (display
     only). `principal` is the caller, and `school_id` the school that the call named, if any.
 
-    `secure`: the cluster has principals. Only then are the last three used (access/rules.py):
-    `owner` is the number of the caller, to whom new records belong, and `sight` limits a call to
-    what a teacher sees. `slim` leaves the content of tasks out of an answer.
+    `sight` limits a call to what its teacher and its school reach.
+
+    `secure`: the cluster has principals. Only then are the last two used (access/rules.py):
+    `owner` is the number of the caller, to whom new records belong. `slim` leaves the content of
+    tasks out of an answer.
     """
 
     __slots__ = (
@@ -162,6 +180,15 @@ class Context:
     def work_ms(self) -> int:
         """Log time without its skips: the time for all that protects running work."""
         return self.now_ms - self.calendar.paused_ms
+
+    def sees(self, classroom_id: str, student_id: str = "") -> bool:
+        """Returns whether the running call reaches a classroom, or a student's record in it."""
+        return self.sight is None or self.sight.sees(classroom_id, student_id)
+
+    def audited(self, student_ids: Iterable[str]) -> list[str]:
+        """Returns `audited_student_ids` for the result of a command."""
+        is_wanted = self.secure and self.feature_level >= SHARES_LEVEL
+        return sorted(set(student_ids)) if is_wanted else []
 
     def report(self, pattern: str, subject: str, *, over: bool = False, text: str = "") -> None:
         """Reports that something happened or is over, for operational alerts.

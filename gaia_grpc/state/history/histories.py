@@ -284,11 +284,16 @@ class Histories:
     def apps_of(self, student_id: str) -> list[tuple[str, str]]:
         """Returns timeline and app of each packed history of a student, in no order."""
         pasts = self._timelines.values()
-        return [(at.timeline_id, key[1]) for at in pasts for key in at.keys if key[0] == student_id]
+        own = [each for at in pasts for each in at.keys.values() if self._is_of(each, student_id)]
+        return [(each.timeline_id, each.key[1]) for each in own]
+
+    def _is_of(self, history: KeyHistory, student_id: str) -> bool:
+        """Whether it is the student's, and the call reaches it."""
+        return history.key[0] == student_id and self._context.sees(history.classroom_id, student_id)
 
     def forget_student(self, student_id: str) -> int:
         """Drops a student's records on every timeline; returns how many there were."""
-        return self._forget(lambda history: history.key[0] == student_id)
+        return self._forget(lambda history: self._is_of(history, student_id))
 
     def forget_classrooms(self, classroom_ids: Collection[str]) -> int:
         """Drops the records of students who were last in these classrooms; returns how many."""

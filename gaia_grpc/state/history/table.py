@@ -107,7 +107,7 @@ class HistoryTable:
         answer = query_pb2.DetectorInputsResult()
         clock_ms = self._clock_ms(body.timeline_id, now_ms)
         key = (body.student_id, body.app_name)
-        start_ms = body.start_ms or AT_ALL_TIMES
+        start_ms = max(body.start_ms or AT_ALL_TIMES, self._seen_from(body.timeline_id, key))
         for window in self._windows(body.timeline_id, key, clock_ms, start_ms):
             if window.start_ms >= (body.end_ms or clock_ms):
                 break
@@ -220,7 +220,8 @@ class HistoryTable:
     def _seen_from(self, timeline_id: str, key: Key) -> int:
         """Returns the end of the last window that the caller must not see.
 
-        A teacher sees what was measured since the student came to the classroom.
+        A teacher sees what was measured since the student came to the classroom. So does a school,
+        if another school has a student with the same id.
         """
         sight = self._context.sight
         if sight is None:
@@ -238,6 +239,8 @@ class HistoryTable:
             return FOREVER
         if not sight.sees(classroom_id, key[0]):
             return FOREVER
+        if sight.sees_past(key[0]):
+            return AT_ALL_TIMES
         return since_ms if history is None else history.since_in(classroom_id, since_ms)
 
     def _check_level(self, name: str) -> None:

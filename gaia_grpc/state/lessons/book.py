@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from operator import attrgetter
 from typing import Final
 
+from gaia_grpc.state.base.context import Sight
 from gaia_grpc.state.lessons.lesson import Lesson
 
 MAX_LESSON_MS: Final = 43_200_000
@@ -26,11 +27,23 @@ class Book:
     """Lessons that began up to this time are those of a deleted classroom with the same id."""
     break_ms: int = 0
     """No lesson goes on past this time: an outage of doubted length follows it."""
+    deleted_school_id: str = ""
+    """The school of that deleted classroom."""
     snapshot: int = 0
 
     def copy(self) -> Book:
         lessons = [lesson.packed_copy() for lesson in self.lessons]
-        return Book(self.classroom_id, lessons, self.deleted_ms, self.break_ms)
+        return Book(
+            self.classroom_id, lessons, self.deleted_ms, self.break_ms, self.deleted_school_id
+        )
+
+    def shows(self, lesson: Lesson, sight: Sight | None) -> bool:
+        """Returns whether a call reaches a lesson. No teacher sees those of a deleted classroom."""
+        if sight is None:
+            return True
+        if lesson.start_ms > self.deleted_ms:
+            return sight.sees(self.classroom_id, "")
+        return not sight.teacher_id and sight.sees_school(self.deleted_school_id)
 
     def begun_by(self, time_ms: int) -> int:
         """Returns how many lessons began up to a time."""

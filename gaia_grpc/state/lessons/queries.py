@@ -86,16 +86,17 @@ class LessonQueries:
     ) -> Iterator[Found]:
         """Yields the selected lessons of one classroom before a position, newest first."""
         sight, classroom_id, student_id = self._context.sight, book.classroom_id, body.student_id
-        if sight is not None and not sight.sees(classroom_id, student_id):
+        teacher = sight if sight is not None and sight.teacher_id else None
+        if teacher is not None and not teacher.sees(classroom_id, student_id):
             return
-        sees = cache(lambda student: sight is None or sight.sees(classroom_id, student))
+        sees = cache(lambda student: teacher is None or teacher.sees(classroom_id, student))
         until_ms = body.end_ms or FOREVER
         for at in range(book.begun_by(min(before[0], until_ms)) - 1, -1, -1):
             lesson = book.lessons[at]
             if lesson.last_ms < body.start_ms or is_expired(self._context, lesson.start_ms, now_ms):
                 return
-            if sight is not None and lesson.start_ms <= book.deleted_ms:
-                return
+            if not book.shows(lesson, sight):
+                continue
             places = [place for place, each in enumerate(lesson.students) if sees(each)]
             own = lesson.place_of(student_id)
             if not places or (student_id and own is None):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from bisect import bisect_left, insort
 from collections import deque
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
 from gaia.command.v1 import lesson_record_pb2
@@ -25,6 +25,8 @@ PACKED_AT_ONCE: Final = 1_000
 PACK_AFTER_MS: Final = 300_000
 PIECE_RECORDS: Final = 1_000
 """Records of lessons in one record of a snapshot: about 0.3 ms."""
+SEVERAL_SCHOOLS: Final = "\n"
+"""Stands for the school of lessons that no single school may see; no id can hold it."""
 
 
 def retention_ms(context: Context) -> int:
@@ -156,20 +158,27 @@ class LessonStore:
             self.copies.changing(book)
             self._unlist(book)
             for lesson in book.lessons:
-                if (place := lesson.place_of(student_id)) is not None:
+                place = lesson.place_of(student_id)
+                if place is not None and book.shows(lesson, self._context.sight):
                     lesson.remove(place)
+                    self._count(student_id, book.classroom_id, -1)
                     count += 1
                     self.records -= 1 if lesson.students else 1 + lesson.records
             book.lessons = [lesson for lesson in book.lessons if lesson.students]
             self._list(book)
-        self._by_student.pop(student_id, None)
         return count
 
-    def retire(self, classroom_ids: Collection[str]) -> None:
-        """Ends the lessons of deleted classrooms, and keeps them from later teachers."""
-        for classroom_id in classroom_ids:
+    def retire(self, schools: Mapping[str, str]) -> None:
+        """Ends the lessons of deleted classrooms, and keeps them from later teachers.
+
+        `schools` has the school of each classroom.
+        """
+        for classroom_id, school_id in schools.items():
             if (book := self.books.get(classroom_id)) is not None:
                 self.copies.changing(book)
+                has_older = book.lessons[0].start_ms <= book.deleted_ms
+                is_mixed = has_older and book.deleted_school_id not in ("", school_id)
+                book.deleted_school_id = SEVERAL_SCHOOLS if is_mixed else school_id
                 book.deleted_ms = self._context.now_ms
 
     def break_off(self) -> None:
@@ -210,6 +219,7 @@ class LessonStore:
             )
             book = self._insert(classroom_id, lesson)
             book.deleted_ms, book.break_ms = stored.deleted_ms, stored.break_ms
+            book.deleted_school_id = stored.deleted_school_id
 
     def _freeze_dropped(self) -> Iterator[bytes]:
         stored = lesson_record_pb2.DroppedLessons(through_ms=self.dropped_through_ms)
@@ -224,7 +234,10 @@ def _encode(book: Book) -> Iterator[bytes]:
     waiting = deque(book.lessons)
     while waiting:
         stored = lesson_record_pb2.LessonsRecord(
-            classroom_id=book.classroom_id, deleted_ms=book.deleted_ms, break_ms=book.break_ms
+            classroom_id=book.classroom_id,
+            deleted_ms=book.deleted_ms,
+            break_ms=book.break_ms,
+            deleted_school_id=book.deleted_school_id,
         )
         places: dict[str, int] = {}
         room = PIECE_RECORDS

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from array import array
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2
@@ -187,7 +187,7 @@ class LessonTable:
         named = visit.classroom_id
         for classroom_id in (named,) if named else self._classrooms.classrooms_with(student_id):
             book = self.store.books.get(classroom_id)
-            if book is None:
+            if book is None or self._classrooms.is_foreign(classroom_id, self._context.school_id):
                 continue
             if visit.alert_id:
                 alert = self._alerts.existing(visit.alert_id)
@@ -217,7 +217,7 @@ class LessonTable:
             raise refusal.not_found("classroom", classroom_id)
         book = self.store.books.get(classroom_id)
         lesson = book.running(context.now_ms, self._silence_ms) if book else None
-        answer = lesson_pb2.EndLessonResponse()
+        result = command_pb2.CommandResult(lesson_end=lesson_pb2.EndLessonResponse())
         if book and lesson and not is_expired(context, lesson.start_ms, context.now_ms):
             students = [
                 each for each in lesson.students if sight is None or sight.sees(classroom_id, each)
@@ -226,18 +226,19 @@ class LessonTable:
                 self.store.copies.changing(book)
                 lesson.ended_ms = context.now_ms
                 self._alerts.end_alerts(classroom_id, students)
-                answer.ended = True
-        return command_pb2.CommandResult(lesson_end=answer)
+                result.lesson_end.ended = True
+                result.audited_student_ids.extend(context.audited(students))
+        return result
 
     def forget_student(self, student_id: str) -> int:
         """Removes a student's rows and usual levels; returns how many rows."""
-        self.usual.forget(lambda place: place[0] == student_id)
+        self.usual.forget(lambda at: at[0] == student_id and self._context.sees(at[2], student_id))
         return self.store.forget_student(student_id)
 
-    def retire_classrooms(self, classroom_ids: Collection[str]) -> None:
-        """Follows the deletion of classrooms. Their lessons stay, for operators."""
-        self.usual.forget(lambda place: place[2] in classroom_ids)
-        self.store.retire(classroom_ids)
+    def retire_classrooms(self, schools: Mapping[str, str]) -> None:
+        """Follows the deletion of classrooms, each with its school. Their lessons stay."""
+        self.usual.forget(lambda place: place[2] in schools)
+        self.store.retire(schools)
 
 
 def _count(row: Row, name: str, values: array[int] | tuple[int]) -> None:

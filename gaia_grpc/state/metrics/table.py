@@ -25,6 +25,7 @@ from gaia_grpc.state.base.commands import (
     HISTORY_LEVEL,
     OMISSIONS_LEVEL,
     RECORD_RIGHTS_LEVEL,
+    SHARES_LEVEL,
 )
 from gaia_grpc.state.base.context import CommandHandler, Context, Judge, QueryHandler
 from gaia_grpc.state.base.refusal import Refused
@@ -36,6 +37,8 @@ from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.events import Events, event_key
 from gaia_grpc.state.metrics.queries import WindowQueries
 from gaia_grpc.state.metrics.sources import Admission, Sources, Verdict
+from gaia_grpc.state.schools.classrooms import ClassroomTable
+from gaia_grpc.state.schools.sight import Sight
 from gaia_grpc.state.schools.table import SchoolTable
 from gaia_grpc.state.windows.omissions import Mark, decode_marks
 from gaia_grpc.state.windows.packing import MAX_TIME_MS, MICRO, DecodedColumn, decode_column
@@ -64,10 +67,12 @@ class MetricsTable:
         alerts: AlertsTable,
         history: Histories,
         schools: SchoolTable,
+        classrooms: ClassroomTable,
         lessons: LessonTable,
     ) -> None:
         self._context = context
         self._schools = schools
+        self._classrooms = classrooms
         self._lessons = lessons
         self._timelines = timelines
         self._alerts = alerts
@@ -171,6 +176,8 @@ class MetricsTable:
             self._schools.check(batch.school_id)
         except Refused as error:
             return _refuse(result, error.refusal.reason, error.refusal.message)
+        if batch.school_id and self._is_for_another_school(batch):
+            return _refuse(result, "NOT_YOUR_CLASS", "name a classroom of the call's own school")
         columns = _decode(batch)
         if columns is None:
             return _refuse(result, "INVALID_ARGUMENT", "the batch's columns are malformed")
@@ -196,6 +203,15 @@ class MetricsTable:
             result.expired_count = expired
         self._remember(batch, event, result)
         return result
+
+    def _is_for_another_school(self, batch: command_pb2.PackedBatch) -> bool:
+        """A batch that names no classroom stays in that of its window."""
+        timeline = self._timelines.get(batch.timeline_id)
+        window = timeline and timeline.windows.get((batch.student_id, batch.app_name))
+        classroom_id = batch.classroom_id or (window.classroom_id if window else "")
+        school = Sight(self._classrooms, school_id=batch.school_id)
+        is_foreign = not school.sees(classroom_id, batch.student_id)
+        return is_foreign and self._context.feature_level >= SHARES_LEVEL
 
     def _admit(self, batch: command_pb2.PackedBatch, event: bytes | None) -> Verdict:
         if event is not None:

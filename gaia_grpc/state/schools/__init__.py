@@ -3,4 +3,6 @@
 table.py          schools that live in this cell; the check of each call that names its school
 classrooms.py     rosters of classrooms
 seats.py          where their students sit
+sight.py          the records that a teacher or a school reaches
+scope.py          keeps a call that names a school within it
 """

@@ -8,6 +8,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from itertools import islice
 from typing import Final
 
 from gaia.classroom.v1 import classroom_pb2
@@ -15,7 +16,7 @@ from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
 
 from gaia_grpc.common.roster_limits import MAX_STUDENTS, MAX_TEACHERS
 from gaia_grpc.state.base import page_tokens, refusal, topics
-from gaia_grpc.state.base.commands import ROSTERS_LEVEL
+from gaia_grpc.state.base.commands import ROSTERS_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.base.timestamps import timestamp
@@ -26,6 +27,8 @@ PIECE_MEMBERS: Final = 500
 """Members in one record of a snapshot: about 50 us."""
 PAGE_MEMBERS: Final = 20_000
 """A page of classrooms ends after this many members, with a token for the next one: about 2 ms."""
+MOST_NAMED: Final = 10
+"""Ids in the text of a refusal."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +46,10 @@ class Classroom:
     def size(self) -> int:
         """Number of teachers and students."""
         return len(self.teacher_ids) + len(self.student_ids)
+
+    def ids_of(self, role: str) -> tuple[str, ...]:
+        """Returns the members who are a `teacher`, or a `student`."""
+        return self.teacher_ids if role == "teacher" else self.student_ids
 
     def message(self) -> classroom_pb2.Classroom:
         return classroom_pb2.Classroom(
@@ -71,9 +78,9 @@ class ClassroomTable:
         """Ids of all classrooms, sorted."""
         self._by_teacher: dict[str, list[str]] = {}
         """Teacher -> ids of the teacher's classrooms, sorted."""
-        self._by_student: dict[str, tuple[str, ...]] | None = None
-        """Student -> ids of the student's classrooms, sorted. Few clusters need it, so it is made
-        on first use."""
+        self._by_student: dict[str, list[str]] = {}
+        """The same for students."""
+        self._indexes = {"teacher": self._by_teacher, "student": self._by_student}
         self._members = 0
         self._pieces: list[Classroom] = []
         self.seats = Seats(context, self.names)
@@ -109,18 +116,28 @@ class ClassroomTable:
         known = self._records.get(classroom_id)
         return "" if known is None else known.school_id
 
+    def is_foreign(self, classroom_id: str, school_id: str) -> bool:
+        """Returns whether a call that names a school must keep out of a classroom."""
+        owner = self.school_of(classroom_id)
+        is_other = bool(school_id) and owner not in ("", school_id)
+        return is_other and self._context.feature_level >= SHARES_LEVEL
+
     def members_of(self, classroom_id: str) -> tuple[str, ...]:
         """Returns the ids of a classroom's teachers and students; none if it has no roster."""
         known = self._records.get(classroom_id)
         return () if known is None else known.teacher_ids + known.student_ids
 
-    def classrooms_with(self, student_id: str) -> tuple[str, ...]:
-        """Returns the ids of the classrooms whose rosters name a student, sorted."""
-        if self._by_student is None:
-            self._by_student = {}
-            for classroom_id in self._ids:
-                _list_students(self._by_student, self._records[classroom_id])
+    def classrooms_with(self, student_id: str) -> Sequence[str]:
+        """Returns the ids of a student's classrooms, sorted; the caller must not change them."""
         return self._by_student.get(student_id, ())
+
+    def schools_with(self, student_id: str) -> set[str]:
+        """Returns the schools whose rosters name a student."""
+        return {self._records[each].school_id for each in self.classrooms_with(student_id)} - {""}
+
+    def shares(self, student_id: str, school_id: str) -> bool:
+        """Returns whether another school names a student; without a school, whether two do."""
+        return len(self.schools_with(student_id) - {school_id}) > (0 if school_id else 1)
 
     def names(self, classroom_id: str, teacher_id: str, student_id: str) -> bool:
         """Returns whether a roster names the teacher and the student; an empty id matches."""
@@ -160,7 +177,7 @@ class ClassroomTable:
         known = self._records.get(record.classroom_id)
         record = self._successor(known, record)
         if record is known:
-            return command_pb2.CommandResult(classroom=record.message())
+            return self._result(record)
         settings = self._context.settings
         if known is None and len(self._ids) >= settings.integer("classroom.max_classrooms"):
             raise refusal.full(
@@ -174,31 +191,98 @@ class ClassroomTable:
             )
         self._replace(known, record)
         self._touch(record.classroom_id)
-        return command_pb2.CommandResult(classroom=record.message())
+        return self._result(record)
 
-    def import_all(self, items: Sequence[classroom_pb2.ClassroomImport]) -> None:
-        """Creates, replaces and deletes rosters. Raises `Refused` before it changes any."""
+    def _result(self, record: Classroom) -> command_pb2.CommandResult:
+        """Returns a stored classroom, and its members whom another school has too."""
+        result = command_pb2.CommandResult(classroom=record.message())
+        if record.school_id and self._context.feature_level >= SHARES_LEVEL:
+            own = ("", record.school_id)
+            for role, index in self._indexes.items():
+                for person_id in record.ids_of(role):
+                    if any(self._records[each].school_id not in own for each in index[person_id]):
+                        getattr(result.shared, f"{role}_ids").append(person_id)
+        return result
+
+    def import_all(self, body: command_pb2.ImportClassrooms) -> dict[str, str]:
+        """Creates, replaces and deletes rosters; returns the school of each deleted one.
+
+        Raises `Refused` before it changes any.
+        """
+        context = self._context
+        keeps_apart = context.feature_level >= SHARES_LEVEL
         changes: dict[str, Classroom | None] = {}
-        for item in items:
+        for item in body.classrooms:
             record = _record(item)
             if record.classroom_id in changes:
                 raise refusal.invalid("classrooms", f"{record.classroom_id!r} is there twice")
             known = self._records.get(record.classroom_id)
-            _check_expected(item, known)
+            # The caller can't have read a classroom that is hidden from it.
+            if context.sees(record.classroom_id) or item.expected_update_time.ByteSize():
+                _check_expected(item, known)
             record = self._successor(known, record)
             changes[record.classroom_id] = None if item.delete else record
         self._check_room(changes)
+        if keeps_apart and not body.same_people:
+            self._check_apart(changes)
+        if keeps_apart and context.school_id and body.HasField("prefixed_ids"):
+            self._schools.set_prefixed(context.school_id, body.prefixed_ids)
+        deleted = {}
         for classroom_id, changed in changes.items():
             known = self._records.get(classroom_id)
             if changed is known:
                 continue
             if changed is None:
+                deleted[classroom_id] = self.school_of(classroom_id) if keeps_apart else ""
                 self._unlist(self._records.pop(classroom_id))
                 del self._ids[bisect_left(self._ids, classroom_id)]
                 self.seats.forget_classroom(classroom_id)
             else:
                 self._replace(known, changed)
             self._touch(classroom_id)
+        return deleted
+
+    def _check_apart(self, changes: Mapping[str, Classroom | None]) -> None:
+        """Raises `Refused` if a school would get a person whom another school has."""
+        joined = [
+            f"{role} {person_id} ({other})"
+            for role in self._indexes
+            for person_id, other in self._newly_shared(role, changes)
+        ]
+        if joined:
+            more = f" and {len(joined) - MOST_NAMED} more" if joined[MOST_NAMED:] else ""
+            raise refusal.refused(
+                refusal.FAILED_PRECONDITION,
+                "IDS_SHARED",
+                f"another school has these ids: {', '.join(joined[:MOST_NAMED])}{more}. Give the "
+                "school's ids a prefix, or confirm that they are the same people",
+                details={"count": str(len(joined))},
+                transient=True,  # a kept outcome would name students after their deletion
+            )
+
+    def _newly_shared(
+        self, role: str, changes: Mapping[str, Classroom | None]
+    ) -> Iterator[tuple[str, str]]:
+        """Yields each person whom a school would get, with another school that has the person."""
+        gaining: dict[str, set[str]] = {}
+        for record in changes.values():
+            if record is not None and record.school_id:
+                known = self._records.get(record.classroom_id)
+                for person_id in {*record.ids_of(role)} - {*(known.ids_of(role) if known else ())}:
+                    gaining.setdefault(person_id, set()).add(record.school_id)
+        for person_id in sorted(gaining):
+            had: set[str] = set()
+            has = set(gaining[person_id])
+            for classroom_id in self._indexes[role].get(person_id, ()):
+                known = self._records[classroom_id]
+                after = changes.get(classroom_id, known)
+                # A classroom that a school takes over brings its members: that joins nobody anew.
+                had.add((after or known).school_id)
+                if after is not None and _holds(after.ids_of(role), person_id):
+                    has.add(after.school_id)
+            new = gaining[person_id] - had
+            if new and (others := has - {"", min(new)}):
+                yield person_id, min(others)
 
     def _check_room(self, changes: Mapping[str, Classroom | None]) -> None:
         """Raises `Refused` if the changes together exceed a limit. Deletions make room."""
@@ -253,22 +337,17 @@ class ClassroomTable:
         return named or owner
 
     def forget_student(self, student_id: str) -> int:
-        """Removes a student from every classroom; returns from how many.
-
-        One bisection for each classroom: about 2 us, and 20 ms for the highest possible number.
-        """
+        """Removes a student from every classroom in reach; returns from how many."""
         self.seats.forget_student(student_id)
-        left = 0
-        for classroom_id in self._ids:
+        ids = list(filter(self._context.sees, self.classrooms_with(student_id)))
+        for classroom_id in ids:
             known = self._records[classroom_id]
             place = bisect_left(known.student_ids, student_id)
-            if known.student_ids[place : place + 1] == (student_id,):
-                students = known.student_ids[:place] + known.student_ids[place + 1 :]
-                self._replace(
-                    known, replace(known, student_ids=students, update_ms=self._update_ms(known))
-                )
-                left += 1
-        return left
+            students = known.student_ids[:place] + known.student_ids[place + 1 :]
+            self._replace(
+                known, replace(known, student_ids=students, update_ms=self._update_ms(known))
+            )
+        return len(ids)
 
     def _replace(self, known: Classroom | None, record: Classroom) -> None:
         self._records[record.classroom_id] = record
@@ -277,24 +356,19 @@ class ClassroomTable:
         else:
             self._unlist(known)
         self._members += record.size
-        for teacher_id in record.teacher_ids:
-            insort(self._by_teacher.setdefault(teacher_id, []), record.classroom_id)
-        if self._by_student is not None:
-            _list_students(self._by_student, record)
+        for role, index in self._indexes.items():
+            for person_id in record.ids_of(role):
+                insort(index.setdefault(person_id, []), record.classroom_id)
 
     def _unlist(self, known: Classroom) -> None:
         """Takes a record out of the count of members and the lists of its members."""
         self._members -= known.size
-        for teacher_id in known.teacher_ids:
-            ids = self._by_teacher[teacher_id]
-            del ids[bisect_left(ids, known.classroom_id)]
-            if not ids:
-                del self._by_teacher[teacher_id]
-        if self._by_student is not None:
-            for student_id in known.student_ids:
-                listed = self._by_student.pop(student_id)
-                if others := [each for each in listed if each != known.classroom_id]:
-                    self._by_student[student_id] = tuple(others)
+        for role, index in self._indexes.items():
+            for person_id in known.ids_of(role):
+                ids = index[person_id]
+                del ids[bisect_left(ids, known.classroom_id)]
+                if not ids:
+                    del index[person_id]
 
     # --- Replay
 
@@ -310,20 +384,18 @@ class ClassroomTable:
         self, outcome: bytes, command: command_pb2.Command
     ) -> command_pb2.CommandResult:
         """Returns the classroom as it is now; the id alone if it was deleted."""
-        del command
         result = command_pb2.CommandResult.FromString(outcome)
         record = self._records.get(result.classroom.classroom_id)
-        if record is None:
+        if record is None or self.is_foreign(record.classroom_id, command.school_id):
             return result
-        return command_pb2.CommandResult(classroom=record.message())
+        return self._result(record)
 
     # --- queries
 
     def get(self, body: classroom_pb2.GetClassroomRequest, now_ms: int) -> query_pb2.QueryResult:
         del now_ms
         record = self._records.get(body.classroom_id)
-        sight = self._context.sight
-        if record is None or (sight is not None and not sight.sees(body.classroom_id, "")):
+        if record is None or not self._context.sees(body.classroom_id):
             raise refusal.not_found("classroom", body.classroom_id)
         answer = classroom_pb2.GetClassroomResponse(classroom=record.message())
         return query_pb2.QueryResult(get_classroom=answer)
@@ -338,12 +410,12 @@ class ClassroomTable:
         ids = self.classrooms_of(body.teacher_id) if body.teacher_id else self._ids
         answer = classroom_pb2.ListClassroomsResponse()
         room = PAGE_MEMBERS
-        start = bisect_right(ids, after)
-        for place in range(start, len(ids)):
-            if place - start == size or room <= 0:
-                answer.next_page_token = page_tokens.encode(body, ids[place - 1])
+        for classroom_id in filter(self._context.sees, islice(ids, bisect_right(ids, after), None)):
+            if len(answer.classrooms) == size or room <= 0:
+                last = answer.classrooms[-1].classroom_id
+                answer.next_page_token = page_tokens.encode(body, last)
                 break
-            record = self._records[ids[place]]
+            record = self._records[classroom_id]
             answer.classrooms.append(record.message())
             room -= record.size
         return query_pb2.QueryResult(list_classrooms=answer)
@@ -391,13 +463,6 @@ class ClassroomTable:
 
     def _loaded(self) -> None:
         self._complete()
-
-
-def _list_students(by_student: dict[str, tuple[str, ...]], record: Classroom) -> None:
-    alone = (record.classroom_id,)
-    for student_id in record.student_ids:
-        others = by_student.get(student_id)
-        by_student[student_id] = tuple(sorted(others + alone)) if others else alone
 
 
 def _holds(members: tuple[str, ...], member: str) -> bool:

@@ -56,18 +56,19 @@ class Seats:
         self.parts: Sequence[Part] = (Section("seats", self._freeze, self._load),)
 
     def of_student(self, student_id: str) -> list[tuple[str, int]]:
-        """Returns the classroom and the place of each seat of a student, sorted."""
+        """Returns the classroom and the place of each seat of a student in reach, sorted."""
         return sorted(
             (classroom_id, plan.places[plan.student_ids.index(student_id)])
             for classroom_id, plan in self._plans.items()
-            if student_id in plan.student_ids
+            if student_id in plan.student_ids and self._context.sees(classroom_id)
         )
 
     def put(self, body: classroom_pb2.SeatingPlan) -> command_pb2.CommandResult:
-        """Replaces a plan. The result is empty, so that no kept outcome names a student."""
+        """Replaces a plan. No kept outcome names a student."""
         self._check_classroom(body.classroom_id)
-        self._plans[body.classroom_id] = self._in_roster(body.classroom_id, _plan(body))
-        return command_pb2.CommandResult()
+        plan = self._plans[body.classroom_id] = self._in_roster(body.classroom_id, _plan(body))
+        seated = self._context.audited(plan.student_ids)
+        return command_pb2.CommandResult(audited_student_ids=seated)
 
     def get(self, body: classroom_pb2.GetSeatsRequest, now_ms: int) -> query_pb2.QueryResult:
         del now_ms
@@ -87,9 +88,7 @@ class Seats:
         self._plans.pop(classroom_id, None)
 
     def _check_classroom(self, classroom_id: str) -> None:
-        sight = self._context.sight
-        exists = self._names(classroom_id, "", "")
-        if not exists or (sight is not None and not sight.sees(classroom_id, "")):
+        if not self._names(classroom_id, "", "") or not self._context.sees(classroom_id):
             raise refusal.not_found("classroom", classroom_id)
 
     def _in_roster(self, classroom_id: str, plan: Plan) -> Plan:

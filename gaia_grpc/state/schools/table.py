@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from bisect import bisect_right, insort
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
@@ -40,6 +40,7 @@ class School:
     moved_to: str
     update_ms: int
     update_index: int
+    prefixed_ids: bool = False
 
     def message(self) -> school_pb2.School:
         return school_pb2.School(
@@ -47,6 +48,7 @@ class School:
             open=self.open,
             moved_to_cell_id=self.moved_to,
             update_time=timestamp(self.update_ms),
+            prefixed_ids=self.prefixed_ids,
         )
 
     def encode(self) -> bytes:
@@ -57,6 +59,7 @@ class School:
             moved_to_cell_id=self.moved_to,
             update_ms=self.update_ms,
             update_index=self.update_index,
+            prefixed_ids=self.prefixed_ids,
         ).SerializeToString(deterministic=True)
 
 
@@ -79,6 +82,10 @@ class SchoolTable:
 
     def settings_changed(self) -> None:
         """A lower limit rejects new schools and removes none."""
+
+    def knows(self, school_id: str) -> bool:
+        """Returns whether a school lives here or has lived here."""
+        return school_id in self._records
 
     def is_open(self, school_id: str) -> bool:
         """Returns whether a school lives here."""
@@ -125,11 +132,20 @@ class SchoolTable:
             raise refusal.not_found("school", body.school_id)
         return self._change(body.school_id, is_open=False, moved_to=body.to_cell_id)
 
+    def set_prefixed(self, school_id: str, prefixed: bool) -> None:
+        """Remembers for later imports whether a school's ids have its prefix."""
+        known, context = self._records[school_id], self._context
+        if known.prefixed_ids != prefixed:
+            changed = replace(known, update_ms=context.now_ms, update_index=context.index)
+            self._store(replace(changed, prefixed_ids=prefixed))
+            context.touch(topics.SCHOOLS)
+
     def _change(self, school_id: str, *, is_open: bool, moved_to: str) -> command_pb2.CommandResult:
         known = self._records.get(school_id)
         if known is None or (known.open, known.moved_to) != (is_open, moved_to):
             context = self._context
-            known = School(school_id, is_open, moved_to, context.now_ms, context.index)
+            prefixed = known is not None and known.prefixed_ids
+            known = School(school_id, is_open, moved_to, context.now_ms, context.index, prefixed)
             self._store(known)
             context.touch(topics.SCHOOLS)
         return command_pb2.CommandResult(school=known.message())
@@ -178,5 +194,6 @@ class SchoolTable:
                 stored.moved_to_cell_id,
                 stored.update_ms,
                 stored.update_index,
+                stored.prefixed_ids,
             )
         )

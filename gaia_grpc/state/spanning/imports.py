@@ -60,8 +60,8 @@ class ImportTable:
 
     def import_all(self, body: command_pb2.ImportClassrooms) -> command_pb2.CommandResult:
         """Makes all changes, or none."""
-        self._classrooms.import_all(body.classrooms)
-        deleted = {item.classroom_id for item in body.classrooms if item.delete}
+        schools = self._classrooms.import_all(body)
+        deleted = set(schools)
         removed = classroom_pb2.ClassroomData()
         if deleted:
             removed.answers = self._answers.forget_classrooms(deleted)
@@ -69,6 +69,6 @@ class ImportTable:
             removed.windows = len(windows)
             removed.alerts, removed.interventions = self._alerts.forget_classrooms(deleted, windows)
             removed.history = self._histories.forget_classrooms(deleted)
-            self._lessons.retire_classrooms(deleted)
+            self._lessons.retire_classrooms(schools)
             removed.apps = self._access.forget_classrooms(deleted)
         return command_pb2.CommandResult(classroom_data=removed)

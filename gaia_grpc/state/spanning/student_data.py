@@ -1,5 +1,7 @@
 """DeleteStudentData: removes one student's records from every table, in one command.
 
+Each table spares the records that the call's school does not reach (`Context.sees`).
+
 The log still holds the student's data until it is compacted, and this command holds the id. So the
 node drops the log up to `last_index` as soon as a snapshot covers it.
 """
@@ -16,6 +18,7 @@ from gaia_grpc.state.access.table import AccessTable
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.answers.table import AnswerTable
 from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.commands import SHARES_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.history.histories import Histories
@@ -63,6 +66,8 @@ class StudentDataTable:
         if not body.student_id:
             raise refusal.invalid("student_id", "student_id is empty")
         student_id = body.student_id
+        context = self._context
+        is_shared = self._classrooms.shares(student_id, context.school_id)
         removed_answers = self._answers.forget_student(student_id)
         events, alerts = self._alerts.forget_student(student_id)
         answer = classroom_pb2.DeleteStudentDataResponse(
@@ -73,7 +78,8 @@ class StudentDataTable:
             removed_memberships=self._classrooms.forget_student(student_id),
             removed_lessons=self._lessons.forget_student(student_id),
             removed_answers=removed_answers,
-            compact_through_index=self._context.index,
+            compact_through_index=context.index,
+            id_is_shared=is_shared and context.feature_level >= SHARES_LEVEL,
         )
         self._requests.forget_student(student_id)
         self._access.forget_student(student_id)

@@ -29,6 +29,7 @@ from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.table import MetricsTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 from gaia_grpc.state.windows.packing import MICRO
+from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import LIVE, Timelines
 
 PAGE: Final = 50
@@ -62,7 +63,7 @@ class Kind(NamedTuple):
 
 
 class StudentExport:
-    """Has no records of its own. Only operators may ask, so nothing is hidden."""
+    """Has no records of its own. Only operators may ask, so only a school hides any."""
 
     commands: Mapping[str, CommandHandler] = {}
     parts: Sequence[Part] = ()
@@ -153,12 +154,16 @@ class StudentExport:
     def _timelines_with_alerts(self, student_id: str) -> list[Subject]:
         return [(each, "", "") for each in self._alerts.timelines_of(student_id)]
 
-    def _windows(self, student_id: str) -> list[Subject]:
+    def _windows_of(self, student_id: str) -> list[StudentWindow]:
         windows = self._timelines.windows_of(student_id)
+        return [each for each in windows if self._context.sees(each.classroom_id, student_id)]
+
+    def _windows(self, student_id: str) -> list[Subject]:
+        windows = self._windows_of(student_id)
         return [(window.timeline_id, window.key[1], "") for window in windows]
 
     def _series(self, student_id: str) -> list[Subject]:
-        windows = self._timelines.windows_of(student_id)
+        windows = self._windows_of(student_id)
         return [(each.timeline_id, each.key[1], name) for each in windows for name in each.series]
 
     def _pasts(self, student_id: str) -> list[Subject]:
@@ -170,7 +175,8 @@ class StudentExport:
     def _read_overview(self, page: Page) -> str:
         data, student_id = page.into, page.student_id
         seats = dict(self._classrooms.seats.of_student(student_id))
-        for room in self._classrooms.classrooms_with(student_id):
+        sees = self._context.sees
+        for room in filter(sees, self._classrooms.classrooms_with(student_id)):
             name = self._ask(page, "get_classroom", classroom_id=room).classroom.name
             data.memberships.add(classroom_id=room, name=name, seat=seats.get(room))
         for each in self._access.bound_to(student_id):
@@ -178,9 +184,10 @@ class StudentExport:
         levels = [
             (LIVE, app_name, classroom_id, usual.level())
             for (_, app_name, classroom_id), usual in self._lessons.usual.of_student(student_id)
+            if sees(classroom_id, student_id)
         ] + [
             (window.timeline_id, window.key[1], window.classroom_id, window.level)
-            for window in self._timelines.windows_of(student_id)
+            for window in self._windows_of(student_id)
             if window.level is not None and window.level.count
         ]
         for timeline_id, app_name, classroom_id, level in levels:
@@ -199,7 +206,10 @@ class StudentExport:
                 start_ms=episode.opened_ms,
                 end_ms=max(episode.closed_ms, 0),
             )
-        data.remembered_events = self._metrics.events.count_of(student_id)
+        sight = self._context.sight
+        data.id_is_shared = self._classrooms.shares(student_id, sight.school_id if sight else "")
+        if sees("", student_id):
+            data.remembered_events = self._metrics.events.count_of(student_id)
         return ""
 
     def _read_lessons(self, page: Page) -> str:
@@ -208,7 +218,7 @@ class StudentExport:
 
     def _read_answers(self, page: Page) -> str:
         after = _number(page.place)
-        own = self._answers.store.of_student(page.student_id)
+        own = self._answers.of_student(page.student_id)
         left = [each for each in own if each.number > after]
         for answer in left[:PAGE]:
             page.into.answers.add(question=answer.question.text, answer=answer.message())

@@ -153,11 +153,15 @@ class Timeline:
             evicted.append(key)
         return evicted
 
-    def forget_student(self, student_id: str) -> list[StudentWindow]:
+    def forget_student(
+        self, student_id: str, sees: Callable[[str, str], bool]
+    ) -> list[StudentWindow]:
         """Drops the windows of a student. Their heap entries go when they come to the top. If the
         student returns, a second entry exists, which drops nothing sooner."""
         forgotten: list[StudentWindow] = []
-        for keys in list(self.classrooms.values()):
+        for classroom_id, keys in list(self.classrooms.items()):
+            if not sees(classroom_id, student_id):
+                continue
             # This sorts before each of the student's keys, and after all smaller ids.
             first = last = bisect_left(keys, (student_id, ""))
             while last < len(keys) and keys[last][0] == student_id:
@@ -271,7 +275,7 @@ class Timelines:
         """
         forgotten: list[StudentWindow] = []
         for timeline in self._timelines.values():
-            forgotten += timeline.forget_student(student_id)
+            forgotten += timeline.forget_student(student_id, self._context.sees)
         self.window_count -= len(forgotten)
         # A restored peer has its classrooms in another order.
         return sorted(forgotten, key=lambda window: (window.timeline_id, window.key))

@@ -59,13 +59,22 @@ class Platform:
 
 
 @dataclass(frozen=True, slots=True)
+class NameFile:
+    """An export, or a table of names."""
+
+    path: Path
+    id_column: str = ""
+    """The column of an export that has the ids, as `--ids` of its import."""
+    prefix: str = ""
+    """The text before each of its ids, as `--prefix-ids` of its import."""
+
+
+@dataclass(frozen=True, slots=True)
 class DoorsConfig:
     """The whole file. Without one there are no names and no sign-in."""
 
     public_url: str = ""
-    names: Path | None = None
-    id_column: str = ""
-    """The column of an export that has the ids, as `--ids` of its import."""
+    name_files: tuple[NameFile, ...] = ()
     provider: Provider | None = None
     platforms: tuple[Platform, ...] = ()
     key_file: Path = Path(KEY_FILE)
@@ -109,8 +118,7 @@ def load_doors(path: Path, key_folder: Path | None = None) -> DoorsConfig:
             top.refuse("public_url", f"must be like https://gaia.example[/PATH]; {PREFIX_RULE}")
     config = DoorsConfig(
         public_url=public_url,
-        names=top.file("names") if top.has("names") else None,
-        id_column=top.text("ids", ""),
+        name_files=_name_files(top, platforms),
         provider=provider,
         platforms=platforms,
         key_file=top.file("lti_key_file")
@@ -119,6 +127,17 @@ def load_doors(path: Path, key_folder: Path | None = None) -> DoorsConfig:
     )
     top.finish()
     return config
+
+
+def _name_files(top: _Table, platforms: tuple[Platform, ...]) -> tuple[NameFile, ...]:
+    id_column = top.text("ids", "")
+    found = [NameFile(top.file("names"), id_column)] if top.has("names") else []
+    for school_id, table in top.table("schools").tables():
+        if school_id in [each.name for each in platforms]:
+            table.refuse("", "has the name of an LMS, so their ids would mix")
+        found.append(NameFile(table.file("names"), table.text("ids", ""), f"{school_id}:"))
+        table.finish()
+    return tuple(found)
 
 
 def _provider(table: _Table) -> Provider:

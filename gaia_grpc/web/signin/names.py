@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import Counter, OrderedDict, defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -22,6 +22,7 @@ from gaia_grpc.files.exports import DELETED, INACTIVE, STUDENT, TEACHER, Files, 
 from gaia_grpc.files.rows import CellError, Row, checked_id
 from gaia_grpc.files.sources import find_sources
 from gaia_grpc.files.tables import Table
+from gaia_grpc.web.signin.config import NameFile
 
 LOOK_INTERVAL_S: Final = 2.0
 LMS_LIFETIME_S: Final = 12 * 3_600
@@ -115,6 +116,24 @@ def read_people(path: Path, id_column: str = "") -> People:
         ) from None
 
 
+def read_all(files: Sequence[NameFile]) -> People:
+    """Reads the files of all schools. Raises `ConfigError`."""
+    return _joined(files, [read_people(each.path, each.id_column) for each in files])
+
+
+def _joined(files: Sequence[NameFile], parts: Sequence[People]) -> People:
+    """Gives the ids of each file its prefix. An address that two files have signs nobody in."""
+    people = People()
+    addresses = Counter(email for part in parts for email in part.by_email)
+    for file, part in zip(files, parts, strict=True):
+        people.students |= {file.prefix + key: name for key, name in part.students.items()}
+        people.teachers |= {file.prefix + key: name for key, name in part.teachers.items()}
+        for email, person_id in part.by_email.items():
+            if addresses[email] == 1:
+                people.by_email[email] = file.prefix + person_id
+    return people
+
+
 def _rows(path: Path, id_column: str) -> Iterator[tuple[str, str, str, Row]]:
     """Yields each person's file, id, whole name and row."""
     sources = find_sources(path)
@@ -170,18 +189,15 @@ class Names:
     """All names that this process knows."""
 
     def __init__(
-        self,
-        path: Path | None = None,
-        id_column: str = "",
-        now_s: Callable[[], float] = time.monotonic,
+        self, files: Sequence[NameFile] = (), now_s: Callable[[], float] = time.monotonic
     ) -> None:
-        """Reads the file, if there is one. Raises `ConfigError`."""
-        self._path = path
-        self._id_column = id_column
+        """Reads the files. Raises `ConfigError`."""
+        self._files = files
         self._now_s = now_s
         self._look_s = now_s() + LOOK_INTERVAL_S
-        self._version = _version(path) if path else []
-        self._people = read_people(path, id_column) if path else People()
+        self._versions = [_version(each.path) for each in files]
+        self._parts = [read_people(each.path, each.id_column) for each in files]
+        self._people = _joined(files, self._parts)
         self._reading: asyncio.Task[None] | None = None
         self._from_lms: OrderedDict[str, tuple[Name, float]] = OrderedDict()
         """With their ends, in that order."""
@@ -225,25 +241,28 @@ class Names:
 
     async def _current(self) -> People:
         idle = self._reading is None or self._reading.done()
-        if self._path is not None and idle and self._now_s() >= self._look_s:
+        if self._files and idle and self._now_s() >= self._look_s:
             self._look_s = self._now_s() + LOOK_INTERVAL_S
-            self._reading = asyncio.create_task(asyncio.to_thread(self._read_again, self._path))
+            self._reading = asyncio.create_task(asyncio.to_thread(self._read_again))
             # The caller's socket may close, and the others still need the names.
             await asyncio.shield(self._reading)
         return self._people
 
-    def _read_again(self, path: Path) -> None:
-        version = _version(path)
-        if version == self._version:
+    def _read_again(self) -> None:
+        versions = [_version(each.path) for each in self._files]
+        if versions == self._versions:
             return
-        self._version = version
-        try:
-            self._people = read_people(path, self._id_column)
-        except ConfigError as error:
-            # Half a file is soon whole. A file that was removed takes its names along.
-            if not path.exists():
-                self._people = People()
-            log.warning("names_unreadable", error=error.message)
+        for place, file in enumerate(self._files):
+            if versions[place] == self._versions[place]:
+                continue
+            try:
+                self._parts[place] = read_people(file.path, file.id_column)
+            except ConfigError as error:
+                # Half a file is soon whole. A file that was removed takes its names along.
+                if not file.path.exists():
+                    self._parts[place] = People()
+                log.warning("names_unreadable", error=error.message)
+        self._versions, self._people = versions, _joined(self._files, self._parts)
 
 
 def _version(path: Path) -> list[tuple[int, ...]]:

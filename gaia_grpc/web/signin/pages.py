@@ -200,7 +200,8 @@ def _of_cluster(error: GaiaError) -> RefusalError:
     reason = error.instance_reason
     detail = {
         "ROLE": "the token of gaia web needs the role door",
-        "NOT_YOUR_ROSTER": "the door needs the name of the LMS and a colon as its --prefix",
+        "NOT_YOUR_ROSTER": "the door needs the name of the LMS and a colon as its --prefix; "
+        "for a provider it needs --no-lms-only",
         "FEATURE_LEVEL": "not every peer is upgraded yet",
         "METHOD": error.message,
         "TOO_LARGE": error.message,

@@ -38,9 +38,9 @@ def allowed_to(role):
     return [path for path, method in METHODS.items() if role in method.rights.roles]
 
 
-async def answers(world, path, request):
+async def answers(world, path, request, headers=None):
     """Returns all messages of one call, and its error."""
-    headers, data, found = Headers(CALLERS[world.role]), request.SerializeToString(), []
+    headers, data, found = headers or Headers(CALLERS[world.role]), request.SerializeToString(), []
     try:
         if METHODS[path].descriptor.server_streaming:
             await read_stream(world, path, data, headers, found)

@@ -10,7 +10,7 @@ from joserfc.jwk import ECKey, OctKey
 
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.web.signin import names as names_module
-from gaia_grpc.web.signin.config import load_doors
+from gaia_grpc.web.signin.config import NameFile, load_doors
 from gaia_grpc.web.signin.names import Name, Names, make_name, read_people, short_names
 from gaia_grpc.web.signin.pages import RefusalError
 from gaia_grpc.web.signin.provider import KEYS_LIFETIME_S, UNKNOWN_KEY_PAUSE_S, Answer, Issuer
@@ -97,13 +97,28 @@ async def test_the_file_is_read_again_and_no_error_quotes_it(tmp_path, capsys):
 
     file.write_text("s1,Anastasia Berg\n")
     with pytest.raises(ConfigError, match="columns id and name") as error:
-        Names(file)
+        Names([NameFile(file)])
     file.write_text("id,name\ns1,Ana Berg\ns2,Ben Ott\n")
-    names = Names(file, now_s=clock)
+    names = Names([NameFile(file)], now_s=clock)
     assert await after("id;name\ns1;Ana Ott\n") == ["Ana Ott"]
     assert await after("s1,Anastasia Berg\n") == ["Ana Ott"]
     assert await after("") == []
     assert "Anastasia" not in f"{error.value} {capsys.readouterr()}"
+
+
+async def test_each_school_with_a_prefix_has_its_own_names_and_addresses(tmp_path):
+    head = "id,name,email\n"
+    (tmp_path / "oak.csv").write_text(head + "7,Kim Ott,kim@oak.example\n8,Lee,lee@x.example\n")
+    (tmp_path / "elm.csv").write_text(head + "7,Ann Berg,ann@elm.example\n9,Lee,lee@x.example\n")
+    (tmp_path / "doors.toml").write_text('names = "oak.csv"\n[schools.elm]\nnames = "elm.csv"\n')
+    names = Names(load_doors(tmp_path / "doors.toml").name_files)
+    found = await names.of(["7", "elm:7", "9"])
+    assert {key: each["name"] for key, each in found.items()} == {
+        "7": "Kim Ott",
+        "elm:7": "Ann Berg",
+    }
+    addresses = ("kim@oak.example", "ann@elm.example", "lee@x.example")
+    assert [await names.id_of(each) for each in addresses] == ["7", "elm:7", ""]
 
 
 async def test_names_from_an_lms_end_and_are_bounded(monkeypatch):

@@ -85,6 +85,7 @@ class Principal(_message.Message):
     CREATED_BY_FIELD_NUMBER: _builtins.int
     ALL_CLASSROOMS_FIELD_NUMBER: _builtins.int
     ID_PREFIXES_FIELD_NUMBER: _builtins.int
+    LMS_ONLY_FIELD_NUMBER: _builtins.int
     principal_id: _builtins.str
     """Its name."""
     role: Global___Role.ValueType
@@ -97,6 +98,8 @@ class Principal(_message.Message):
     """Principal that created it; empty if a peer did."""
     all_classrooms: _builtins.bool
     """Whether an app serves every classroom, instead of classroom_ids."""
+    lms_only: _builtins.bool
+    """Whether a door acts only for ids with its prefixes."""
     @_builtins.property
     def classroom_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Classrooms whose students an app sends metrics of."""
@@ -126,10 +129,11 @@ class Principal(_message.Message):
         created_by: _builtins.str = ...,
         all_classrooms: _builtins.bool = ...,
         id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
+        lms_only: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["create_time", b"create_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_time", b"create_time", "created_by", b"created_by", "credentials", b"credentials", "id_prefixes", b"id_prefixes", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_time", b"create_time", "created_by", b"created_by", "credentials", b"credentials", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -203,6 +207,7 @@ class AuditEvent(_message.Message):
     COUNT_FIELD_NUMBER: _builtins.int
     CREDENTIAL_ID_FIELD_NUMBER: _builtins.int
     STUDENT_IDS_FIELD_NUMBER: _builtins.int
+    SCHOOL_ID_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     """Peer that served the call."""
     principal_id: _builtins.str
@@ -223,14 +228,16 @@ class AuditEvent(_message.Message):
     """Number of equal refusals within a second; otherwise 1."""
     credential_id: _builtins.str
     """The caller's token, as in Credential."""
+    school_id: _builtins.str
+    """School that the call named; may be empty."""
     @_builtins.property
     def time(self) -> _timestamp_pb2.Timestamp:
         """Log time of the answer."""
 
     @_builtins.property
     def student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Students whose records were in the answer. Reads name a student once in 5 minutes for each
-        token and method; an open stream gets further events for that.
+        """Students whose records the call returned or changed. Reads name a student once in 5 minutes for
+        each token and method; an open stream gets further events for that.
         """
 
     def __init__(
@@ -248,10 +255,11 @@ class AuditEvent(_message.Message):
         count: _builtins.int = ...,
         credential_id: _builtins.str = ...,
         student_ids: _abc.Iterable[_builtins.str] | None = ...,
+        school_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["time", b"time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "applied_index", b"applied_index", "code", b"code", "count", b"count", "credential_id", b"credential_id", "method", b"method", "node_id", b"node_id", "principal_id", b"principal_id", "reason", b"reason", "student_ids", b"student_ids", "target", b"target", "time", b"time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "applied_index", b"applied_index", "code", b"code", "count", b"count", "credential_id", b"credential_id", "method", b"method", "node_id", b"node_id", "principal_id", b"principal_id", "reason", b"reason", "school_id", b"school_id", "student_ids", b"student_ids", "target", b"target", "time", b"time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -383,6 +391,7 @@ class PutPrincipalRequest(_message.Message):
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     ALL_CLASSROOMS_FIELD_NUMBER: _builtins.int
     ID_PREFIXES_FIELD_NUMBER: _builtins.int
+    LMS_ONLY_FIELD_NUMBER: _builtins.int
     principal_id: _builtins.str
     """Its name; required."""
     role: Global___Role.ValueType
@@ -396,6 +405,11 @@ class PutPrincipalRequest(_message.Message):
     all_classrooms: _builtins.bool
     """The app serves every classroom, also future ones. It still sends metrics only of students whom
     a roster names. From feature level 16.
+    """
+    lms_only: _builtins.bool
+    """The door serves only the LMS of its prefixes: it signs in, reads and sends only for people and
+    classrooms whose ids begin with one. If unset, a door stays as it is, and a new one serves
+    everybody. From feature level 20.
     """
     @_builtins.property
     def classroom_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
@@ -418,12 +432,15 @@ class PutPrincipalRequest(_message.Message):
         request_id: _builtins.str = ...,
         all_classrooms: _builtins.bool = ...,
         id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
+        lms_only: _builtins.bool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only", "lms_only", b"lms_only"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "id_prefixes", b"id_prefixes", "principal_id", b"principal_id", "request_id", b"request_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only", "all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "request_id", b"request_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__lms_only: _TypeAlias = _typing.Literal["lms_only"]  # noqa: Y015
+    _WhichOneofArgType__lms_only: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__lms_only) -> _WhichOneofReturnType__lms_only | None: ...
 
 Global___PutPrincipalRequest: _TypeAlias = PutPrincipalRequest  # noqa: Y015
 

@@ -74,6 +74,36 @@ class Classroom(_message.Message):
 Global___Classroom: _TypeAlias = Classroom  # noqa: Y015
 
 @_typing.final
+class SharedIds(_message.Message):
+    """SharedIds holds the members of a school's classroom whom the rosters of another school name too."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TEACHER_IDS_FIELD_NUMBER: _builtins.int
+    STUDENT_IDS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Teachers, sorted."""
+
+    @_builtins.property
+    def student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Students, sorted."""
+
+    def __init__(
+        self,
+        *,
+        teacher_ids: _abc.Iterable[_builtins.str] | None = ...,
+        student_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["student_ids", b"student_ids", "teacher_ids", b"teacher_ids"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SharedIds: _TypeAlias = SharedIds  # noqa: Y015
+
+@_typing.final
 class PutClassroomRequest(_message.Message):
     """PutClassroomRequest gives the whole classroom."""
 
@@ -124,6 +154,7 @@ class PutClassroomResponse(_message.Message):
     CLASSROOM_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
     APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    SHARED_FIELD_NUMBER: _builtins.int
     term: _builtins.int
     """Term of the log entry."""
     applied_index: _builtins.int
@@ -132,16 +163,21 @@ class PutClassroomResponse(_message.Message):
     def classroom(self) -> Global___Classroom:
         """The classroom."""
 
+    @_builtins.property
+    def shared(self) -> Global___SharedIds:
+        """Members whom another school has too; absent if there are none. From feature level 20."""
+
     def __init__(
         self,
         *,
         classroom: Global___Classroom | None = ...,
         term: _builtins.int = ...,
         applied_index: _builtins.int = ...,
+        shared: Global___SharedIds | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["classroom", b"classroom"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["classroom", b"classroom", "shared", b"shared"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "classroom", b"classroom", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "classroom", b"classroom", "shared", b"shared", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -206,6 +242,7 @@ class ChangeClassroomResponse(_message.Message):
     CLASSROOM_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
     APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    SHARED_FIELD_NUMBER: _builtins.int
     term: _builtins.int
     """Term of the log entry."""
     applied_index: _builtins.int
@@ -214,16 +251,21 @@ class ChangeClassroomResponse(_message.Message):
     def classroom(self) -> Global___Classroom:
         """The classroom."""
 
+    @_builtins.property
+    def shared(self) -> Global___SharedIds:
+        """Members whom another school has too; absent if there are none. From feature level 20."""
+
     def __init__(
         self,
         *,
         classroom: Global___Classroom | None = ...,
         term: _builtins.int = ...,
         applied_index: _builtins.int = ...,
+        shared: Global___SharedIds | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["classroom", b"classroom"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["classroom", b"classroom", "shared", b"shared"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "classroom", b"classroom", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "classroom", b"classroom", "shared", b"shared", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -295,8 +337,16 @@ class ImportClassroomsRequest(_message.Message):
 
     CLASSROOMS_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    SAME_PEOPLE_FIELD_NUMBER: _builtins.int
+    PREFIXED_IDS_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    same_people: _builtins.bool
+    """Confirms that the ids which another school has too are those of the same people."""
+    prefixed_ids: _builtins.bool
+    """If set, it becomes School.prefixed_ids of the school that the call names. The cluster changes no
+    id. From feature level 20.
+    """
     @_builtins.property
     def classrooms(self) -> _containers.RepeatedCompositeFieldContainer[Global___ClassroomImport]:
         """1 to 20,000 classrooms, each once, with at most 200,000 teachers and students together."""
@@ -306,12 +356,16 @@ class ImportClassroomsRequest(_message.Message):
         *,
         classrooms: _abc.Iterable[Global___ClassroomImport] | None = ...,
         request_id: _builtins.str = ...,
+        same_people: _builtins.bool = ...,
+        prefixed_ids: _builtins.bool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_prefixed_ids", b"_prefixed_ids", "prefixed_ids", b"prefixed_ids"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classrooms", b"classrooms", "request_id", b"request_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_prefixed_ids", b"_prefixed_ids", "classrooms", b"classrooms", "prefixed_ids", b"prefixed_ids", "request_id", b"request_id", "same_people", b"same_people"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__prefixed_ids: _TypeAlias = _typing.Literal["prefixed_ids"]  # noqa: Y015
+    _WhichOneofArgType__prefixed_ids: _TypeAlias = _typing.Literal["_prefixed_ids", b"_prefixed_ids"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__prefixed_ids) -> _WhichOneofReturnType__prefixed_ids | None: ...
 
 Global___ImportClassroomsRequest: _TypeAlias = ImportClassroomsRequest  # noqa: Y015
 
@@ -821,6 +875,7 @@ class DeleteStudentDataResponse(_message.Message):
     REMOVED_MEMBERSHIPS_FIELD_NUMBER: _builtins.int
     REMOVED_LESSONS_FIELD_NUMBER: _builtins.int
     REMOVED_ANSWERS_FIELD_NUMBER: _builtins.int
+    ID_IS_SHARED_FIELD_NUMBER: _builtins.int
     removed_windows: _builtins.int
     """Rolling windows removed, one for each timeline and app."""
     removed_alerts: _builtins.int
@@ -841,6 +896,8 @@ class DeleteStudentDataResponse(_message.Message):
     """Lessons from whose records the student was removed."""
     removed_answers: _builtins.int
     """Written answers removed, with their marks and hints."""
+    id_is_shared: _builtins.bool
+    """As in StudentData, before the deletion."""
     def __init__(
         self,
         *,
@@ -854,10 +911,11 @@ class DeleteStudentDataResponse(_message.Message):
         removed_memberships: _builtins.int = ...,
         removed_lessons: _builtins.int = ...,
         removed_answers: _builtins.int = ...,
+        id_is_shared: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "compact_through_index", b"compact_through_index", "removed_alert_events", b"removed_alert_events", "removed_alerts", b"removed_alerts", "removed_answers", b"removed_answers", "removed_history", b"removed_history", "removed_lessons", b"removed_lessons", "removed_memberships", b"removed_memberships", "removed_windows", b"removed_windows", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "compact_through_index", b"compact_through_index", "id_is_shared", b"id_is_shared", "removed_alert_events", b"removed_alert_events", "removed_alerts", b"removed_alerts", "removed_answers", b"removed_answers", "removed_history", b"removed_history", "removed_lessons", b"removed_lessons", "removed_memberships", b"removed_memberships", "removed_windows", b"removed_windows", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -34,6 +34,9 @@ class ClassroomServiceStub(object):
     returns them in Unicode's normal form C. Below feature level 4 they match [A-Za-z0-9._:-]{1,128},
     as all other ids do.
 
+    An id is one person in the whole cluster. So a teacher whom two schools name has the classrooms of
+    both. ImportClassrooms refuses to bring that about; PutClassroom and ChangeClassroom report it.
+
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
     or DRAINING. Every other error means "unknown": repeat with the same request_id.
@@ -106,6 +109,9 @@ class ClassroomServiceServicer(object):
     returns them in Unicode's normal form C. Below feature level 4 they match [A-Za-z0-9._:-]{1,128},
     as all other ids do.
 
+    An id is one person in the whole cluster. So a teacher whom two schools name has the classrooms of
+    both. ImportClassrooms refuses to bring that about; PutClassroom and ChangeClassroom report it.
+
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
     or DRAINING. Every other error means "unknown": repeat with the same request_id.
@@ -145,7 +151,8 @@ class ClassroomServiceServicer(object):
         """ImportClassrooms creates, replaces and deletes many classrooms in one step: all or none. Others
         stay. FAILED_PRECONDITION with the reason CLASSROOM_CHANGED means that an expected_update_time
         is outdated. RESOURCE_EXHAUSTED is as for PutClassroom; deletions make room. It needs feature
-        level 14.
+        level 14. From level 20, the reason IDS_SHARED means that a school would get a teacher or student
+        whose id another school has; see same_people. Ids that both have already are no error.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -201,6 +208,9 @@ class ClassroomServiceServicer(object):
         subscribers can remove the alert too. Subscribers that selected this student get no further
         events.
 
+        With `gaia-school`, the records in the classrooms of other schools stay. If one of them has a
+        student with this id, so do the records that belong to no school. ExportStudentData leaves out
+        the same.
 
         A peer's disk still holds the student in the log and the older snapshot until the peer has a
         snapshot at or after compact_through_index. TakeSnapshot at each peer makes one now. The peer
@@ -284,6 +294,9 @@ class ClassroomService(object):
     script with their marks, . _ : - @ + / ' { } and single spaces inside. The cluster stores and
     returns them in Unicode's normal form C. Below feature level 4 they match [A-Za-z0-9._:-]{1,128},
     as all other ids do.
+
+    An id is one person in the whole cluster. So a teacher whom two schools name has the classrooms of
+    both. ImportClassrooms refuses to bring that about; PutClassroom and ChangeClassroom report it.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM

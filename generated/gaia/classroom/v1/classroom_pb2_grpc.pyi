@@ -35,6 +35,9 @@ class ClassroomServiceStub:
     returns them in Unicode's normal form C. Below feature level 4 they match [A-Za-z0-9._:-]{1,128},
     as all other ids do.
 
+    An id is one person in the whole cluster. So a teacher whom two schools name has the classrooms of
+    both. ImportClassrooms refuses to bring that about; PutClassroom and ChangeClassroom report it.
+
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
     or DRAINING. Every other error means "unknown": repeat with the same request_id.
@@ -66,7 +69,8 @@ class ClassroomServiceStub:
     """ImportClassrooms creates, replaces and deletes many classrooms in one step: all or none. Others
     stay. FAILED_PRECONDITION with the reason CLASSROOM_CHANGED means that an expected_update_time
     is outdated. RESOURCE_EXHAUSTED is as for PutClassroom; deletions make room. It needs feature
-    level 14.
+    level 14. From level 20, the reason IDS_SHARED means that a school would get a teacher or student
+    whose id another school has; see same_people. Ids that both have already are no error.
     """
     GetClassroom: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.GetClassroomRequest, _classroom_pb2.GetClassroomResponse]
     """GetClassroom reads one classroom."""
@@ -95,6 +99,9 @@ class ClassroomServiceStub:
     subscribers can remove the alert too. Subscribers that selected this student get no further
     events.
 
+    With `gaia-school`, the records in the classrooms of other schools stay. If one of them has a
+    student with this id, so do the records that belong to no school. ExportStudentData leaves out
+    the same.
 
     A peer's disk still holds the student in the log and the older snapshot until the peer has a
     snapshot at or after compact_through_index. TakeSnapshot at each peer makes one now. The peer
@@ -115,6 +122,9 @@ class ClassroomServiceAsyncStub(ClassroomServiceStub):
     script with their marks, . _ : - @ + / ' { } and single spaces inside. The cluster stores and
     returns them in Unicode's normal form C. Below feature level 4 they match [A-Za-z0-9._:-]{1,128},
     as all other ids do.
+
+    An id is one person in the whole cluster. So a teacher whom two schools name has the classrooms of
+    both. ImportClassrooms refuses to bring that about; PutClassroom and ChangeClassroom report it.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -144,7 +154,8 @@ class ClassroomServiceAsyncStub(ClassroomServiceStub):
     """ImportClassrooms creates, replaces and deletes many classrooms in one step: all or none. Others
     stay. FAILED_PRECONDITION with the reason CLASSROOM_CHANGED means that an expected_update_time
     is outdated. RESOURCE_EXHAUSTED is as for PutClassroom; deletions make room. It needs feature
-    level 14.
+    level 14. From level 20, the reason IDS_SHARED means that a school would get a teacher or student
+    whose id another school has; see same_people. Ids that both have already are no error.
     """
     GetClassroom: _aio.UnaryUnaryMultiCallable[_classroom_pb2.GetClassroomRequest, _classroom_pb2.GetClassroomResponse]  # type: ignore[assignment]
     """GetClassroom reads one classroom."""
@@ -173,6 +184,9 @@ class ClassroomServiceAsyncStub(ClassroomServiceStub):
     subscribers can remove the alert too. Subscribers that selected this student get no further
     events.
 
+    With `gaia-school`, the records in the classrooms of other schools stay. If one of them has a
+    student with this id, so do the records that belong to no school. ExportStudentData leaves out
+    the same.
 
     A peer's disk still holds the student in the log and the older snapshot until the peer has a
     snapshot at or after compact_through_index. TakeSnapshot at each peer makes one now. The peer
@@ -192,6 +206,9 @@ class ClassroomServiceServicer:
     script with their marks, . _ : - @ + / ' { } and single spaces inside. The cluster stores and
     returns them in Unicode's normal form C. Below feature level 4 they match [A-Za-z0-9._:-]{1,128},
     as all other ids do.
+
+    An id is one person in the whole cluster. So a teacher whom two schools name has the classrooms of
+    both. ImportClassrooms refuses to bring that about; PutClassroom and ChangeClassroom report it.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -239,7 +256,8 @@ class ClassroomServiceServicer:
         """ImportClassrooms creates, replaces and deletes many classrooms in one step: all or none. Others
         stay. FAILED_PRECONDITION with the reason CLASSROOM_CHANGED means that an expected_update_time
         is outdated. RESOURCE_EXHAUSTED is as for PutClassroom; deletions make room. It needs feature
-        level 14.
+        level 14. From level 20, the reason IDS_SHARED means that a school would get a teacher or student
+        whose id another school has; see same_people. Ids that both have already are no error.
         """
 
     def GetClassroom(
@@ -298,6 +316,9 @@ class ClassroomServiceServicer:
         subscribers can remove the alert too. Subscribers that selected this student get no further
         events.
 
+        With `gaia-school`, the records in the classrooms of other schools stay. If one of them has a
+        student with this id, so do the records that belong to no school. ExportStudentData leaves out
+        the same.
 
         A peer's disk still holds the student in the log and the older snapshot until the peer has a
         snapshot at or after compact_through_index. TakeSnapshot at each peer makes one now. The peer

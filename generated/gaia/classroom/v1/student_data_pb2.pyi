@@ -46,10 +46,13 @@ class StudentData(_message.Message):
     HISTORY_FIELD_NUMBER: _builtins.int
     DETECTOR_INPUTS_FIELD_NUMBER: _builtins.int
     ANSWERS_FIELD_NUMBER: _builtins.int
+    ID_IS_SHARED_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
     remembered_events: _builtins.int
     """Number of batches that are remembered by a hash of their event_id, so that they count once."""
+    id_is_shared: _builtins.bool
+    """Whether the rosters of several schools name this id; with `gaia-school`, of another school."""
     @_builtins.property
     def memberships(self) -> _containers.RepeatedCompositeFieldContainer[Global___Membership]:
         """Classrooms whose rosters name the student."""
@@ -120,10 +123,11 @@ class StudentData(_message.Message):
         history: _abc.Iterable[_metrics_pb2.HistoryWindow] | None = ...,
         detector_inputs: _abc.Iterable[Global___StudentInputs] | None = ...,
         answers: _abc.Iterable[Global___StudentAnswer] | None = ...,
+        id_is_shared: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "student_id", b"student_id", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "student_id", b"student_id", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

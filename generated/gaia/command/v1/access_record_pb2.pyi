@@ -36,6 +36,7 @@ class PrincipalRecord(_message.Message):
     CREDENTIALS_FIELD_NUMBER: _builtins.int
     ALL_CLASSROOMS_FIELD_NUMBER: _builtins.int
     ID_PREFIXES_FIELD_NUMBER: _builtins.int
+    LMS_ONLY_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Index of the log entry that created it. Records of its things name it as their owner."""
     principal_id: _builtins.str
@@ -52,6 +53,8 @@ class PrincipalRecord(_message.Message):
     """Principal that created it."""
     all_classrooms: _builtins.bool
     """The app serves every classroom."""
+    lms_only: _builtins.bool
+    """The door acts only for ids with its prefixes."""
     @_builtins.property
     def classroom_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Classrooms, sorted."""
@@ -78,10 +81,11 @@ class PrincipalRecord(_message.Message):
         credentials: _abc.Iterable[Global___CredentialRecord] | None = ...,
         all_classrooms: _builtins.bool = ...,
         id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
+        lms_only: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_ms", b"create_ms", "created_by", b"created_by", "credentials", b"credentials", "id_prefixes", b"id_prefixes", "number", b"number", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_ms", b"create_ms", "created_by", b"created_by", "credentials", b"credentials", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "number", b"number", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -2193,6 +2193,12 @@ class ImportClassrooms(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     CLASSROOMS_FIELD_NUMBER: _builtins.int
+    SAME_PEOPLE_FIELD_NUMBER: _builtins.int
+    PREFIXED_IDS_FIELD_NUMBER: _builtins.int
+    same_people: _builtins.bool
+    """Schools may get each other's people. Below feature level 20 they always may."""
+    prefixed_ids: _builtins.bool
+    """Stored with the school of the command. Ignored below feature level 20."""
     @_builtins.property
     def classrooms(self) -> _containers.RepeatedCompositeFieldContainer[_classroom_pb2.ClassroomImport]:
         """The classrooms, each once."""
@@ -2201,12 +2207,16 @@ class ImportClassrooms(_message.Message):
         self,
         *,
         classrooms: _abc.Iterable[_classroom_pb2.ClassroomImport] | None = ...,
+        same_people: _builtins.bool = ...,
+        prefixed_ids: _builtins.bool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_prefixed_ids", b"_prefixed_ids", "prefixed_ids", b"prefixed_ids"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classrooms", b"classrooms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_prefixed_ids", b"_prefixed_ids", "classrooms", b"classrooms", "prefixed_ids", b"prefixed_ids", "same_people", b"same_people"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__prefixed_ids: _TypeAlias = _typing.Literal["prefixed_ids"]  # noqa: Y015
+    _WhichOneofArgType__prefixed_ids: _TypeAlias = _typing.Literal["_prefixed_ids", b"_prefixed_ids"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__prefixed_ids) -> _WhichOneofReturnType__prefixed_ids | None: ...
 
 Global___ImportClassrooms: _TypeAlias = ImportClassrooms  # noqa: Y015
 
@@ -2223,6 +2233,7 @@ class PutPrincipal(_message.Message):
     STUDENT_ID_FIELD_NUMBER: _builtins.int
     ALL_CLASSROOMS_FIELD_NUMBER: _builtins.int
     ID_PREFIXES_FIELD_NUMBER: _builtins.int
+    LMS_ONLY_FIELD_NUMBER: _builtins.int
     principal_id: _builtins.str
     """Name."""
     role: _access_pb2.Role.ValueType
@@ -2233,6 +2244,8 @@ class PutPrincipal(_message.Message):
     """The only student; may be empty."""
     all_classrooms: _builtins.bool
     """The app serves every classroom. Ignored below feature level 16."""
+    lms_only: _builtins.bool
+    """The door acts only for ids with its prefixes; unset leaves it. Ignored below feature level 20."""
     @_builtins.property
     def classroom_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Classrooms, sorted."""
@@ -2251,12 +2264,15 @@ class PutPrincipal(_message.Message):
         student_id: _builtins.str = ...,
         all_classrooms: _builtins.bool = ...,
         id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
+        lms_only: _builtins.bool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only", "lms_only", b"lms_only"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "id_prefixes", b"id_prefixes", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only", "all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__lms_only: _TypeAlias = _typing.Literal["lms_only"]  # noqa: Y015
+    _WhichOneofArgType__lms_only: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__lms_only) -> _WhichOneofReturnType__lms_only | None: ...
 
 Global___PutPrincipal: _TypeAlias = PutPrincipal  # noqa: Y015
 
@@ -2490,6 +2506,8 @@ class CommandResult(_message.Message):
     CHANGED_COUNT_FIELD_NUMBER: _builtins.int
     LESSON_END_FIELD_NUMBER: _builtins.int
     REPEATED_FROM_INDEX_FIELD_NUMBER: _builtins.int
+    SHARED_FIELD_NUMBER: _builtins.int
+    AUDITED_STUDENT_IDS_FIELD_NUMBER: _builtins.int
     changed_count: _builtins.int
     """How many questions or answers a command has made or changed."""
     repeated_from_index: _builtins.int
@@ -2600,6 +2618,16 @@ class CommandResult(_message.Message):
     def lesson_end(self) -> _lesson_pb2.EndLessonResponse:
         """Whether a lesson was ended."""
 
+    @_builtins.property
+    def shared(self) -> _classroom_pb2.SharedIds:
+        """Members of the stored classroom whom another school has too."""
+
+    @_builtins.property
+    def audited_student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Students whom the command concerned, for the audit log. No caller gets them, and no kept
+        outcome has them.
+        """
+
     def __init__(
         self,
         *,
@@ -2631,10 +2659,12 @@ class CommandResult(_message.Message):
         changed_count: _builtins.int = ...,
         lesson_end: _lesson_pb2.EndLessonResponse | None = ...,
         repeated_from_index: _builtins.int = ...,
+        shared: _classroom_pb2.SharedIds | None = ...,
+        audited_student_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "budget", b"budget", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "intervention", b"intervention", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "budget", b"budget", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "intervention", b"intervention", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "school", b"school", "session", b"session", "settings", b"settings", "shared", b"shared", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "budget", b"budget", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "intervention", b"intervention", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "school", b"school", "session", b"session", "settings", b"settings", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "audited_student_ids", b"audited_student_ids", "body", b"body", "budget", b"budget", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "intervention", b"intervention", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "school", b"school", "session", b"session", "settings", b"settings", "shared", b"shared", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school", "classroom_data", "merged", "limit", "budget", "hand_in", "changed_count", "lesson_end"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015

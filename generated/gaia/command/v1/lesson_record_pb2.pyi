@@ -29,12 +29,15 @@ class LessonsRecord(_message.Message):
     STUDENT_IDS_FIELD_NUMBER: _builtins.int
     LESSONS_FIELD_NUMBER: _builtins.int
     BREAK_MS_FIELD_NUMBER: _builtins.int
+    DELETED_SCHOOL_ID_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     deleted_ms: _builtins.int
     """Time at which a classroom with this id was last deleted; 0 if none was."""
     break_ms: _builtins.int
     """No lesson goes on past this time, since an outage of doubted length follows; 0 if there is none."""
+    deleted_school_id: _builtins.str
+    """School of the deleted classroom; empty if it had none, and below feature level 20."""
     @_builtins.property
     def student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Students of these lessons, each once."""
@@ -51,10 +54,11 @@ class LessonsRecord(_message.Message):
         student_ids: _abc.Iterable[_builtins.str] | None = ...,
         lessons: _abc.Iterable[Global___LessonRecord] | None = ...,
         break_ms: _builtins.int = ...,
+        deleted_school_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["break_ms", b"break_ms", "classroom_id", b"classroom_id", "deleted_ms", b"deleted_ms", "lessons", b"lessons", "student_ids", b"student_ids"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["break_ms", b"break_ms", "classroom_id", b"classroom_id", "deleted_ms", b"deleted_ms", "deleted_school_id", b"deleted_school_id", "lessons", b"lessons", "student_ids", b"student_ids"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

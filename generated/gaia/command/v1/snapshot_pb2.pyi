@@ -1730,6 +1730,7 @@ class SchoolRecord(_message.Message):
     MOVED_TO_CELL_ID_FIELD_NUMBER: _builtins.int
     UPDATE_MS_FIELD_NUMBER: _builtins.int
     UPDATE_INDEX_FIELD_NUMBER: _builtins.int
+    PREFIXED_IDS_FIELD_NUMBER: _builtins.int
     school_id: _builtins.str
     """Id."""
     open: _builtins.bool
@@ -1740,6 +1741,8 @@ class SchoolRecord(_message.Message):
     """When it last changed."""
     update_index: _builtins.int
     """Index of the log entry of that change."""
+    prefixed_ids: _builtins.bool
+    """Whether its imports give all ids its prefix."""
     def __init__(
         self,
         *,
@@ -1748,10 +1751,11 @@ class SchoolRecord(_message.Message):
         moved_to_cell_id: _builtins.str = ...,
         update_ms: _builtins.int = ...,
         update_index: _builtins.int = ...,
+        prefixed_ids: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["moved_to_cell_id", b"moved_to_cell_id", "open", b"open", "school_id", b"school_id", "update_index", b"update_index", "update_ms", b"update_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["moved_to_cell_id", b"moved_to_cell_id", "open", b"open", "prefixed_ids", b"prefixed_ids", "school_id", b"school_id", "update_index", b"update_index", "update_ms", b"update_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -184,8 +184,12 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """RESOURCE_EXHAUSTED: the cell has too many schools."""
     ERROR_REASON_CLASSROOM_CHANGED: _ErrorReason.ValueType  # 61
     """FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
+    ERROR_REASON_IDS_SHARED: _ErrorReason.ValueType  # 90
+    """FAILED_PRECONDITION: an import would give a school the id of another school's teacher or student."""
     ERROR_REASON_NOT_YOUR_ROSTER: _ErrorReason.ValueType  # 62
-    """PERMISSION_DENIED: a door may not change the roster, since an id in it lacks the door's prefixes."""
+    """PERMISSION_DENIED: a door may not change the roster or sign the teacher in, since an id lacks
+    the door's prefixes.
+    """
     ERROR_REASON_REQUEST_ENDED: _ErrorReason.ValueType  # 63
     """FAILED_PRECONDITION: this is a late copy of a numbered call whose client has had its answer."""
     ERROR_REASON_TOO_MANY_ATTEMPTS: _ErrorReason.ValueType  # 70
@@ -345,8 +349,12 @@ ERROR_REASON_TOO_MANY_SCHOOLS: ErrorReason.ValueType  # 60
 """RESOURCE_EXHAUSTED: the cell has too many schools."""
 ERROR_REASON_CLASSROOM_CHANGED: ErrorReason.ValueType  # 61
 """FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
+ERROR_REASON_IDS_SHARED: ErrorReason.ValueType  # 90
+"""FAILED_PRECONDITION: an import would give a school the id of another school's teacher or student."""
 ERROR_REASON_NOT_YOUR_ROSTER: ErrorReason.ValueType  # 62
-"""PERMISSION_DENIED: a door may not change the roster, since an id in it lacks the door's prefixes."""
+"""PERMISSION_DENIED: a door may not change the roster or sign the teacher in, since an id lacks
+the door's prefixes.
+"""
 ERROR_REASON_REQUEST_ENDED: ErrorReason.ValueType  # 63
 """FAILED_PRECONDITION: this is a late copy of a numbered call whose client has had its answer."""
 ERROR_REASON_TOO_MANY_ATTEMPTS: ErrorReason.ValueType  # 70

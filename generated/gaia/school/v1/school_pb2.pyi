@@ -30,12 +30,15 @@ class School(_message.Message):
     OPEN_FIELD_NUMBER: _builtins.int
     MOVED_TO_CELL_ID_FIELD_NUMBER: _builtins.int
     UPDATE_TIME_FIELD_NUMBER: _builtins.int
+    PREFIXED_IDS_FIELD_NUMBER: _builtins.int
     school_id: _builtins.str
     """Id; it matches [A-Za-z0-9._:-]{1,128}."""
     open: _builtins.bool
     """Whether this cell serves it."""
     moved_to_cell_id: _builtins.str
     """Cell to which it moved; empty while it is open."""
+    prefixed_ids: _builtins.bool
+    """Whether its imports put the school's id and a colon before each id of its export."""
     @_builtins.property
     def update_time(self) -> _timestamp_pb2.Timestamp:
         """Log time of the last change."""
@@ -47,10 +50,11 @@ class School(_message.Message):
         open: _builtins.bool = ...,
         moved_to_cell_id: _builtins.str = ...,
         update_time: _timestamp_pb2.Timestamp | None = ...,
+        prefixed_ids: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["update_time", b"update_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["moved_to_cell_id", b"moved_to_cell_id", "open", b"open", "school_id", b"school_id", "update_time", b"update_time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["moved_to_cell_id", b"moved_to_cell_id", "open", b"open", "prefixed_ids", b"prefixed_ids", "school_id", b"school_id", "update_time", b"update_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

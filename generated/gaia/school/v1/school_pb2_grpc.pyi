@@ -36,8 +36,11 @@ class SchoolServiceStub:
     its `addresses`, separated by commas. A call without `gaia-school` is served by any cell. So is
     each call of this service, ClusterService and AccessService: they concern the cell itself.
 
+    From feature level 20, a call with `gaia-school` does not reach the classrooms of other schools,
+    their records, or their budgets. Tasks, sessions, locks and operational alerts belong to no school.
+
     Ids of tasks, sessions, locks and alerts are unique in their cell only, and so are tokens. Ids of
-    classrooms, students and teachers must be unique among the schools of a cell.
+    classrooms must be unique among the schools of a cell, and so must those of different people.
 
     To move a school:
     1. Copy its classrooms into the new cell by PutClassroom without `gaia-school`. So the rosters are
@@ -87,8 +90,11 @@ class SchoolServiceAsyncStub(SchoolServiceStub):
     its `addresses`, separated by commas. A call without `gaia-school` is served by any cell. So is
     each call of this service, ClusterService and AccessService: they concern the cell itself.
 
+    From feature level 20, a call with `gaia-school` does not reach the classrooms of other schools,
+    their records, or their budgets. Tasks, sessions, locks and operational alerts belong to no school.
+
     Ids of tasks, sessions, locks and alerts are unique in their cell only, and so are tokens. Ids of
-    classrooms, students and teachers must be unique among the schools of a cell.
+    classrooms must be unique among the schools of a cell, and so must those of different people.
 
     To move a school:
     1. Copy its classrooms into the new cell by PutClassroom without `gaia-school`. So the rosters are
@@ -134,8 +140,11 @@ class SchoolServiceServicer:
     its `addresses`, separated by commas. A call without `gaia-school` is served by any cell. So is
     each call of this service, ClusterService and AccessService: they concern the cell itself.
 
+    From feature level 20, a call with `gaia-school` does not reach the classrooms of other schools,
+    their records, or their budgets. Tasks, sessions, locks and operational alerts belong to no school.
+
     Ids of tasks, sessions, locks and alerts are unique in their cell only, and so are tokens. Ids of
-    classrooms, students and teachers must be unique among the schools of a cell.
+    classrooms must be unique among the schools of a cell, and so must those of different people.
 
     To move a school:
     1. Copy its classrooms into the new cell by PutClassroom without `gaia-school`. So the rosters are

@@ -1,0 +1,43 @@
+"""Puts a school's prefix before all ids of its export, so that they differ from other schools'."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from gaia_grpc.common.ids import MAX_CHARACTERS
+from gaia_grpc.errors import InvalidArgumentError
+from gaia_grpc.files.rows import shorten
+from gaia_grpc.rosters.reader import Export
+
+
+def with_prefix(export: Export, prefix: str) -> Export:
+    """Returns a copy with the new ids. Raises `InvalidArgumentError` if one gets too long."""
+
+    def longer(given: str) -> str:
+        if len(prefix + given) > MAX_CHARACTERS:
+            raise InvalidArgumentError(
+                f"with the prefix {prefix} the id {shorten(given)} has more than {MAX_CHARACTERS} "
+                "characters"
+            )
+        return prefix + given
+
+    def leaving(members: Iterable[tuple[str, str]]) -> set[tuple[str, str]]:
+        return {(role, prefix + person_id) for role, person_id in members}
+
+    rosters = [
+        replace(
+            roster,
+            classroom_id=longer(roster.classroom_id),
+            teacher_ids=set(map(longer, roster.teacher_ids)),
+            student_ids=set(map(longer, roster.student_ids)),
+            leaving=leaving(roster.leaving),
+        )
+        for roster in export.rosters.values()
+    ]
+    return replace(
+        export,
+        rosters={roster.classroom_id: roster for roster in rosters},
+        leaving=leaving(export.leaving),
+        unclear_ids={prefix + each for each in export.unclear_ids},
+    )
