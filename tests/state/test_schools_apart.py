@@ -107,6 +107,13 @@ def test_the_plan_and_apply_refuse_the_same_imports():
     assert verdicts == {True, False}
 
 
+def test_one_import_without_a_school_cannot_give_two_schools_a_new_id():
+    log = with_oak()
+    log.do(**imports("elm", room("elm-5b", "8", "18")))
+    both = room("oak-5b", "7", "17 19"), room("elm-5b", "8", "18 19")
+    assert "student 19 (oak)." in log.refuse(**imports("", *both)).message
+
+
 def test_a_hidden_classroom_with_the_same_id_is_named_as_the_cause():
     log = with_oak()
     new = {**room("oak-5b", "8", "18"), "expected_update_time": Classroom().update_time}

@@ -9,7 +9,7 @@ from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice
-from typing import Final
+from typing import Final, TypeAlias
 
 from gaia.classroom.v1 import classroom_pb2
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
@@ -29,6 +29,11 @@ PAGE_MEMBERS: Final = 20_000
 """A page of classrooms ends after this many members, with a token for the next one: about 2 ms."""
 MOST_NAMED: Final = 10
 """Ids in the text of a refusal."""
+
+Index: TypeAlias = dict[str, tuple[str] | list[str]]
+"""Person -> ids of the person's classrooms, sorted. Its keys have no fixed order.
+
+People with one classroom share a tuple, so that a large import makes no object for each."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,10 +81,8 @@ class ClassroomTable:
         self._records: dict[str, Classroom] = {}
         self._ids: list[str] = []
         """Ids of all classrooms, sorted."""
-        self._by_teacher: dict[str, list[str]] = {}
-        """Teacher -> ids of the teacher's classrooms, sorted."""
-        self._by_student: dict[str, list[str]] = {}
-        """The same for students."""
+        self._by_teacher: Index = {}
+        self._by_student: Index = {}
         self._indexes = {"teacher": self._by_teacher, "student": self._by_student}
         self._members = 0
         self._pieces: list[Classroom] = []
@@ -234,7 +237,7 @@ class ClassroomTable:
                 continue
             if changed is None:
                 deleted[classroom_id] = self.school_of(classroom_id) if keeps_apart else ""
-                self._unlist(self._records.pop(classroom_id))
+                self._relist(self._records.pop(classroom_id), Classroom("", "", (), (), 0))
                 del self._ids[bisect_left(self._ids, classroom_id)]
                 self.seats.forget_classroom(classroom_id)
             else:
@@ -264,23 +267,34 @@ class ClassroomTable:
         self, role: str, changes: Mapping[str, Classroom | None]
     ) -> Iterator[tuple[str, str]]:
         """Yields each person whom a school would get, with another school that has the person."""
-        gaining: dict[str, set[str]] = {}
+        gained: dict[str, set[str]] = {}
         for record in changes.values():
             if record is not None and record.school_id:
                 known = self._records.get(record.classroom_id)
-                for person_id in {*record.ids_of(role)} - {*(known.ids_of(role) if known else ())}:
-                    gaining.setdefault(person_id, set()).add(record.school_id)
-        for person_id in sorted(gaining):
+                added = set(record.ids_of(role)).difference(known.ids_of(role) if known else ())
+                gained.setdefault(record.school_id, set()).update(added)
+        # An import may have 200,000 members. Nearly all are new to the cell, or known to their
+        # school, and must cost next to nothing.
+        index, records = self._indexes[role], self._records
+        seen: set[str] = set()
+        doubtful: set[str] = set()
+        for school_id, added in gained.items():
+            listed = index.keys() & added
+            doubtful.update([at for at in listed if records[index[at][0]].school_id != school_id])
+            doubtful |= seen & added
+            seen |= added
+        for person_id in sorted(doubtful):
+            gaining = {school_id for school_id, added in gained.items() if person_id in added}
             had: set[str] = set()
-            has = set(gaining[person_id])
-            for classroom_id in self._indexes[role].get(person_id, ()):
+            has = set(gaining)
+            for classroom_id in index.get(person_id, ()):
                 known = self._records[classroom_id]
                 after = changes.get(classroom_id, known)
                 # A classroom that a school takes over brings its members: that joins nobody anew.
                 had.add((after or known).school_id)
                 if after is not None and _holds(after.ids_of(role), person_id):
                     has.add(after.school_id)
-            new = gaining[person_id] - had
+            new = gaining - had
             if new and (others := has - {"", min(new)}):
                 yield person_id, min(others)
 
@@ -353,22 +367,15 @@ class ClassroomTable:
         self._records[record.classroom_id] = record
         if known is None:
             insort(self._ids, record.classroom_id)
-        else:
-            self._unlist(known)
-        self._members += record.size
-        for role, index in self._indexes.items():
-            for person_id in record.ids_of(role):
-                insort(index.setdefault(person_id, []), record.classroom_id)
+        self._relist(known or Classroom(record.classroom_id, "", (), (), 0), record)
 
-    def _unlist(self, known: Classroom) -> None:
-        """Takes a record out of the count of members and the lists of its members."""
-        self._members -= known.size
+    def _relist(self, before: Classroom, after: Classroom) -> None:
+        """Follows a change of members in their count and their lists of classrooms."""
+        self._members += after.size - before.size
         for role, index in self._indexes.items():
-            for person_id in known.ids_of(role):
-                ids = index[person_id]
-                del ids[bisect_left(ids, known.classroom_id)]
-                if not ids:
-                    del index[person_id]
+            old, new = set(before.ids_of(role)), set(after.ids_of(role))
+            _unlist(index, before.classroom_id, old - new)
+            _list(index, before.classroom_id, new - old)
 
     # --- Replay
 
@@ -463,6 +470,25 @@ class ClassroomTable:
 
     def _loaded(self) -> None:
         self._complete()
+
+
+def _list(index: Index, classroom_id: str, person_ids: set[str]) -> None:
+    listed = index.keys() & person_ids
+    index.update(dict.fromkeys(person_ids - listed, (classroom_id,)))
+    for person_id in listed:
+        ids = index[person_id]
+        if isinstance(ids, tuple):
+            ids = index[person_id] = list(ids)
+        insort(ids, classroom_id)
+
+
+def _unlist(index: Index, classroom_id: str, person_ids: set[str]) -> None:
+    for person_id in person_ids:
+        ids = index[person_id]
+        if isinstance(ids, tuple) or len(ids) == 1:
+            del index[person_id]
+        else:
+            del ids[bisect_left(ids, classroom_id)]
 
 
 def _holds(members: tuple[str, ...], member: str) -> bool:
