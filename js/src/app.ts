@@ -46,7 +46,10 @@ export interface App {
   record(metricType: string, value?: number): boolean;
   /** Records the answers of H5P activities. Pass `H5P.externalDispatcher`. */
   h5p(dispatcher: H5PDispatcher): void;
-  /** Hands in a written answer. Resolves when it is marked or refused, which may take long. */
+  /**
+   * Hands in a written answer. Resolves when it is marked or refused, which may take long. The same
+   * text again, before its mark or within 2 s of the last call, is the same hand-in.
+   */
   handIn(questionId: string, text: string): Promise<WrittenAnswer>;
   /**
    * Calls `listener` with each change of the newest answer to each question, also of those from

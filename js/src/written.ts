@@ -17,6 +17,8 @@ const POLL_MS = 10_000;
 const RECHECKS_MS = [5, 10, 20, 40, 80, 160, 320, 640].map((seconds) => seconds * 1000);
 const RECHECKED_MS = 3_600_000;
 const MAX_RECOVERED = 20;
+/** A held key repeats sooner than this, and a grader may be faster than the key. */
+const REPEAT_MS = 2_000;
 
 /** What is known about one written answer. */
 export interface WrittenAnswer {
@@ -50,9 +52,18 @@ interface Followed extends HandIn {
   resolve?: (answer: WrittenAnswer) => void;
 }
 
+/** The last call of `handIn` for a question. */
+interface Asked {
+  text: string;
+  atMs: number;
+  one: Followed;
+  outcome: Promise<unknown>;
+}
+
 export class Written {
   /** Oldest first. A later hand-in that the cluster has taken ends the earlier one's storage. */
   private followed: Followed[] = [];
+  private readonly asked = new Map<string, Asked>();
   private readonly listeners = new Set<(answer: WrittenAnswer) => void>();
   /** Each ends a call or a pause. */
   private readonly stops = new Set<() => void>();
@@ -68,24 +79,31 @@ export class Written {
     outbox.onHolder((holder) => this.recover(holder));
   }
 
-  handIn(questionId: string, text: string): Promise<WrittenAnswer> {
-    return new Promise((resolve) => {
-      const { holder } = this.outbox;
-      const one = this.add({
-        key: randomSourceId(),
-        questionId,
-        text,
-        madeAtMs: Date.now(),
-        holder,
-      });
+  async handIn(questionId: string, text: string): Promise<WrittenAnswer> {
+    const last = this.asked.get(questionId);
+    if (!last || !repeats(last, text)) return this.begin(questionId, text);
+    last.atMs = Date.now();
+    this.deliver(last.one, [...this.listeners]);
+    await last.outcome;
+    return { ...last.one.answer };
+  }
+
+  private begin(questionId: string, text: string): Promise<WrittenAnswer> {
+    const { holder } = this.outbox;
+    const madeAtMs = Date.now();
+    const one = this.add({ key: randomSourceId(), questionId, text, madeAtMs, holder });
+    const outcome = new Promise<WrittenAnswer>((resolve) => {
       one.resolve = resolve;
-      if (typeof questionId !== "string" || typeof text !== "string") {
-        return this.refuse(one, new Problem("INVALID_ARGUMENT", "handIn() takes two texts"));
-      }
-      if (!this.closed) this.keep(one);
-      this.tell(one, {});
-      void this.follow(one);
     });
+    if (typeof questionId !== "string" || typeof text !== "string") {
+      this.refuse(one, new Problem("INVALID_ARGUMENT", "handIn() takes two texts"));
+      return outcome;
+    }
+    this.asked.set(questionId, { text, atMs: madeAtMs, one, outcome });
+    if (!this.closed) this.keep(one);
+    this.tell(one, {});
+    void this.follow(one);
+    return outcome;
   }
 
   listen(listener: (answer: WrittenAnswer) => void): () => void {
@@ -109,6 +127,7 @@ export class Written {
 
   close(): void {
     this.closed = true;
+    this.asked.clear();
     for (const stop of this.stops) stop();
   }
 
@@ -317,6 +336,13 @@ export class Written {
     // In a task of its own, so that an exception of the page ends nothing here.
     for (const each of listeners) queueMicrotask(() => this.listeners.has(each) && each(answer));
   }
+}
+
+/** Returns whether a hand-in is the last one again, as from a doubled or held Enter. */
+function repeats(last: Asked, text: string): boolean {
+  const { state } = last.one.answer;
+  if (text !== last.text || state === "refused") return false;
+  return state !== "marked" || Math.abs(Date.now() - last.atMs) < REPEAT_MS;
 }
 
 /** A limit that passes by itself names a time to wait. */

@@ -426,6 +426,27 @@ async def test_a_refused_answer_says_why_and_is_not_sent_again(lesson):
     assert [each["correct"] for each in await page.evaluate("earlier")] == [True] * 5
 
 
+async def test_a_doubled_or_held_enter_is_one_hand_in(lesson):
+    client, room = lesson.doors.client, lesson.classroom
+    await client.questions.put(room, "ice", "Why does ice float?", ["Density."])
+    page = await lesson.open(lesson.ana)
+    await page.evaluate("""() => {
+        let nowMs = Date.now();
+        Date.now = () => nowMs;
+        window.enter = (afterMs) => ((nowMs += afterMs), gaia.handIn("ice", "cold"));
+        window.pressed = Promise.all([0, 30, 60_000].map(enter));
+        return gaia.flush();
+    }""")
+    [answer] = [each async for each in client.answers.list(room)]
+    await client.answers.mark(room, [answer.answer_id], False)
+    assert [each["correct"] for each in await page.evaluate("pressed")] == [False] * 3
+    # The key is still down when the mark comes.
+    held = await page.evaluate("Promise.all([1_500, 1_500].map(enter))")
+    assert [each["attemptsLeft"] for each in held] == [4, 4]
+    await page.evaluate("void enter(2_000); gaia.flush()")
+    assert len([each async for each in client.answers.list(room)]) == 2
+
+
 async def test_the_manuals_form_shows_a_mark(lesson):
     client, room = lesson.doors.client, lesson.classroom
     await client.questions.put(room, "float", "Why?", ["Density."], hint="<i>Weigh</i> it.")
