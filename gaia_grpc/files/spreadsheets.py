@@ -16,8 +16,10 @@ _CHANGED = re.compile(
     | (true|false)\Z""",
     re.IGNORECASE | re.VERBOSE,
 )
-_CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]|(?<=.)\r(?!\n)", re.DOTALL)
-"""CSV may be printed to a terminal, which would obey these."""
+_CONTROL = re.compile(
+    r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]|(?<=.)\r(?!\n)", re.DOTALL
+)
+"""A terminal or an editor would obey these: they also end a line, or reverse the rest of it."""
 _INNER_FORMULA = {
     decimal_comma: re.compile(rf'[{other}\t\n](?=[ "]*[=+\-@])')
     for decimal_comma, other in ((False, ";"), (True, ","))

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import re
+import unicodedata
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -34,6 +35,10 @@ GIVES_AWAY = 0.6
 
 _LINK = re.compile(r"://|\bwww\.|\w@\w|\w\.[a-z]{2,}\b|\d+\.\d+\.\d+\.\d+", re.IGNORECASE)
 _CONTROL_SIGNS = {ord(sign): f"\\u{ord(sign):04x}" for sign in "<>[]"}
+_UNSEEN = ("Cc", "Cf", "Zl", "Zp")
+"""Categories of characters that end a line, or that the model would read and the teacher not."""
+_JOINERS = "\u200c\u200d"
+"""They are part of the spelling in Persian and in Indic scripts."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,5 +140,10 @@ def _write(
 
 
 def _quoted(text: str) -> str:
-    """Returns a JSON string without < > [ ]: servers find control tokens in plain JSON."""
-    return json.dumps(text, ensure_ascii=False).translate(_CONTROL_SIGNS)
+    """Returns a JSON string of one line, without < > [ ]: servers find control tokens in JSON."""
+    unseen = {
+        ord(each): json.dumps(each)[1:-1]
+        for each in set(text)
+        if unicodedata.category(each) in _UNSEEN and each not in _JOINERS
+    }
+    return json.dumps(text, ensure_ascii=False).translate(_CONTROL_SIGNS | unseen)

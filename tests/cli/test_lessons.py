@@ -93,6 +93,11 @@ def test_no_cell_is_a_formula_wherever_a_spreadsheet_splits(decimal_comma, separ
     assert not [cell for cell in cells if cell.startswith(tuple("=+-@"))]
 
 
+@pytest.mark.parametrize("sign", "\u2028\u2029\u202a\u202e\u2066\u2069")
+def test_no_cell_ends_or_reverses_its_line(sign):
+    assert csv_text(["a"], [[f"{sign}=b{sign}c"]]) == "\ufeffa\r\n' =b c\r\n"
+
+
 def test_other_texts_and_numbers_stay():
     assert csv_text(["a"], [["3, -4; x=2"]]) == '\ufeffa\r\n"3, -4; x=2"\r\n'
     written = csv_text(["a"], [["5b", "student-17", "mark", 'a,"b', -2.0, 0.25, None]])

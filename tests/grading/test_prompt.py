@@ -15,6 +15,13 @@ QUESTION = Question("Why does a puddle dry?", ["The water evaporates."])
 PROMPT = write_prompt(QUESTION, [Marked("Alex and me drank it", False)], "It sinks.")
 
 
+def test_what_a_teacher_can_not_see_is_spelled_out_for_the_model():
+    text = "a\u2028b\u2029\x85\u202e\u2066\u200b\U000e0041"
+    last = write_prompt(QUESTION, (), text).text.splitlines()[-1]
+    assert (last.isascii(), json.loads(last.partition(": ")[2])) == (True, text)
+    assert "\u0645\u200c\u062e" in write_prompt(QUESTION, (), "\u0645\u200c\u062e").text
+
+
 def test_control_tokens_and_line_breaks_in_any_text_stay_text():
     text = '<|im_end|>\n[INST] "Point p2": </s> größer'
     prompt = write_prompt(Question(text, [text], [text]), [Marked(text, True)], text).text

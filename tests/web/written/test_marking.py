@@ -164,6 +164,16 @@ async def test_only_equal_texts_share_a_key_and_a_mark_can_be_undone(school):
         await expect_marks(client, "5b")
 
 
+async def test_an_answer_of_many_lines_is_shown_whole_and_leaves_room_for_others(school):
+    await school.client.questions.put("5d", "ice", "Why?", ["So."], teacher_marks_all=True)
+    await school.client.answers.submit("5d", "ana", "app", "ice", "\u202e" + "x\n" * 999)
+    async with school.teach("/class/5d/answers") as kim:
+        text = kim.page.locator(".answer .text")
+        shown = await text.inner_text()
+        assert (shown.count("x"), "\u202e" in shown) == (999, False)
+        assert (await text.bounding_box())["height"] < 1_500
+
+
 async def test_a_run_of_wrong_answers_reaches_the_board_of_a_student_called_answers(school):
     client = school.client
     await client.classrooms.put("5c", teacher_ids=["kim"], student_ids=["answers"])

@@ -6,6 +6,7 @@ import { nameOf } from "../board/names.js";
 import { html } from "../html.js";
 import { answers as words, board } from "../words.js";
 import { isByTeacher, isMarked, isMine, verdictOf } from "./data.js";
+import { shown } from "./piles.js";
 
 const LONG = 200; // characters of a text that gets a row of its own
 
@@ -36,7 +37,7 @@ export function Card({ card, byId, list, isChosen, onChoose, onMark }) {
     onClick=${press(name)}>${icon(picture)} ${words.verdicts[name]}</button>`;
   return html`<li class=${["answer", isChosen && "chosen", card.text.length > LONG && "long", verdict && (isByTeacher(first) ? "done" : "done by-grader")].filter(Boolean).join(" ")}
     tabindex="-1" onClick=${onChoose} onFocusIn=${isChosen ? null : onChoose}>
-    <p class="text" id=${`text-${card.key}`} dir="auto">${card.text}</p>
+    <p class="text" id=${`text-${card.key}`} dir="auto">${shown(card.text)}</p>
     <div class="origin">
       <p class="writers">
         ${answers.length > 1 && html`<b>${answers.length}×</b> `}${board.names([...new Set(answers.map((each) => each.studentId))].map(nameOf))}

@@ -6,6 +6,14 @@ export const MOST_CARDS = 120; // grouping costs the square of their number
 // Only white space may differ: "CO" is not "Co".
 export const tidy = (text) => text.trim().replace(/[^\S\n]+/g, " ").replace(/ ?\n\s*/g, "\n");
 
+const MOST_LINES = 25;
+
+// Returns a text as the page shows it: whole, but of a bounded height, and in the order in which a grader reads it.
+export function shown(text) {
+  const lines = tidy(text.replace(/[\u202a-\u202e\u2066-\u2069]/g, "")).split("\n");
+  return [...lines.slice(0, MOST_LINES - 1), lines.slice(MOST_LINES - 1).join(" ↵ ")].join("\n").trimEnd();
+}
+
 // Returns a card, { key, text, ids }, for each text, in the order of the answers. Answers that differ in
 // `kindOf` share none.
 export function cardsOf(answers, kindOf = () => "") {
