@@ -6,6 +6,7 @@ import asyncio
 import gc
 import signal
 import socket
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
@@ -24,6 +25,8 @@ from gaia_grpc.web.site import open_site
 MAX_MESSAGE_BYTES = 65_536
 GC_THRESHOLDS = (20_000, 2, 4)
 """Python's first threshold, 700 new objects, is less than a few calls in flight hold."""
+SWITCH_S = 0.0005
+"""While a thread parses a large body, the loop waits this long after each of its system calls."""
 STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
 
 
@@ -72,6 +75,7 @@ async def serve(config: WebConfig, tokens: Tokens | None, announce: Callable[[st
             port = listener.getsockname()[1]
             gc.freeze()  # so full collections skip the code and the contracts
             gc.set_threshold(*GC_THRESHOLDS)
+            sys.setswitchinterval(SWITCH_S)
             announce(f"[{host}]:{port}" if ":" in host else f"{host}:{port}")
             serving = asyncio.create_task(server.serve(sockets=[listener]))
             stopping = asyncio.create_task(stop.wait())

@@ -146,6 +146,24 @@ async def test_a_page_sends_metrics_and_gets_marks(lesson, sdk, age):
     assert await page.evaluate("localStorage.length") == 0
 
 
+async def test_the_script_of_a_release_delivers_a_full_outbox_without_a_refusal(lesson, sdk):
+    page = await open_page(lesson, sdk["then"])
+    await lesson.go_offline()
+    await page.evaluate("""() => {
+        const now = Date.now;
+        Date.now = () => now() - 54 * 60_000;
+        for (let count = 0; count < 300; count++) gaia.error();
+        Date.now = now;
+        for (let count = 0; count < 9_750; count++) gaia.record("step");
+    }""")
+    statuses = set()
+    page.on("response", lambda response: statuses.add(response.status))
+    await lesson.line.listen()
+    assert await page.evaluate("gaia.flush(120_000)")
+    counters = {"recorded": 10_050, "acknowledged": 9_700, "late": 300, "dropped": 50}
+    assert (await flush(page), statuses - {204}) == (counters, {200})
+
+
 async def test_the_tag_takes_its_pass_in_each_way(lesson, sdk):
     passed = await lesson.get_pass(lesson.ana)
     for attributes, fragment in (

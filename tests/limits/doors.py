@@ -133,6 +133,7 @@ def door_targets(folder: Path) -> Iterator[dict[str, Target]]:
 
 async def _start(stack: AsyncExitStack, folder: Path, url: str, tokens):
     stack.enter_context(mock.patch.object(holders, "CALLS_A_SECOND", 1_000_000))
+    stack.enter_context(mock.patch.object(holders, "POINTS_A_SECOND", 1e12))
     stack.enter_context(mock.patch.object(holders, "SOURCES_AN_HOUR", 1_000_000))
     cluster = await stack.enter_async_context(Cluster(1))
     async with cluster.client() as client:

@@ -111,9 +111,9 @@ MUTANTS = (
     Mutant(
         "written",
         "a pass chooses its student",
-        "gaia_grpc/web/doors/answers.py",
-        "        fill_ids(found, request)\n",
-        "        if not request.student_id:\n            fill_ids(found, request)\n",
+        "gaia_grpc/web/doors/permits.py",
+        '("student_id", "classroom_id", "app_name"), Use.OWN)\n',
+        '("classroom_id", "app_name"), Use.OWN) | _free("student_id")\n',
         ("tests/web/test_answer_doors.py::test_a_pass_hands_in_and_reads_only_its_own_mark",),
     ),
 )

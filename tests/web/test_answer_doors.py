@@ -2,16 +2,13 @@
 
 import asyncio
 import time
-from contextlib import ExitStack
 
 import pytest
 from gaia.access.v1 import access_pb2
-from gaia.answer.v1.answer_pb2 import GetMarkRequest
 
-from gaia_grpc.errors import ResourceExhaustedError
 from gaia_grpc.web.access import load_tokens
-from gaia_grpc.web.doors.answers import SERVICE, WAITS_A_HOLDER, PassCalls
 from gaia_grpc.web.doors.passes import Pass, Seal
+from gaia_grpc.web.doors.permits import ANSWERS as SERVICE
 from tests.support.doors import fetch, open_doors
 
 HAND_IN = {"questionId": "q", "answerKey": "k", "text": "it is cold"}
@@ -33,7 +30,10 @@ async def test_a_pass_hands_in_and_reads_only_its_own_mark(secure):
             seal = Seal(load_tokens(doors.web.secret_file).pass_key)
             ana = seal.close(Pass("lms", "", "ana", "5b", "math", "", int(time.time()) + 3_600))
 
-        answer_id = (await call("SubmitAnswer", HAND_IN, ana)).json["answerId"]
+        # The peers would refuse this deadline.
+        first = await call("SubmitAnswer", {**HAND_IN, "deadline": "0.001s"}, ana)
+        answer_id = first.json["answerId"]
+        assert first.headers["Gaia-Ignored"] == "deadline"
         assert (await call("SubmitAnswer", HAND_IN, ana)).json["duplicate"]
         waiting = asyncio.create_task(call("GetMark", {"answerKey": "k", "wait": "60s"}, ana))
         [stored] = [each async for each in client.answers.list("5b")]
@@ -71,20 +71,3 @@ async def test_a_pass_hands_in_and_reads_only_its_own_mark(secure):
             ]
             assert "it is cold" not in str(audit)
         assert "it is cold" not in doors.web.output
-
-
-def test_few_calls_of_a_holder_wait_at_once():
-    calls = PassCalls()
-
-    def bound(holder, waits=True):
-        found = Pass(holder, "", holder, "5b", "math", "", 0)
-        return calls.bound(found, GetMarkRequest(), waits=waits)
-
-    for _ in range(2):  # a call that has ended gives its place back
-        with ExitStack() as running:
-            for _ in range(WAITS_A_HOLDER):
-                running.enter_context(bound("ana"))
-            with pytest.raises(ResourceExhaustedError, match="wait for a mark"):
-                running.enter_context(bound("ana"))
-            running.enter_context(bound("ana", waits=False))
-            running.enter_context(bound("ben"))

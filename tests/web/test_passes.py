@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import base64
+import gzip
 import time
 from dataclasses import replace
 
 import pytest
 import pytest_asyncio
 from gaia.access.v1 import access_pb2
+from gaia.lesson.v1 import lesson_pb2
+from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest
+from google.protobuf.json_format import MessageToJson, ParseDict
 
 from gaia_grpc.web.access import load_tokens
 from gaia_grpc.web.doors.gateway import public_methods
@@ -160,3 +164,63 @@ async def test_a_holder_has_limits_that_a_new_pass_does_not_lift(doors):
     refused = await fetch(doors.web, PUBLISH, sources("b", 100), second)
     assert (refused.refusal, int(refused.headers["Retry-After"]) > 0) == ((429, "PASS_LIMIT"), True)
     assert await status_of(doors, batch(2, source="a0"), second) == "ACCEPTED"
+
+
+def framed(message):
+    return b"\0" + len(message).to_bytes(4) + message
+
+
+@pytest.mark.parametrize("kind", ["json", "proto", "grpc-web+json", "grpc-web+proto"])
+async def test_each_protocol_has_the_same_fields_for_a_pass(doors, kind):
+    ana = await doors.get_pass(doors.app, "ana", "5b", kind.replace("+", "-"))
+
+    async def send(request, **headers):
+        as_json = kind.endswith("json")
+        body = MessageToJson(request).encode() if as_json else request.SerializeToString()
+        body = framed(body) if "web" in kind else body
+        headers = {"Content-Type": f"application/{kind}", **headers}
+        return await fetch(doors.web, PUBLISH, body, ana, headers=headers)
+
+    request = ParseDict({**batch(), "mayWait": True}, PublishMetricsRequest())
+    timeout = ("grpc-timeout", "60S") if "web" in kind else ("connect-timeout-ms", "60000")
+    answer = await send(request, **dict([timeout]), **{"Gaia-School": "elm"})
+    assert answer.refusal == (200, None)
+    assert answer.headers.get_all("Gaia-Ignored") == ["gaia-school", timeout[0], "may_wait"]
+    request.may_wait = False
+    assert (await send(request)).headers["Gaia-Ignored"] is None
+    if kind.endswith("proto"):
+        request.batches[0].metrics[0].MergeFromString(b"\x98\x06\x01")  # field 99
+    else:
+        request.sender_id = "another"
+    answer = await send(request)
+    assert "NOT_YOUR_PASS" in f"{answer.headers}{answer.body}"
+
+
+async def test_a_pass_writes_no_lesson_of_the_past_and_is_told_which_metrics(doors):
+    app = await doors.add_class("7a", "eva")
+    eva, now_ms = await doors.get_pass(app, "eva", "7a"), 1_800_000_000_000
+
+    def aged(minutes, **more):
+        return {"metricType": "correct", "eventTimeMs": now_ms - minutes * 60_000, **more}
+
+    metrics = [aged(56, value=1), aged(55, value=1), aged(0, value=1e10), aged(9_999, value=1)]
+    sent = batch(1, sentAtMs=now_ms, metrics=metrics)
+    sent["batches"] += batch(2, sentAtMs=now_ms, metrics=[], omissions=[aged(56, count=1)])[
+        "batches"
+    ]
+    answer = await fetch(doors.web, PUBLISH, sent, eva)
+    first, second = answer.json["results"]
+    reasons = [(each.get("index", 0), each["reason"]) for each in first["rejected"]]
+    assert reasons == [(0, "TIME_TOO_OLD"), (2, "VALUE_OUT_OF_RANGE"), (3, "TIME_TOO_OLD")]
+    assert (first["lateCount"], "rejected" in second) == (1, False)
+    assert answer.headers["Gaia-Ignored"] == "omissions"
+    request = lesson_pb2.ListLessonsRequest(classroom_id="7a")
+    found = await doors.client.call(lambda peer: peer.lessons.ListLessons, request)
+    assert [[row.right for row in each.students] for each in found.lessons] == [[1]]
+
+
+async def test_a_packed_body_that_is_refused_counts_for_its_holder(doors):
+    ana = await doors.get_pass(doors.app, "ana", "5b", "packed")
+    bomb, packed = gzip.compress(b" " * (2 << 20)), {"Content-Encoding": "gzip"}
+    found = [(await fetch(doors.web, PUBLISH, bomb, ana, headers=packed)).status for _ in range(3)]
+    assert found == [413, 413, 429]

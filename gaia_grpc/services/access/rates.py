@@ -21,6 +21,8 @@ from gaia_grpc.services.access.caller import CALLER
 from gaia_grpc.services.settings_cache import SettingsCache
 
 RATE_LIMITED: Final = "RATE_LIMITED"
+LIMITED_BY_SOURCE: Final = ("/gaia.metrics.v1.MetricsService/PublishMetrics",)
+"""These calls don't count for their principal, which all students of an app share."""
 SOURCE_HELD_S: Final = 3_600.0
 """As long as the cluster remembers a silent source."""
 KEPT_SOURCES: Final = 400_000
@@ -107,8 +109,10 @@ class SourceRates:
         self._metrics = Rate(now_s)
         self._new_sources = Rate(now_s)
 
-    async def cost_of(self, batches: Sequence[metrics_pb2.MetricBatch]) -> Cost:
-        """Returns the cost of these batches for the caller."""
+    async def cost_of(
+        self, batches: Sequence[metrics_pb2.MetricBatch], sender_id: str = ""
+    ) -> Cost:
+        """Returns the cost of these batches for the caller; with `sender_id`, as of one source."""
         cost, caller = Cost(), CALLER.get()
         if caller is None or caller.role == access_pb2.ROLE_OPERATOR:
             return cost
@@ -119,11 +123,12 @@ class SourceRates:
         for batch in batches:
             source = (caller.principal_id, sender_of(batch))
             sources.add(source)
-            cost.amounts[self._batches, source, most_batches] += 1
-            cost.amounts[self._metrics, source, most_metrics] += len(batch.metrics)
+            sender = (caller.principal_id, f"sender {sender_id}") if sender_id else source
+            cost.amounts[self._batches, sender, most_batches] += 1
+            cost.amounts[self._metrics, sender, most_metrics] += len(batch.metrics)
         cost.hold = lambda: self._held.take(sources)
         counted = self._batches if most_batches else self._metrics
-        new = sum(not counted.knows(source) for source in sources)
+        new = sum(rate is counted and not rate.knows(who) for rate, who, _ in cost.amounts)
         if new and (most_batches or most_metrics):
             cost.amounts[self._new_sources, caller.principal_id, most_calls] = new
         return cost

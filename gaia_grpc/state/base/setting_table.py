@@ -239,6 +239,10 @@ NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
         "clock.max_skip": "Longest outage after which log time catches up by itself; a longer one"
         " needs `gaia clock confirm`.",
     },
+    20: {
+        "access.principal_calls": "Most calls of a principal in a second, without PublishMetrics,"
+        " and most new sources of metrics; 0 is no limit. Operators have none.",
+    },
 }
 """Descriptions that a feature level changed. They are part of results, so the rows keep theirs."""
 

@@ -1,19 +1,21 @@
 """The doors of `gaia web`: how apps without gRPC get in. They use only the SDK and store nothing.
 
-routes.py      which path leads to which door, with which headers; CORS
-exchange.py    one request and its answer: the limits of a body, errors as JSON
-refusals.py    code, HTTP status and details of each error
+routes.py        which path leads to which door, with which headers; CORS
+exchange.py      one request and its answer: the limits of a body, errors as JSON
+refusals.py      code, HTTP status and details of each error
 
-entrance.py    what all doors share: who calls, and publishing that caller's metrics
-passes.py      seals and opens passes
-holders.py     the limits of each holder of a pass
-arrivals.py    counts by app what arrived, and why not
+entrance.py      what all doors share: who calls, and publishing that caller's metrics
+passes.py        seals and opens passes
+permits.py       the calls, fields and ages that a pass may use
+holders.py       the limits of each holder of a pass
+lane.py          the slow lane, in which holders who send much take turns
+pass_metrics.py  the batches of a pass: their sources, ages and work; sends many in parts
+arrivals.py      counts by app what arrived, and why not
 
-gateway.py     /api/: every public RPC, by Connect and gRPC-Web
-codecs.py      its messages as JSON and binary
-answers.py     its calls about written answers, with a pass
-issuing.py     /passes
-script.py      /sdk/v1/: the files of the JavaScript SDK
-xapi.py        /xapi/: the requests of xAPI
-statements.py  its statements as batches of metrics
+gateway.py       /api/: every public RPC, by Connect and gRPC-Web
+codecs.py        its messages as JSON and binary
+issuing.py       /passes
+script.py        /sdk/v1/: the files of the JavaScript SDK
+xapi.py          /xapi/: the requests of xAPI
+statements.py    its statements as batches of metrics
 """

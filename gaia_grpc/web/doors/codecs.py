@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import asyncio
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, Final
+from typing import Any, Final, TypeVar
 
 from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest, PublishMetricsResponse
 from google.protobuf import json_format
@@ -32,6 +32,8 @@ _WITH_LENGTH: Final = 2
 _FIXED_BYTES: Final = {1: 8, 5: 4}
 """The wire types of protobuf."""
 
+Result = TypeVar("Result")
+
 _PARSER: Final = ThreadPoolExecutor(1, thread_name_prefix="large-bodies")
 """Parses one large body at a time, while the loop serves the small ones."""
 
@@ -44,12 +46,18 @@ class Unparsed:
     data: bytes
     kind: Any
 
-    async def message(self) -> Any:
+    def read(self) -> Any:
         """Returns the request; raises `InvalidArgumentError`."""
-        if len(self.data) <= SMALL_BODY_BYTES:
-            return self.parse(self.data, self.kind)
-        loop = asyncio.get_running_loop()
-        return await loop.run_in_executor(_PARSER, self.parse, self.data, self.kind)
+        return self.parse(self.data, self.kind)
+
+    async def message(self) -> Any:
+        """Does the same, and keeps a large body off the loop."""
+        return self.read() if len(self.data) <= SMALL_BODY_BYTES else await off_loop(self.read)
+
+
+def off_loop(work: Callable[[], Result]) -> Awaitable[Result]:
+    """Does the work for a large body in the thread for these."""
+    return asyncio.get_running_loop().run_in_executor(_PARSER, work)
 
 
 class BinaryCodec:

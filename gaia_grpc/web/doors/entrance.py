@@ -11,7 +11,9 @@ import asyncio
 import base64
 import time
 from collections import OrderedDict
-from dataclasses import dataclass
+from collections.abc import Awaitable, Iterable
+from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any, Final
 
 from gaia.access.v1 import access_pb2
@@ -21,7 +23,7 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia_grpc.client.connection import CLIENT_KEY, SCHOOL_KEY, Connection
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.common.credentials import HEADER
-from gaia_grpc.common.ids import check_plain_ids, check_school_id, is_plain_id
+from gaia_grpc.common.ids import check_plain_ids
 from gaia_grpc.errors import (
     GaiaError,
     InvalidArgumentError,
@@ -30,10 +32,11 @@ from gaia_grpc.errors import (
     UnavailableError,
 )
 from gaia_grpc.web.access import APP, OPERATOR, Tokens
-from gaia_grpc.web.doors import passes
+from gaia_grpc.web.doors import passes, permits
 from gaia_grpc.web.doors.arrivals import COUNTED, DUPLICATE, UNKNOWN_APP, Arrivals
 from gaia_grpc.web.doors.exchange import Exchange
-from gaia_grpc.web.doors.holders import Holders
+from gaia_grpc.web.doors.holders import HolderCall, Holders
+from gaia_grpc.web.doors.pass_metrics import PassBatches
 from gaia_grpc.web.doors.passes import Pass, Seal
 
 CALL_TIMEOUT_S: Final = 10.0
@@ -43,8 +46,6 @@ MAX_CREDENTIAL_CHARACTERS: Final = 4_096
 MAX_PASS_BODY_BYTES: Final = 1 << 20
 MAX_BATCHES: Final = 10_000
 """More than any peer takes in a call. Each costs time here before a peer can refuse it."""
-MAX_SOURCE_CHARACTERS: Final = 100
-"""Length of a `source_id` under a pass; the holder takes the rest of the cluster's 128."""
 _OPEN_ROLES: Final = {OPERATOR: access_pb2.ROLE_OPERATOR, APP: access_pb2.ROLE_APP}
 _OUTCOMES: Final = {
     metrics_pb2.BATCH_STATUS_ACCEPTED: COUNTED,
@@ -64,6 +65,8 @@ class Caller:
     user: str = ""
     """The user name of Basic authentication."""
     pass_: Pass | None = None
+    call: HolderCall | None = None
+    """The present call, if it has a pass."""
 
     def __repr__(self) -> str:
         return "Caller()"
@@ -85,14 +88,16 @@ class Entrance:
 
     # --- who calls
 
-    async def admit(self, exchange: Exchange, *, metrics: bool = False) -> Caller:
+    async def admit(self, exchange: Exchange, call: str, *, metrics: bool = False) -> Caller:
         """Returns who sends a request, by a token or pass as Bearer or as password of Basic.
 
-        With `metrics` the request brings some, so its refusal is counted in `arrivals`.
+        `call` is the path of the RPC or the door. With `metrics` the request brings some, so its
+        refusal is counted in `arrivals`. A pass may have to wait here for its limits.
 
         Raises:
             UnauthenticatedError: the credential is missing, unknown, changed or ended.
-            ResourceExhaustedError: the holder of the pass calls too often.
+            ResourceExhaustedError: the holder of the pass sends too much.
+            PermissionDeniedError: a pass may not make this call.
         """
         key = exchange.header(HEADER), exchange.header(SCHOOL_KEY), exchange.header(CLIENT_KEY)
         caller = self._callers.get(key)
@@ -103,26 +108,19 @@ class Entrance:
             if caller.pass_ is not None:
                 if time.time() >= caller.pass_.end_s:
                     raise UnauthenticatedError("the pass has ended", reason="PASS_EXPIRED")
-                self._holders.count_call(caller.pass_.holder)
+                own = HolderCall(self._holders, caller.pass_.holder, large=not exchange.is_short)
+                exchange.on_bytes, exchange.on_release = own.count_body, own.end
+                exchange.most_bytes = MAX_PASS_BODY_BYTES
+                await own.begin(metrics=metrics)
+                permits.check_call(call)
+                if any(key[1:]):
+                    say_ignored(exchange, filter(exchange.header, permits.IGNORED_HEADERS))
+                return replace(caller, call=own)
         except GaiaError as error:
             if metrics:
                 self.note_refusal(caller, error)
             raise
         return caller
-
-    async def read(self, exchange: Exchange, caller: Caller) -> bytes:
-        """Returns the body, which counts against the limit of a pass. See `Exchange.body`."""
-        if caller.pass_ is None:
-            return await exchange.body()
-        exchange.most_bytes = MAX_PASS_BODY_BYTES
-        body = await exchange.body()
-        self.count_body(caller, body)
-        return body
-
-    def count_body(self, caller: Caller, body: bytes) -> None:
-        """Counts a body, or what it unpacks to, against the limit of a pass."""
-        if caller.pass_ is not None:
-            self._holders.count_body(caller.pass_.holder, len(body))
 
     def _remember(self, key: tuple[str, str, str], caller: Caller) -> None:
         if sum(map(len, key)) <= KEPT_HEADER_CHARACTERS:
@@ -141,10 +139,10 @@ class Entrance:
         connection = self._connection.with_metadata(tuple(each for each in named if each[1]))
         if self._tokens is not None:
             is_app = _open_principal(self._tokens, token).role == access_pb2.ROLE_APP
-            return Caller(connection, token, is_app or found is not None, user, found)
+            return Caller(connection, token, is_app, user, found)
         if found is None or found.token:
             connection = connection.with_token(token)
-        caller = Caller(connection, token, found is not None, user, found)
+        caller = Caller(connection, token, False, user, found)
         if found is None:
             await self.principal(caller, common_pb2.CONSISTENCY_LOCAL)
         return caller
@@ -170,24 +168,26 @@ class Entrance:
 
     async def publish(
         self,
+        exchange: Exchange,
         caller: Caller,
         request: metrics_pb2.PublishMetricsRequest,
         timeout_s: float = CALL_TIMEOUT_S,
     ) -> metrics_pb2.PublishMetricsResponse:
         """Publishes batches as the caller, and counts their outcomes in `arrivals`.
 
-        It changes the request: a pass fills in the ids, and each live `sent_at_ms` moves on by the
+        It changes the request: a pass makes it its own, and each live `sent_at_ms` moves on by the
         time that the batch waits here. Raises what `PublishMetrics` does, and `NOT_YOUR_PASS`.
         """
         batches = request.batches
         if len(batches) > MAX_BATCHES:
             raise InvalidArgumentError(f"batches has {len(batches):,} items, which is too many")
         try:
-            if caller.pass_ is not None:
-                self._bind(caller.pass_, batches)
-            answer: metrics_pb2.PublishMetricsResponse = await caller.connection.call(
-                _publish_metrics, request, timeout=timeout_s, before_attempt=_Waiting().add
-            )
+            if caller.pass_ is None or caller.call is None:
+                answer = await _send(caller, request, timeout_s)
+            else:
+                own = await caller.call.parse(partial(PassBatches, caller.pass_, request))
+                say_ignored(exchange, own.ignored)
+                answer = await own.publish(caller.call, partial(_send, caller), timeout_s)
         except GaiaError as error:
             if caller.pass_ is not None:
                 self.note_refusal(caller, error, len(batches))
@@ -200,8 +200,6 @@ class Entrance:
             self.arrivals.note(batch.app_name, outcome)
             if result.rejected and outcome == COUNTED:
                 self.arrivals.note(batch.app_name, result.rejected[0].reason.lower())
-            if caller.pass_ is not None:
-                result.source_id = result.source_id.partition(":")[2]
         return answer
 
     def note_refusal(self, caller: Caller | None, error: GaiaError, count: int = 1) -> None:
@@ -211,31 +209,26 @@ class Entrance:
             app_name = caller.user if caller.pass_ is None else caller.pass_.app_name
         self.arrivals.note(app_name, error.instance_reason.lower(), max(count, 1))
 
-    def _bind(self, found: Pass, batches: Any) -> None:
-        """Makes the batches the holder's own. Else one child could spoil another's sequence."""
-        sources = []
-        for batch in batches:
-            fill_ids(found, batch)
-            if batch.timeline_id:
-                raise _not_yours("a pass sends live metrics only, without a timeline")
-            if source_id := batch.source_id:
-                if len(source_id) > MAX_SOURCE_CHARACTERS or not is_plain_id(source_id):
-                    rule = f"[A-Za-z0-9._:-]{{1,{MAX_SOURCE_CHARACTERS}}}"
-                    raise InvalidArgumentError(f"with a pass, source_id must match {rule}")
-                sources.append(source_id)
-                batch.source_id = f"{found.holder}:{source_id}"
-        self._holders.count_sources(found.holder, sources)
 
+class Attempts:
+    """Counts the repetitions of a call for its holder, and keeps the age of metrics right."""
 
-class _Waiting:
-    """Keeps the age of metrics right while their call waits for a peer."""
+    __slots__ = ("_call", "_is_repeated", "_since_s")
 
-    __slots__ = ("_since_s",)
+    def __init__(self, call: HolderCall | None) -> None:
+        self._call = call
+        self._is_repeated = False
+        self._since_s = time.monotonic() if call is None else call.since_s
 
-    def __init__(self) -> None:
-        self._since_s = time.monotonic()
+    def count(self, request: object) -> None:
+        """Runs before each attempt."""
+        if self._is_repeated and self._call is not None:
+            self._call.count_attempt()
+        self._is_repeated = True
 
-    def add(self, request: metrics_pb2.PublishMetricsRequest) -> None:
+    def count_and_add_wait(self, request: metrics_pb2.PublishMetricsRequest) -> None:
+        """Runs before each attempt to publish."""
+        self.count(request)
         waited_ms = int((time.monotonic() - self._since_s) * 1000)
         if waited_ms:
             self._since_s += waited_ms / 1000
@@ -245,13 +238,19 @@ class _Waiting:
                     batch.sent_at_ms += waited_ms
 
 
-def fill_ids(found: Pass, message: Any) -> None:
-    """Sets student, classroom and app. Raises `PermissionDeniedError` if it names others."""
-    for name in ("student_id", "classroom_id", "app_name"):
-        given, allowed = getattr(message, name), getattr(found, name)
-        if given and given != allowed and check_school_id(name, given) != allowed:
-            raise _not_yours(f"{name} is not that of the pass; leave it empty")
-        setattr(message, name, allowed)
+def say_ignored(exchange: Exchange, names: Iterable[str]) -> None:
+    """Tells the sender which fields or headers had no effect, because they came with a pass."""
+    if text := ", ".join(sorted(names)):
+        exchange.add_header(permits.IGNORED_HEADER, text)
+
+
+def _send(
+    caller: Caller, request: metrics_pb2.PublishMetricsRequest, timeout_s: float
+) -> Awaitable[metrics_pb2.PublishMetricsResponse]:
+    before = Attempts(caller.call).count_and_add_wait
+    return caller.connection.call(
+        _publish_metrics, request, timeout=timeout_s, before_attempt=before
+    )
 
 
 def _publish_metrics(peer: Peer) -> Any:
@@ -285,7 +284,3 @@ def _open_principal(tokens: Tokens, token: str) -> access_pb2.Principal:
     if role not in _OPEN_ROLES:
         raise PermissionDeniedError("the teachers' token opens only the pages", reason="ROLE")
     return access_pb2.Principal(principal_id=role, role=_OPEN_ROLES[role], all_classrooms=True)
-
-
-def _not_yours(message: str) -> PermissionDeniedError:
-    return PermissionDeniedError(message, reason="NOT_YOUR_PASS")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import zlib
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 from urllib.parse import quote
 
@@ -24,6 +24,8 @@ from gaia_grpc.web.doors.refusals import (
 MAX_BODY_BYTES: Final = 4 << 20
 SMALL_BODY_BYTES: Final = 32 << 10
 """A body up to this size always finds room, so that large ones can't shut out a class."""
+SHORT_BODY_BYTES: Final = 4 << 10
+"""Even the worst body of this size is parsed in a few milliseconds."""
 ROOM_BYTES: Final = 32 << 20
 """For all larger bodies that are being read or answered."""
 BODY_TIMEOUT_S = 10.0
@@ -32,6 +34,9 @@ SLOWEST_BYTES_PER_S: Final = 32 << 10
 WHOLE: Final = "whole"
 """Key in the state of a request whose body has arrived, so that reading it needs no timer."""
 JSON: Final = "application/json"
+_ENCODINGS: Final = (
+    b"transfer-encoding", b"content-encoding", b"connect-content-encoding", b"grpc-encoding",
+)  # fmt: skip
 
 RawHeaders = Sequence[tuple[bytes, bytes]]
 
@@ -53,7 +58,7 @@ class Exchange:
 
     __slots__ = (
         "_headers", "_held_bytes", "_room", "_route_headers", "_send", "answered",
-        "most_bytes", "receive", "scope",
+        "most_bytes", "on_bytes", "on_release", "receive", "scope",
     )  # fmt: skip
 
     def __init__(
@@ -71,6 +76,9 @@ class Exchange:
         """Limit of the body, which a door may lower before it reads."""
         self.answered = False
         """Whether the answer has begun."""
+        self.on_bytes: Callable[[int], None] | None = None
+        """Gets the size of all that is read or unpacked, also of a body that is then refused."""
+        self.on_release: Callable[[], None] | None = None
 
     @property
     def method(self) -> str:
@@ -84,11 +92,21 @@ class Exchange:
         """Returns the header with this name in lower case; empty if there is none."""
         return self._headers.get(name.encode(), b"").decode("latin-1")
 
+    @property
+    def is_short(self) -> bool:
+        """Whether the headers show that the body has at most `SHORT_BODY_BYTES`, unpacked."""
+        length = self._headers.get(b"content-length", b"0")
+        is_plain = self._headers.keys().isdisjoint(_ENCODINGS)
+        return is_plain and length.isdigit() and int(length) <= SHORT_BODY_BYTES
+
+    def add_header(self, name: str, value: str) -> None:
+        """Adds a header to the answer, whatever that will be."""
+        self._route_headers = [*self._route_headers, (name.encode(), value.encode())]
+
     def require_method(self, *methods: str) -> None:
         """Raises `HttpError` if the request has another method."""
         if self.scope["method"] not in methods:
-            allow = (b"allow", ", ".join(methods).encode())
-            self._route_headers = [*self._route_headers, allow]
+            self.add_header("allow", ", ".join(methods))
             raise HttpError(405, "METHOD", f"this address takes only {' and '.join(methods)}")
 
     async def body(self) -> bytes:
@@ -114,7 +132,7 @@ class Exchange:
             async with asyncio.timeout(BODY_TIMEOUT_S) as limit:
                 return await self._gather(limit)
         except TimeoutError:
-            self._route_headers = [*self._route_headers, (b"connection", b"close")]
+            self.add_header("connection", "close")
             text = "the body arrives too slowly"
             raise HttpError(408, "TOO_SLOW", text, Code.DEADLINE_EXCEEDED) from None
 
@@ -125,6 +143,8 @@ class Exchange:
             if message["type"] != "http.request":
                 raise HttpError(400, "INCOMPLETE", "the body ends early", Code.CANCELED)
             data += message["body"]
+            if self.on_bytes is not None:
+                self.on_bytes(len(message["body"]))
             if len(data) > self.most_bytes:
                 raise too_large(self.most_bytes)
             self._hold(len(data))
@@ -135,11 +155,14 @@ class Exchange:
 
     def unpack(self, data: bytes) -> bytes:
         """Returns the content of gzip data of this request; raises like `body`."""
-        reader = zlib.decompressobj(wbits=31)
+        reader, content = zlib.decompressobj(wbits=31), None
         try:
             content = reader.decompress(data, self.most_bytes + 1)
         except zlib.error as error:
             raise HttpError(400, "BAD_GZIP", f"the body is no gzip: {error}") from None
+        finally:
+            if self.on_bytes is not None:
+                self.on_bytes(self.most_bytes if content is None else len(content))
         if len(content) > self.most_bytes:
             raise too_large(self.most_bytes)
         if not reader.eof or reader.unused_data:
@@ -158,7 +181,9 @@ class Exchange:
         self._held_bytes = size_bytes
 
     def release(self) -> None:
-        """Gives back the room of the body."""
+        """Gives back the room of the body, and what the caller holds."""
+        if self.on_release is not None:
+            self.on_release()
         self._room.free_bytes += self._held_bytes
         self._held_bytes = 0
 

@@ -24,12 +24,11 @@ from connectrpc.errors import ConnectError
 from connectrpc.method import IdempotencyLevel, MethodInfo, StreamType
 from connectrpc.request import RequestContext
 from connectrpc.server import ConnectASGIApplication, Endpoint
-from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest, PublishMetricsResponse
+from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest
 from google.protobuf.descriptor import MethodDescriptor
 from google.protobuf.message_factory import GetMessageClass
 from starlette.types import Message
 
-from gaia_grpc.client.buffer import URGENT_TYPES
 from gaia_grpc.client.connection import REQUEST_ID, Connection
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.rpc_errors import to_gaia_error
@@ -40,10 +39,12 @@ from gaia_grpc.errors import (
     PermissionDeniedError,
     UnavailableError,
 )
-from gaia_grpc.web.doors.answers import FOR_APPS, FOR_PASSES, PassCalls
+from gaia_grpc.web.doors import permits
 from gaia_grpc.web.doors.codecs import BinaryCodec, JsonCodec, Unparsed
-from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, MAX_BATCHES, Caller, Entrance
+from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, Attempts, Caller, Entrance, say_ignored
 from gaia_grpc.web.doors.exchange import MAX_BODY_BYTES, Exchange
+from gaia_grpc.web.doors.pass_metrics import check_objects
+from gaia_grpc.web.doors.permits import ANSWERS, PUBLISH
 from gaia_grpc.web.doors.refusals import (
     CallError,
     HttpError,
@@ -62,7 +63,11 @@ LEFT_OUT: Final = {
     "/gaia.batch.v1.BatchService/StreamCalls": "use RunBatch",
     "/gaia.metrics.v1.MetricsService/StreamMetrics": "use PublishMetrics",
 }
-PUBLISH: Final = "/gaia.metrics.v1.MetricsService/PublishMetrics"
+FOR_APPS: Final = (
+    PUBLISH,
+    *(ANSWERS + name for name in ("SubmitAnswer", "GetMark", "ListQuestionTexts")),
+)
+"""The calls of the apps' token in an open cluster."""
 ANSWER_S: Final = 0.05
 """Kept back from the caller's time, so that it learns why a call failed."""
 _GRPC_WEB: Final = tuple(f"application/grpc-web{end}" for end in ("", "+proto", "+json"))
@@ -93,20 +98,16 @@ class _Library(ConnectASGIApplication[None]):
 class _Gzip(GzipCompression):
     """Unpacks the message in an envelope within the limits of its request."""
 
-    def __init__(self, entrance: Entrance) -> None:
+    def __init__(self) -> None:
         super().__init__(level=1)  # answers are packed on the loop
-        self._entrance = entrance
 
     def decompress(
         self, data: bytes | bytearray | memoryview, read_max_bytes: int | None = None
     ) -> bytes:
-        caller, exchange = _CALL.get()
         try:
-            content = exchange.unpack(bytes(data))
+            return _CALL.get()[1].unpack(bytes(data))
         except GaiaError as error:
             raise CallError(error) from None
-        self._entrance.count_body(caller, content)
-        return content
 
 
 class _Reasons:
@@ -140,7 +141,6 @@ class _Rpc:
     def __init__(self, entrance: Entrance, path: str, method: MethodDescriptor) -> None:
         self._entrance = entrance
         self._path = path
-        self._pass_calls = PassCalls()
         self._streams: bool = method.server_streaming
         self.content_types = STREAM_TYPES if self._streams else UNARY_TYPES
         self._info: MethodInfo[Any, Any] = MethodInfo(
@@ -165,7 +165,7 @@ class _Rpc:
     async def _parse(self, unparsed: Unparsed) -> tuple[Caller, Any]:
         caller = _CALL.get()[0]
         try:
-            return caller, await unparsed.message()
+            return caller, await _read(caller, unparsed)
         except GaiaError as error:
             if self._path == PUBLISH:
                 self._entrance.note_refusal(caller, error)
@@ -175,20 +175,33 @@ class _Rpc:
         caller, request = await self._parse(unparsed)
         # A claim, a lock or a mark may wait on purpose.
         wait_s = max(request.wait.ToNanoseconds() / 1e9, 0) if hasattr(request, "wait") else 0
+        exchange = _CALL.get()[1]
         timeout_s = CALL_TIMEOUT_S + wait_s
         if (left_ms := context.timeout_ms) is not None:
-            timeout_s = round(max(left_ms / 1000 - ANSWER_S, left_ms / 2000, 0.001), 3)
+            asked_s = round(max(left_ms / 1000 - ANSWER_S, left_ms / 2000, 0.001), 3)
+            if caller.pass_ is None or asked_s <= timeout_s:
+                timeout_s = asked_s
+            else:
+                say_ignored(exchange, filter(exchange.header, permits.TIME_HEADERS))
         named = getattr(request, REQUEST_ID, True) or getattr(request, "idempotency_key", "")
         try:
             if self._path == PUBLISH:
-                return await _publish(self._entrance, caller, request, timeout_s)
+                return await self._entrance.publish(exchange, caller, request, timeout_s)
             each_s = caller.connection.attempt_timeout + wait_s
             call = partial(caller.connection.call, timeout=timeout_s, attempt_timeout=each_s)
-            if caller.pass_ is None:
+            if caller.pass_ is None or caller.call is None:
                 return await call(self._stub, request)
-            with self._pass_calls.bound(caller.pass_, request, waits=wait_s > 0):
-                # A pass from an LMS has no token, and this stub adds that of the process.
-                return await call(lambda peer: getattr(peer.answers, self._info.name), request)
+            # Keys are scoped by the ids of the pass, so no key leads to another student's mark.
+            say_ignored(exchange, permits.CALLS[self._path].bind(caller.pass_, request))
+            caller.call.counted()
+            if wait_s:
+                caller.call.count_wait()
+            # A pass from an LMS has no token, and this stub adds that of the process.
+            return await call(
+                lambda peer: getattr(peer.answers, self._info.name),
+                request,
+                before_attempt=Attempts(caller.call).count,
+            )
         except GaiaError as error:
             if isinstance(error, OutcomeUnknownError) and not named:
                 raise CallError(UnrepeatableError(error.message, metadata=error.metadata)) from None
@@ -248,7 +261,7 @@ class Gateway:
             endpoints=lambda _: {path: rpc.endpoint() for path, rpc in self._rpcs.items()},
             interceptors=[_Reasons(entrance.closing)],
             read_max_bytes=MAX_BODY_BYTES,
-            compressions=[_Gzip(entrance)],
+            compressions=[_Gzip()],
             codecs=CODECS.values(),
         )
 
@@ -259,10 +272,12 @@ class Gateway:
             why = LEFT_OUT.get(path.removeprefix(PREFIX), "the form is /api/PACKAGE.Service/Method")
             raise HttpError(404, "NO_METHOD", f"no such RPC here: {why}", Code.UNIMPLEMENTED)
         exchange.require_method("POST")
-        metrics = path == PREFIX + PUBLISH
-        caller = await self._entrance.admit(exchange, metrics=metrics)
-        if caller.is_limited and not metrics:
-            _check_limited(caller, path.removeprefix(PREFIX))
+        call = path.removeprefix(PREFIX)
+        metrics = call == PUBLISH
+        caller = await self._entrance.admit(exchange, call, metrics=metrics)
+        if caller.is_limited and call not in FOR_APPS:
+            names = ", ".join([each.rpartition("/")[2] for each in FOR_APPS])
+            raise PermissionDeniedError(f"the apps' token may only call {names}", reason="ROLE")
         content_type = exchange.header("content-type").partition(";")[0].strip().lower()
         codec = CODECS.get(content_type)
         short = metrics and not exchange.header("connect-timeout-ms")
@@ -270,16 +285,16 @@ class Gateway:
             if content_type not in rpc.content_types:
                 text = f"Content-Type must be one of {', '.join(rpc.content_types)}"
                 raise HttpError(415, "CONTENT_TYPE", text)
-            body = await self._entrance.read(exchange, caller)
+            body = await exchange.body()
             if codec is None or not short:
                 await self._hand_over(exchange, caller, content_type, body)
                 return
-            request = await codec.decode(body, PublishMetricsRequest).message()
+            request = await _read(caller, codec.decode(body, PublishMetricsRequest))
         except GaiaError as error:
             if metrics:
                 self._entrance.note_refusal(caller, error)
             raise
-        answer = await _publish(self._entrance, caller, request, CALL_TIMEOUT_S)
+        answer = await self._entrance.publish(exchange, caller, request)
         await exchange.answer(200, codec.encode(answer), content_type)
 
     async def _hand_over(
@@ -303,21 +318,11 @@ class Gateway:
         )
 
 
-def _check_limited(caller: Caller, path: str) -> None:
-    who, allowed = ("the apps' token", FOR_APPS) if caller.pass_ is None else ("a pass", FOR_PASSES)
-    if path not in allowed:
-        names = ", ".join([each.rpartition("/")[2] for each in (PUBLISH, *allowed)])
-        raise PermissionDeniedError(f"{who} may only call {names}", reason="ROLE")
-
-
-def _publish(
-    entrance: Entrance, caller: Caller, request: PublishMetricsRequest, timeout_s: float
-) -> Awaitable[PublishMetricsResponse]:
-    """Publishes. Nobody waits for a browser's ordinary metrics, so many may share a command."""
-    if caller.pass_ is not None and len(request.batches) <= MAX_BATCHES:
-        types = (metric.metric_type for batch in request.batches for metric in batch.metrics)
-        request.may_wait = URGENT_TYPES.isdisjoint(types)
-    return entrance.publish(caller, request, timeout_s)
+def _read(caller: Caller, unparsed: Unparsed) -> Awaitable[Any]:
+    if caller.call is None:
+        return unparsed.message()
+    check_objects(unparsed.data)
+    return caller.call.parse(unparsed.read)
 
 
 async def _receive(unread: list[Message], exchange: Exchange) -> Message:

@@ -40,9 +40,7 @@ class PassDoor:
             raise NotFoundError("passes come from POST /passes")
         exchange.require_method("POST")
         entrance = self._entrance
-        caller = await entrance.admit(exchange)
-        if caller.pass_ is not None:
-            raise PermissionDeniedError("a pass gets no other pass", reason="ROLE")
+        caller = await entrance.admit(exchange, "/passes")
         exchange.most_bytes = MAX_REQUEST_BYTES
         ids, lifetime_s = _parse(await exchange.body())
         student_id, classroom_id, app_name = ids

@@ -20,11 +20,10 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia_grpc.common.ids import normalize_school_id
 from gaia_grpc.files import xapi
 from gaia_grpc.web.doors.codecs import check_json_size
+from gaia_grpc.web.doors.permits import MAX_AGE_MS
 from gaia_grpc.web.doors.refusals import HttpError
 
 MAX_STATEMENTS: Final = 1_000
-MAX_AGE_MS: Final = 55 * 60_000
-"""The cluster remembers a statement for an hour. An older one might count twice."""
 MAX_AHEAD_MS: Final = 86_400_000
 """A timestamp further ahead is no hint at the time of a device, if the request has others."""
 _BOUNDARY: Final = re.compile(r'boundary="?([^";]{1,70})', re.IGNORECASE)

@@ -9,6 +9,7 @@ import json
 import re
 import time
 from collections import Counter
+from functools import partial
 from typing import Final
 from urllib.parse import parse_qsl
 
@@ -16,9 +17,9 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
 from gaia_grpc.common.ids import check_school_id
-from gaia_grpc.web.doors import statements
+from gaia_grpc.web.doors import permits, statements
 from gaia_grpc.web.doors.arrivals import COUNTED, DUPLICATE
-from gaia_grpc.web.doors.entrance import Caller, Entrance
+from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, Caller, Entrance
 from gaia_grpc.web.doors.exchange import Exchange
 from gaia_grpc.web.doors.refusals import HttpError
 
@@ -26,6 +27,8 @@ VERSION: Final = "1.0.3"
 XAPI_HEADERS: Final = (("X-Experience-API-Version", VERSION), ("Cache-Control", "no-store"))
 DEFAULT_APP: Final = "xapi"
 NOT_YOUR_CLASS: Final = "NOT_YOUR_CLASS"
+PASS_TIMEOUT_S: Final = 30.0
+"""A sender repeats a whole request, so the largest must get through at the rate of one holder."""
 
 _PATH: Final = re.compile(
     r"/xapi(?:/class/(?P<classroom>.+?)|/lms/(?P<lms>[^/]+))?//?"
@@ -51,20 +54,20 @@ class XapiDoor:
             await exchange.answer(200, json.dumps({"version": [VERSION]}).encode())
             return
         sends = resource == "statements" and exchange.method not in _READS
-        caller = await self._entrance.admit(exchange, metrics=sends)
+        caller = await self._entrance.admit(exchange, permits.XAPI, metrics=sends)
         if sends:
             await self._take_statements(exchange, caller, path)
         elif "/" in resource:
-            await self._forget_document(exchange, caller)
+            await self._forget_document(exchange)
         else:
             text = "GAIA takes statements and keeps none, so nothing can be read here; ask your LRS"
             raise errors.PermissionDeniedError(text, reason="NO_LRS")
 
-    async def _forget_document(self, exchange: Exchange, caller: Caller) -> None:
+    async def _forget_document(self, exchange: Exchange) -> None:
         """Answers as a store without documents. Most content then starts from its beginning."""
         exchange.require_method(*_READS, "PUT", "POST", "DELETE")
         if exchange.method not in _READS:
-            await self._entrance.read(exchange, caller)
+            await exchange.body()
             await exchange.answer(204)
         elif _query(exchange).keys() & {"stateId", "profileId"}:
             raise errors.NotFoundError("GAIA keeps no documents")
@@ -77,11 +80,12 @@ class XapiDoor:
         try:
             exchange.require_method("POST", "PUT")
             sender = _sender(caller, path)
-            converted = _convert(exchange, await self._entrance.read(exchange, caller), sender)
+            convert = partial(_convert, exchange, await exchange.body(), sender)
+            converted = convert() if caller.call is None else await caller.call.parse(convert)
         except errors.GaiaError as error:
             self._entrance.note_refusal(caller, error)
             raise
-        outcomes = await self._publish(caller, converted.request)
+        outcomes = await self._publish(exchange, caller, converted.request)
         for outcome, count in converted.skipped.items():
             self._entrance.arrivals.note(sender.app_name, outcome, count)
         told = sorted((outcomes + converted.skipped).items())
@@ -92,13 +96,14 @@ class XapiDoor:
             await exchange.answer(200, json.dumps(converted.ids).encode(), headers=headers)
 
     async def _publish(
-        self, caller: Caller, request: metrics_pb2.PublishMetricsRequest
+        self, exchange: Exchange, caller: Caller, request: metrics_pb2.PublishMetricsRequest
     ) -> Counter[str]:
         """Returns the outcomes of the batches; raises if the sender should send them again."""
         if not request.batches:
             return Counter()
+        timeout_s = CALL_TIMEOUT_S if caller.pass_ is None else PASS_TIMEOUT_S
         try:
-            answer = await self._entrance.publish(caller, request)
+            answer = await self._entrance.publish(exchange, caller, request, timeout_s)
         except errors.GaiaError as error:
             # The refusal of a call's only batch is the call's error.
             if error.instance_reason == NOT_YOUR_CLASS:
@@ -120,7 +125,7 @@ def _sender(caller: Caller, path: re.Match[str]) -> statements.Sender:
 
 
 def _convert(exchange: Exchange, body: bytes, sender: statements.Sender) -> statements.Converted:
-    """Returns what is left of a body. It does not wait, so only one body is parsed at a time."""
+    """Returns what is left of a body."""
     query = _query(exchange)
     if "method" in query:
         raise HttpError(400, "NO_STATEMENTS", "the form-encoded syntax is not supported; send JSON")

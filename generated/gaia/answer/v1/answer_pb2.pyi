@@ -697,7 +697,7 @@ class SubmitAnswerRequest(_message.Message):
     @_builtins.property
     def deadline(self) -> _duration_pb2.Duration:
         """After this time without a proposal the answer goes to the teacher; 1 s to a day, unset is 2
-        minutes.
+        minutes. It is ignored if the call has a pass.
         """
 
     def __init__(

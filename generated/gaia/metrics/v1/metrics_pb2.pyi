@@ -238,9 +238,15 @@ class PublishMetricsRequest(_message.Message):
 
     BATCHES_FIELD_NUMBER: _builtins.int
     MAY_WAIT_FIELD_NUMBER: _builtins.int
+    SENDER_ID_FIELD_NUMBER: _builtins.int
     may_wait: _builtins.bool
     """Nobody is waiting for these metrics. A busy peer may then hold them for up to 50 ms, so that many
     devices share a round of the log. Leave it unset for errors and requests for help.
+    """
+    sender_id: _builtins.str
+    """For a program that forwards the batches of others, as `gaia web` does: whose they are. The
+    limits access.source_calls and access.source_metrics then count for this sender, however many
+    sources it has, and not for each source. It is not stored.
     """
     @_builtins.property
     def batches(self) -> _containers.RepeatedCompositeFieldContainer[Global___MetricBatch]:
@@ -251,10 +257,11 @@ class PublishMetricsRequest(_message.Message):
         *,
         batches: _abc.Iterable[Global___MetricBatch] | None = ...,
         may_wait: _builtins.bool = ...,
+        sender_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["batches", b"batches", "may_wait", b"may_wait"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["batches", b"batches", "may_wait", b"may_wait", "sender_id", b"sender_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -388,7 +395,9 @@ class RejectedMetric(_message.Message):
     index: _builtins.int
     """Position in the batch, from 0."""
     reason: _builtins.str
-    """Why: VALUE_NOT_FINITE, VALUE_OUT_OF_RANGE, TYPE_INVALID or TIME_IN_FUTURE."""
+    """Why: VALUE_NOT_FINITE, VALUE_OUT_OF_RANGE, TYPE_INVALID or TIME_IN_FUTURE. With a pass also
+    TIME_TOO_OLD, for a metric more than 55 minutes before sent_at_ms.
+    """
     def __init__(
         self,
         *,
