@@ -38,7 +38,7 @@ from gaia_grpc.benchmarks.figures import Figure, Report
 from gaia_grpc.benchmarks.others.compare import JETSTREAM, SYSTEMS, compare
 from gaia_grpc.benchmarks.others.lines import lines
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
-from gaia_grpc.benchmarks.web import browsers, capacity, pages
+from gaia_grpc.benchmarks.web import browsers, capacity, pages, passes
 from gaia_grpc.errors import ConfigError, GaiaError
 from gaia_grpc.testing.cluster import Cluster
 
@@ -83,13 +83,14 @@ FRESH_CASES: Mapping[str, Case] = {
     "devices": devices.devices,
     "browsers": browsers.browsers,
     "capacity": capacity.capacity,
+    "passes": passes.passes,
     "load": scenarios.load,
     "cells": cells.cells,
     "monitoring": monitoring.monitoring,
     "steady": steady.steady,
 }
 """Cases that get a new cluster each, because they stop peers or fill them with data."""
-SECURE_CASES = ("browsers", "capacity")
+SECURE_CASES = ("browsers", "capacity", "passes")
 ECHO = "echo"
 OTHERS = "peers"
 ONE_OTHER = "jetstream"
@@ -99,6 +100,7 @@ ONLY_WHEN_NAMED = (
     "devices",
     "browsers",
     "capacity",
+    "passes",
     "load",
     "cells",
     "monitoring",

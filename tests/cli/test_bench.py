@@ -171,3 +171,11 @@ def test_a_school_grows_and_each_new_students_alert_reaches_the_own_board(tmp_pa
     # by gRPC and by browser: two steps with two new students each
     assert [figure["samples"] for figure in figures] == [2, 2, 2] * 2
     assert ["2 students" in each["name"] for each in figures] == [True, False, False] * 2
+
+
+@pytest.mark.benchmark
+def test_ten_expensive_passes_cost_no_request_for_help_no_leader_and_no_past_lesson(tmp_path):
+    assert main(["bench", "--quick", "--only", "passes", "--out", str(tmp_path)]) == 0
+    figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
+    assert [figure["samples"] for figure in figures] == [12, 24, 24]
+    assert "times 200" in figures[1]["how"]

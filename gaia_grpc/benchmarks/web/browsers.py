@@ -127,7 +127,7 @@ async def browsers(bed: Bed) -> list[Figure]:
     students = [(f"student-{each}", f"class-{each // CLASS_SIZE}") for each in range(count)]
     async with AsyncExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gaia-bench-")))
-        app, teacher = await _found_school(bed, folder, students)
+        app, teacher = await found_school(bed, folder, students)
         web = stack.enter_context(
             await asyncio.to_thread(
                 WebProcess, bed.cluster.addresses, credentials=folder / "door.json"
@@ -141,12 +141,12 @@ async def browsers(bed: Bed) -> list[Figure]:
         for first in range(0, count, AT_ONCE):
             everybody += await open_browsers(stack, web, app, students[first : first + AT_ONCE])
         idle_kb = (resident_bytes(web.process.pid) - before_bytes) / count / 1e3
-        used = _stopwatch([web.process.pid, *bed.pids])
+        used = stopwatch([web.process.pid, *bed.pids])
         lesson = await _hold_lesson(bed, everybody, board)
         return _figures(count, lesson, used(), idle_kb)
 
 
-async def _found_school(
+async def found_school(
     bed: Bed, folder: Path, students: Sequence[tuple[str, str]]
 ) -> tuple[str, str]:
     """Makes rosters and the door's file; returns the tokens of the app and of the teacher."""
@@ -187,7 +187,7 @@ async def open_browsers(
         return await asyncio.gather(*(open_one(*each) for each in students))
 
 
-def _stopwatch(pids: Sequence[int]) -> Callable[[], list[float]]:
+def stopwatch(pids: Sequence[int]) -> Callable[[], list[float]]:
     """Returns what tells the CPU seconds from now on: of each process, and last of this one."""
 
     def look() -> list[float]:
