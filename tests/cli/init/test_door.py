@@ -1,0 +1,24 @@
+"""The rights that `gaia init` asks for the pages."""
+
+from types import SimpleNamespace
+from unittest.mock import Mock
+
+import pytest
+from gaia.cluster.v1.cluster_pb2 import GetStatusResponse
+
+from gaia_grpc.cli.init import programs
+from gaia_grpc.web.signin.config import DoorsConfig
+
+
+@pytest.mark.parametrize(
+    ("provider", "level", "narrow"), [(None, 20, True), (None, 19, False), ("oidc", 20, False)]
+)
+def test_a_door_without_a_provider_serves_only_its_lms(monkeypatch, provider, level, narrow):
+    doors = DoorsConfig(provider=provider, platforms=(SimpleNamespace(name="moodle"),))
+    start = Mock(side_effect=InterruptedError)
+    monkeypatch.setattr(programs, "load_doors", lambda _: doors)
+    monkeypatch.setattr(programs, "_start", start)
+    with pytest.raises(InterruptedError):
+        programs._start_pages(Mock(dry_run=False), GetStatusResponse(feature_level=level))
+    wanted = start.call_args.args[2]
+    assert (wanted.id_prefixes, wanted.lms_only) == (["moodle:"], narrow)
