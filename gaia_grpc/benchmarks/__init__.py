@@ -19,6 +19,7 @@ scenarios.py        five classes that send at a fixed rate
 cells.py            several clusters at the same time, on both engines
 steady.py           memory at 2,000 requests a second
 monitoring.py       the price of /metrics and traces
+apply.py            the most expensive log entries that the limits admit
 snapshots.py        writes during a snapshot, and a start from it
 failover.py         the pause in writes after the leader is killed, stopped or paused
 profile.py          the share of each part of the code in the leader's CPU time

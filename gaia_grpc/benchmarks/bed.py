@@ -50,6 +50,10 @@ class Bed:
         """Returns an unused name that contains `word`."""
         return f"bench-{word}-{next(self.names)}"
 
+    async def widen_windows(self) -> None:
+        """Lets few students stand for many: in seconds they send what a window would drop."""
+        await self.client.cluster.update_settings({"metrics.max_per_window": "100000000"})
+
     @property
     def pids(self) -> list[int]:
         """Process ids of all peers."""

@@ -16,6 +16,7 @@ from pathlib import Path
 
 from gaia_grpc.benchmarks import (
     alerts,
+    apply,
     cells,
     coordination,
     depth,
@@ -69,6 +70,7 @@ CASES: Mapping[str, Case] = {
     "recover": alerts.recover,
     "pages": pages.pages,
     "mixed": mixed.mixed,
+    "apply": apply.apply,
 }
 FRESH_CASES: Mapping[str, Case] = {
     "failover": failover.kill,
@@ -95,6 +97,7 @@ ECHO = "echo"
 OTHERS = "peers"
 ONE_OTHER = "jetstream"
 ONLY_WHEN_NAMED = (
+    "apply",
     "million",
     "term",
     "devices",
@@ -130,6 +133,7 @@ async def run_benchmarks(
     if shared:
         async with make_bed(quick=quick) as bed:
             await _warm_up(bed)
+            await bed.widen_windows()
             for name in shared:
                 tell(name)
                 if name == PROFILE:

@@ -34,6 +34,7 @@ READS = 5
 async def keys(bed: Bed) -> list[Figure]:
     """Measures the same load spread over 10, 1,000 and 100,000 students."""
     figures: list[Figure] = []
+    await bed.widen_windows()
     for count in STUDENT_COUNTS:
         students = count if not bed.quick else min(count, 100)
         feed = Feed(bed.name("keys"), students, KEYS_BATCH)

@@ -145,8 +145,8 @@ class LimitsConfig:
     max_concurrent_calls: int = 4_000
     """Limit for unary calls at once; beyond it OVERLOADED with a retry time."""
     max_sources_per_principal: int = 100_000
-    """Sources of metrics that one principal has used at this peer within an hour. It is half of
-    what the cluster can remember, so that an app in a loop leaves room for the others."""
+    """Sources of metrics that one principal has used within an hour, at all peers together. It is
+    half of what the cluster can remember, so that an app in a loop leaves room for the others."""
     max_audit_size_bytes: int = 20 << 30
     """The oldest days are deleted to stay below it. One day may take a tenth."""
     subscriber_write_timeout_ms: int = 5_000

@@ -132,7 +132,8 @@ class ClusterTable:
     def advance_time(self, body: command_pb2.AdvanceTime) -> command_pb2.CommandResult:
         """Fires the due timers in their order."""
         del body
-        self._context.timers.fire_due(self._context.now_ms, TIMERS_PER_ADVANCE)
+        context = self._context
+        context.timers.fire_due(context.now_ms, TIMERS_PER_ADVANCE, context.work.has_room)
         return command_pb2.CommandResult(done=command_pb2.Done())
 
     def update_settings(self, body: command_pb2.UpdateSettings) -> command_pb2.CommandResult:

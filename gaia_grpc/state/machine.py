@@ -337,6 +337,7 @@ class StateMachine:
         context.calendar.load(header.calendar)
         context.cluster_id = header.cluster_id
         context.feature_level = header.feature_level
+        context.work.begin(header.feature_level)
         context.settings = Settings().changed(
             [(change.name, change.value) for change in header.settings],
             version=header.settings_version,
@@ -347,6 +348,7 @@ class StateMachine:
         command, name = _decode(index, data)
         context = self._context
         context.index = index
+        context.work.begin(context.feature_level)
         minute = context.now_ms // MINUTE_MS
         context.now_ms = max(context.now_ms, command.elapsed_ms - context.calendar.taken_back_ms)
         context.wall_ms = command.wall_ms
@@ -409,7 +411,7 @@ class StateMachine:
                 call.request_digest = digest
             results.append(self._run(name, call, series if number else None, number))
             size_bytes += len(results[-1])
-            if size_bytes >= MERGED_RESULTS_BYTES:
+            if size_bytes >= MERGED_RESULTS_BYTES or not self._context.work.has_room():
                 break
         answer = command_pb2.MergedResults(results=results, received=series is not None)
         return command_pb2.CommandResult(merged=answer).SerializeToString(deterministic=True)
@@ -460,7 +462,7 @@ class StateMachine:
             if result.audited_student_ids:
                 result.ClearField("audited_student_ids")  # they would outlive a deleted student
                 outcome = result.SerializeToString(deterministic=True)
-            if series is None:
+            if series is None or self._requests.series.is_full(series):
                 self._requests.keep(command, outcome)
             else:
                 self._requests.keep_in(series, number, command, outcome)

@@ -44,10 +44,13 @@ class OfflineState:
         self.apply(command_pb2.Command(found_cluster=founding))
 
     def publish(self, batches: Sequence[metrics_pb2.MetricBatch]) -> command_pb2.PublishResult:
-        """Applies batches as one command."""
+        """Applies batches in order, in as few commands as the work of an entry allows."""
         packed = [pack_batch(batch, max_future_ms=self._max_future_ms).batch for batch in batches]
-        body = command_pb2.PublishMetrics(batches=packed)
-        return self.apply(command_pb2.Command(publish_metrics=body)).publish
+        answer = command_pb2.PublishResult()
+        while rest := packed[len(answer.results) :]:
+            body = command_pb2.PublishMetrics(batches=rest)
+            answer.MergeFrom(self.apply(command_pb2.Command(publish_metrics=body)).publish)
+        return answer
 
     def alert_events(self, timeline_id: str) -> list[alert_pb2.AlertEvent]:
         """All alert events of a timeline that are retained."""

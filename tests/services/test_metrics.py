@@ -13,11 +13,12 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia_grpc import errors
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.services.metrics.classroom_watch import LEAST_PAUSE_S, READ_SHARE, ReadBudget
-from gaia_grpc.services.metrics.publishing import MAX_METRICS_PER_COMMAND
+from gaia_grpc.services.metrics.publishing import MAX_METRICS_PER_COMMAND, MAX_WINDOW_BATCHES
 from gaia_grpc.services.metrics.refused_batches import batch_refusal
+from gaia_grpc.state.base import work
 from tests.state.snapshots import restored, whole_snapshot
 from tests.support.fake_node import FakeNode
-from tests.support.served_peer import TIMEOUT_S, ServedPeer, eventually, failure_of
+from tests.support.served_peer import TIMEOUT_S, ServedPeer, eventually, failure_of, serve_peer
 
 
 def make_batch(sequence: int = 1, values: tuple[float, ...] = (1.0,), **fields: Any) -> Any:
@@ -154,19 +155,62 @@ async def test_a_batch_that_fills_more_than_a_command_is_one(peer: ServedPeer) -
     assert sizes == [1, 1]
 
 
-async def test_a_command_holds_few_batches_of_errors_of_one_student(peer: ServedPeer) -> None:
-    """A thousand in one entry would block every peer, and the leader would lose its lead."""
-    batches = []
-    for number in range(20):
-        student = "ada" if number % 2 else f"student-{number}"
-        batch = make_batch(student_id=student, source_id=f"errors-{number}")
-        batch.metrics[0].metric_type = "error"
-        batches.append(batch)
-    response = await publish(peer, *batches, *(make_batch(number + 1) for number in range(20)))
+async def test_a_command_holds_few_batches_of_one_student(peer: ServedPeer) -> None:
+    batches = [make_batch(number + 1) for number in range(MAX_WINDOW_BATCHES + 3)]
+    await publish(peer, make_batch(student_id="bob", source_id="bob"), *batches)
     sizes = [len(command.publish_metrics.batches) for command in peer.node.commands]
-    assert sorted(sizes) == [17, 23]  # in either order
-    accepted = [result.status for result in response.results]
-    assert accepted == [metrics_pb2.BATCH_STATUS_ACCEPTED] * 40
+    assert sorted(sizes) == [3, MAX_WINDOW_BATCHES + 1]  # in either order
+
+
+@pytest.fixture
+def one_batch_an_entry(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(work, "ENTRY_US", 1)
+    monkeypatch.setattr(work, "FRESH_US", 1)
+
+
+@pytest.mark.usefixtures("one_batch_an_entry")
+async def test_batches_that_an_entry_leaves_go_again_and_other_callers_get_their_turn(
+    peer: ServedPeer,
+) -> None:
+    many = [make_batch(number + 1) for number in range(20)]
+    flood, other = await asyncio.gather(
+        publish(peer, *many), publish(peer, make_batch(student_id="bob", source_id="bob"))
+    )
+    assert [(each.sequence, each.accepted_count) for each in flood.results] == [
+        (number + 1, 1) for number in range(20)
+    ]
+    assert other.applied_index < flood.applied_index - 5
+    assert (await get_aggregate(peer)).metrics[0].count == 20
+
+
+@pytest.mark.usefixtures("one_batch_an_entry")
+async def test_a_streamed_timeline_keeps_its_order_through_short_entries(peer: ServedPeer) -> None:
+    values = (1.0,) * (MAX_METRICS_PER_COMMAND // 4)
+    requests = [
+        metrics_pb2.StreamMetricsRequest(
+            batch=make_batch(number, values, timeline_id="t", sent_at_ms=number * 600_000)
+        )
+        for number in range(1, 13)
+    ]
+    stream = peer.metrics.StreamMetrics(iter(requests), timeout=TIMEOUT_S)
+    assert [each.result.accepted_count async for each in stream] == [len(values)] * 12
+
+
+@pytest.mark.usefixtures("one_batch_an_entry")
+async def test_a_later_epoch_of_a_call_does_not_pass_an_earlier_one(peer: ServedPeer) -> None:
+    values = (1.0,) * (MAX_METRICS_PER_COMMAND // 2)
+    response = await publish(peer, *[make_batch(1, values, source_epoch=n) for n in (1, 2, 3, 4)])
+    assert [each.reason for each in response.results] == [""] * 4
+
+
+async def test_metrics_beyond_the_room_of_their_window_are_reported_and_counted() -> None:
+    async with serve_peer(FakeNode({"metrics.max_per_window": "100"})) as peer:
+        [result] = (await publish(peer, make_batch(values=(1.0,) * 60))).results
+        assert (result.accepted_count, result.sampled_count, result.over_limit_count) == (
+            50,
+            10,
+            10,
+        )
 
 
 async def test_windows_of_a_classroom_are_listed_a_page_at_a_time(peer: ServedPeer) -> None:

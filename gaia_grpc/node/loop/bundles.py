@@ -15,6 +15,7 @@ from gaia_grpc.node.api import Applied
 from gaia_grpc.node.loop.pending import Proposal, Waiting
 from gaia_grpc.state.base.commands import (
     CLAIM_TAG,
+    COSTLY_COMMANDS,
     NUMBERED_BY_ENTRY,
     required_level,
     stamp,
@@ -25,7 +26,7 @@ from gaia_grpc.state.machine import StateMachine
 MOST_COMMANDS = 32
 """Applying them takes about 2 ms, in which the loop does nothing else."""
 MOST_BYTES = 16 << 10
-_ALONE = tuple(tag_of(name) for name in NUMBERED_BY_ENTRY)
+_ALONE = tuple(tag_of(name) for name in (*NUMBERED_BY_ENTRY, *COSTLY_COMMANDS))
 _WITH_CLAIMS = (CLAIM_TAG, tag_of("merged_calls"))
 
 

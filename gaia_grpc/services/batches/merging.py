@@ -75,6 +75,11 @@ class _Ready(NamedTuple):
     number: int
 
 
+def without_news(receipt: batch_pb2.Receipt) -> batch_pb2.Receipt:
+    """Returns a receipt that only names its series, so that a long one enters the log once."""
+    return batch_pb2.Receipt(series=receipt.series)
+
+
 class Merger:
     """Merges calls for all streams of a peer."""
 
@@ -96,6 +101,10 @@ class Merger:
             return "", call.timeout_ms
         return (call.method, call.timeout_ms) if call.method in self._shared else None
 
+    def proposes(self, calls: Sequence[StreamedCall]) -> bool:
+        """Returns whether calls of one kind become a command that can hold a receipt."""
+        return calls[0].method in self._methods
+
     async def perform(
         self,
         calls: Sequence[StreamedCall],
@@ -104,7 +113,7 @@ class Merger:
         answers: Answers,
     ) -> None:
         """Answers each call, or hands it back. All are of one kind."""
-        if calls[0].method in self._shared:
+        if not self.proposes(calls):
             await self._share(calls, context, answers)
             return
         started_s = time.monotonic()
@@ -133,8 +142,9 @@ class Merger:
                         await self._fail(ready, error, context, started_s, answers)
                     return
                 merged = outcome.result.merged
-                if receipt is not None and merged.received:
+                if receipt is not None and merged.received and receipt.below:
                     answers.received(receipt)
+                    receipt = without_news(receipt)
                 for ready, result in zip(waiting, merged.results, strict=False):
                     try:
                         self._answer(ready, outcome, result, context, started_s, answers)

@@ -10,7 +10,7 @@ from typing import Any, Self
 
 from gaia.batch.v1 import batch_pb2
 
-from gaia_grpc.services.batches.merging import MOST_CALLS, Merger, StreamedCall
+from gaia_grpc.services.batches.merging import MOST_CALLS, Merger, StreamedCall, without_news
 from gaia_grpc.services.batches.single import CallContext, Result, perform
 from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
 from gaia_grpc.services.port.calls import UnaryCall
@@ -131,6 +131,8 @@ class CallStream:
         for group in groups:
             context = CallContext(self._context, group[0].timeout_ms)
             self._parts.start(merger.perform(group, receipt, context, self))
+            if receipt is not None and merger.proposes(group):
+                receipt = without_news(receipt)
 
     # --- merging.Answers
 

@@ -57,6 +57,7 @@ class IngestStats:
     """Metrics of batches that were already stored."""
     rejected: int = 0
     sampled: int = 0
+    over_limit: int = 0
     refused: int = 0
     """Metrics of calls that got a retry time."""
     refused_calls: int = 0

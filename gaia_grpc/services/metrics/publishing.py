@@ -8,6 +8,8 @@ than that many in the log, however many metrics wait here.
 Devices that send one after the other would still pay for a round of the log each. So batches that
 nobody waits for (`may_wait`) gather until `SHARE_S` after the last command. Any other takes them
 along.
+
+An entry whose work is done leaves its last batches (state/base/work.py). They return to the queue.
 """
 
 from __future__ import annotations
@@ -23,24 +25,22 @@ from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
-from gaia_grpc.services.access.caller import Origin, origin
+from gaia_grpc.services.access.caller import CALLER, Origin, origin
 from gaia_grpc.services.access.rates import sender_of
+from gaia_grpc.services.access.rights import OPERATOR
 from gaia_grpc.services.ingress import Ingress, Outcome, propose
 from gaia_grpc.services.metrics.gate import Hold, MetricGate
 from gaia_grpc.services.port.error_table import fail_future
 from gaia_grpc.services.settings_cache import SettingsCache
 from gaia_grpc.state.base.commands import OMISSIONS_LEVEL
-from gaia_grpc.state.detector.channels import ERROR_TYPES
 from gaia_grpc.state.windows.packing import Packing, pack_batch
-from gaia_grpc.state.windows.spellings import name_of
 
 MAX_METRICS_PER_COMMAND = 5_000
-"""Limits one entry, since applying it can't be interrupted."""
-MAX_PARTS_PER_COMMAND = 1_500
-"""Limits batches, their types and their marks of missing metrics, which also cost time to apply."""
-MAX_ERROR_BATCHES_PER_COMMAND = 8
-"""Limits batches with errors of one student in one app, since each makes the detector search that
-window. A thousand in one entry would delay the heartbeats of every peer for seconds."""
+MAX_PARTS_PER_COMMAND = 600
+"""Limits batches, their types and their marks of missing metrics. With both limits, an entry nearly
+always has room for the whole command."""
+MAX_WINDOW_BATCHES = 32
+"""Limits the batches of one student in one app, so that others get their turn."""
 MAX_COMMANDS_IN_LOG = 4
 """While so many are proposed, batches gather for the next one."""
 SHARE_S = 0.05
@@ -67,15 +67,18 @@ class Submission:
     deadline_s: float
     future: asyncio.Future[Published]
     origin: Origin
+    max_sources: int = 0
+    """Of the caller's principal; 0 is no limit."""
     results: dict[int, metrics_pb2.BatchResult] = field(default_factory=dict)
     """By the batch's position, since a later command may be answered first."""
     term: int = 0
     index: int = 0
     next_batch: int = 0
     """Position of the first batch that is not packed."""
-    packed: Packed | None = None
-    """A packed batch for which the last command had no room."""
+    packed: deque[Packed] = field(default_factory=deque)
+    """Packed batches for which a command or an entry had no room."""
     proposed: bool = False
+    is_queued: bool = False
     on_way: int = 0
     """Proposed commands that hold some of its batches."""
 
@@ -109,17 +112,19 @@ class Submission:
     @property
     def unpacked(self) -> bool:
         """Whether batches are left for the next command."""
-        waits = self.packed is not None or self.next_batch < len(self.batches)
+        waits = bool(self.packed) or self.next_batch < len(self.batches)
         return waits and not self.future.done()
 
     @property
     def must_wait(self) -> bool:
         """Whether the rest must wait for the commands before it.
 
-        The batches of a timeline move its clock. If an earlier batch were lost and sent again after
-        a later one, its metrics would be late.
+        A source's first batch of an epoch is refused after one of a later epoch.
         """
-        return self.on_way > 0 and any(batch.timeline_id for batch in self.batches)
+        if not self.on_way:
+            return False
+        epochs = {(batch.source_id, batch.source_epoch) for batch in self.batches}
+        return len(epochs) > len(dict(epochs))
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,8 +139,8 @@ class Packed:
     metrics: int
     parts: int
     """Counts the batch itself, its types and its marks of missing metrics."""
-    window: tuple[str, str, str] | None
-    """Timeline, student and app, if the batch holds errors."""
+    window: tuple[str, str, str]
+    """Timeline, student and app."""
 
 
 @dataclass(slots=True)
@@ -143,32 +148,39 @@ class Gathered:
     """The batches of the next command, with their submissions; limits the work to apply them."""
 
     room: int
+    busy_timelines: set[str]
+    """Those of other commands. A timeline's batches move its clock: if one were left or lost, and
+    sent again after a later one, its metrics would be late."""
     parts: list[tuple[Submission, Packed]] = field(default_factory=list)
     metrics: int = 0
     pieces: int = 0
     full: bool = False
-    _with_errors: Counter[tuple[str, str, str]] = field(default_factory=Counter)
+    _windows: Counter[tuple[str, str, str]] = field(default_factory=Counter)
+
+    @property
+    def timelines(self) -> set[str]:
+        return {window[0] for window in self._windows if window[0]}
 
     @property
     def submissions(self) -> list[Submission]:
         return list(dict.fromkeys(submission for submission, _ in self.parts))
 
     def take(self, submission: Submission, packed: Packed) -> bool:
-        """Adds a batch, or returns False if it does not fit. An empty command takes any batch."""
+        """Adds a batch, or returns False if it does not fit. An empty command has room for any."""
+        timeline_id = packed.window[0]
+        if timeline_id in self.busy_timelines:
+            return False
         if self.parts:
             pieces = self.pieces + packed.parts
             if self.metrics + packed.metrics > self.room or pieces > MAX_PARTS_PER_COMMAND:
                 self.full = True
                 return False
-            if packed.window and (
-                self._with_errors[packed.window] >= MAX_ERROR_BATCHES_PER_COMMAND
-            ):
+            if not timeline_id and self._windows[packed.window] >= MAX_WINDOW_BATCHES:
                 return False
         self.parts.append((submission, packed))
         self.metrics += packed.metrics
         self.pieces += packed.parts
-        if packed.window:
-            self._with_errors[packed.window] += 1
+        self._windows[packed.window] += 1
         return True
 
 
@@ -181,8 +193,11 @@ class Publisher:
         self._settings = settings
         self._max_in_log = ingress.limits.max_metrics_in_log
         self._queue: deque[Submission] = deque()
+        self._left: list[tuple[Submission, Packed]] = []
+        """Batches that their entries have left, until no command is being filled."""
         self._gathering: asyncio.Task[None] | None = None
         self._commands: set[asyncio.Task[None]] = set()
+        self._busy_timelines: set[str] = set()
         self._in_log = 0
         self._woken = asyncio.Event()
         """Set when a command is done or a new submission is queued."""
@@ -210,7 +225,9 @@ class Publisher:
     ) -> Submission:
         """Queues batches; frees their room once they have results or an error."""
         future: asyncio.Future[Published] = asyncio.get_running_loop().create_future()
-        submission = Submission(batches, deadline_s, future, origin())
+        submission = Submission(batches, deadline_s, future, origin(), is_queued=True)
+        if (caller := CALLER.get()) is not None and caller.role != OPERATOR:
+            submission.max_sources = self._ingress.limits.max_sources_per_principal
 
         def settled(done: asyncio.Future[Published]) -> None:
             self.gate.release(hold)
@@ -231,7 +248,7 @@ class Publisher:
         if self._sharing is not None:
             self._sharing.cancel()
             self._sharing = None
-        if not self._queue:
+        if not self._queue and not self._left:
             return
         self._share_until_s = time.monotonic() + SHARE_S
         self._woken.set()
@@ -241,21 +258,22 @@ class Publisher:
     async def close(self) -> None:
         """Waits for all commands; each has a deadline."""
         self.hurry()
-        while self._gathering is not None and not self._gathering.done():
-            await asyncio.wait((self._gathering,))
-        while self._commands:
-            await asyncio.wait(set(self._commands))
+        while busy := [
+            each for each in (self._gathering, *self._commands) if each and not each.done()
+        ]:
+            await asyncio.wait(busy)
 
     async def _serve(self) -> None:
         """Makes commands until the queue is empty."""
-        while self._queue:
+        while self._queue or self._left:
+            self._queue_again()
             room = min(MAX_METRICS_PER_COMMAND, self._max_in_log - self._in_log)
             if len(self._commands) >= MAX_COMMANDS_IN_LOG or (self._commands and room <= 0):
                 self._woken.clear()
                 await self._woken.wait()
                 continue
             self._woken.clear()
-            gathered = Gathered(room)
+            gathered = Gathered(room, set(self._busy_timelines))
             try:
                 max_future_ms = await self._settings.number("metrics.max_future")
                 one_in = await self._settings.number("metrics.sampling")
@@ -269,6 +287,7 @@ class Publisher:
                 for submission in gathered.submissions:
                     submission.on_way += 1
                 self._in_log += gathered.metrics
+                self._busy_timelines |= gathered.timelines
                 task = asyncio.get_running_loop().create_task(self._send(gathered))
                 self._commands.add(task)
                 task.add_done_callback(partial(self._sent, gathered))
@@ -296,21 +315,22 @@ class Publisher:
         slice_end_ns = time.perf_counter_ns() + PACK_SLICE_NS
         while self._queue and not gathered.full:
             submission = self._queue.popleft()
-            while submission.unpacked and not submission.must_wait:
-                packed = submission.packed or self._pack(submission, max_future_ms, one_in)
-                if packed is None:
+            must_wait = submission.must_wait
+            while submission.unpacked and not must_wait:
+                if not submission.packed and not self._pack(submission, max_future_ms, one_in):
                     break
-                submission.packed = None if gathered.take(submission, packed) else packed
-                if submission.packed is not None:
+                if not gathered.take(submission, submission.packed[0]):
                     break
+                submission.packed.popleft()
                 if time.perf_counter_ns() >= slice_end_ns:
                     await asyncio.sleep(0)
                     slice_end_ns = time.perf_counter_ns() + PACK_SLICE_NS
-            if submission.unpacked:
+            submission.is_queued = submission.unpacked
+            if submission.is_queued:
                 passed.append(submission)
 
-    def _pack(self, submission: Submission, max_future_ms: int, one_in: int) -> Packed | None:
-        """Packs the next batch. If it is invalid, fails the submission and returns None."""
+    def _pack(self, submission: Submission, max_future_ms: int, one_in: int) -> bool:
+        """Packs the next batch. If it is invalid, fails the submission and returns False."""
         batch = submission.batches[submission.next_batch]
         try:
             counted = not batch.omissions or self._level() >= OMISSIONS_LEVEL
@@ -325,17 +345,17 @@ class Publisher:
                 submission.fail(errors.OutcomeUnknownError(error.message))
             else:
                 submission.fail(error)
-            return None
+            return False
         place, submission.next_batch = submission.next_batch, submission.next_batch + 1
         packed = packing.batch
         packed.credential, packed.school_id = submission.origin
-        window = None
-        if any(name_of(column.metric_type) in ERROR_TYPES for column in packed.columns):
-            window = (packed.timeline_id, packed.student_id, packed.app_name)
+        packed.max_sources = submission.max_sources
+        window = (packed.timeline_id, packed.student_id, packed.app_name)
         # A value takes 8 bytes.
         metrics = sum([len(column.values_micro) // 8 for column in packed.columns])
         parts = 1 + len(packed.columns) + len(packed.omissions)
-        return Packed(place, len(batch.metrics), packing, metrics, parts, window)
+        submission.packed.append(Packed(place, len(batch.metrics), packing, metrics, parts, window))
+        return True
 
     def _level(self) -> int:
         """Reads the cluster's feature level, which costs more time than packing most batches."""
@@ -363,13 +383,29 @@ class Publisher:
         for submission in gathered.submissions:
             submission.on_way -= 1
         self._in_log -= gathered.metrics
+        self._busy_timelines -= gathered.timelines
         self._woken.set()
 
     def _settle(self, gathered: Gathered, outcome: Outcome) -> None:
         results = outcome.result.publish.results
-        for (submission, packed), result in zip(gathered.parts, results, strict=True):
+        for (submission, packed), result in zip(gathered.parts, results, strict=False):
             self._complete(packed, result)
             submission.settle(packed.place, result, outcome)
+        if left := gathered.parts[len(results) :]:
+            self._left += left
+            self.hurry()
+
+    def _queue_again(self) -> None:
+        """Returns batches to the front of the queue; a caller who was served in part goes last."""
+        while self._left:
+            submission, packed = self._left.pop()
+            submission.packed.appendleft(packed)
+            if not submission.is_queued:
+                submission.is_queued = True
+                if submission.results:
+                    self._queue.append(submission)
+                else:
+                    self._queue.appendleft(submission)
 
     def _complete(self, packed: Packed, result: metrics_pb2.BatchResult) -> None:
         """Adds rejected and sampled metrics to the result, and updates the counters."""
@@ -393,5 +429,6 @@ class Publisher:
             return
         stats.accepted += result.accepted_count
         stats.late += result.late_count
-        stats.sampled += result.sampled_count
+        stats.sampled += result.sampled_count - result.over_limit_count
+        stats.over_limit += result.over_limit_count
         stats.rejected += len(rejected)

@@ -215,6 +215,7 @@ def _of_student_metrics(gate: MetricGate) -> Iterator[Metric]:
             "duplicate": stats.duplicate,
             "rejected": stats.rejected,
             "sampled": stats.sampled,
+            "over_limit": stats.over_limit,
             "refused": stats.refused,
         },
     )

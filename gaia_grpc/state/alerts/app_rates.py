@@ -84,6 +84,7 @@ class AppRates:
 
     def _make_room(self) -> None:
         if len(self._rates) >= MOST_APPS:
+            self._context.work.spent_us += MOST_APPS // 2
             self._drop(min(self._rates, key=self._rank))
 
     def _rank(self, place: Place) -> tuple[bool, int, Place]:

@@ -114,8 +114,7 @@ class HelpRequests:
 def _last_request(window: StudentWindow, from_ms: int, to_ms: int) -> int:
     """The latest request in `from_ms <= t <= to_ms`; -1 if all of them have the value 0."""
     latest = -1
-    for series in window.series_of(HELP_TYPES):
-        first, last = series.range(from_ms - 1, to_ms)
+    for series, first, last in window.ranges(HELP_TYPES, from_ms - 1, to_ms):
         for at in range(last - 1, first - 1, -1):
             if series.values[at] > 0:
                 latest = max(latest, series.times[at])

@@ -35,7 +35,7 @@ from gaia_grpc.state.base.snapshot import FrozenInOrder, Part, records_section
 from gaia_grpc.state.base.timestamps import timestamp
 from gaia_grpc.state.detector.channels import CHANNELS, CORRECT, ERROR, PLACES_OF, evidence
 from gaia_grpc.state.windows.packing import MICRO
-from gaia_grpc.state.windows.student_window import StudentWindow
+from gaia_grpc.state.windows.student_window import SUMMED, StudentWindow
 from gaia_grpc.state.windows.timelines import Timeline, Timelines
 
 ID_PREFIX: Final = "intervention-"
@@ -358,8 +358,8 @@ def _sums(window: StudentWindow, start_ms: int, end_ms: int) -> dict[str, int]:
     """The sum of each channel in `start_ms < t <= end_ms`, in millionths."""
     sums = dict.fromkeys(CHANNELS, 0)
     for name, places in PLACES_OF.items():
-        for series in window.series_of((name,)):
-            first, last = series.range(start_ms, end_ms)
+        for series, first, last in window.ranges((name,), start_ms, end_ms, SUMMED):
+            window.work.spent_us += (last - first) // 4
             values = series.values[first:last]
             for place in places:
                 sums[CHANNELS[place]] += sum(evidence(name, place, values))

@@ -37,6 +37,8 @@ from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline, Timelines
 
 TIMER: Final = "alert_struggle"
+ESTIMATE_US: Final = 40
+DESCRIPTION_US: Final = 150
 SEPARATOR: Final = "\n"
 """Separates student and app in the key of a timer; no id can hold it."""
 
@@ -85,6 +87,7 @@ class ModelSeverities:
         return self._evaluate(window, app_name, end_ms)
 
     def _evaluate(self, window: StudentWindow, app_name: str, end_ms: int) -> ModelEstimate:
+        self._context.work.spent_us += ESTIMATE_US
         if not self._is_by_app(app_name):
             return self._detector.evaluate(window, app_name, end_ms)
         app = self._rates.get(window.timeline_id, app_name)
@@ -98,6 +101,7 @@ class ModelSeverities:
         pattern_window_ms: int,
     ) -> None:
         """Writes evidence and text into an alert; below level 3 also pattern, severity and push."""
+        self._context.work.spent_us += DESCRIPTION_US
         if isinstance(found, AppEstimate):
             found = found.explained()
         if isinstance(found, Estimate):

@@ -24,6 +24,7 @@ from gaia_grpc.state.base.timestamps import timestamp
 from gaia_grpc.state.windows.timelines import LIVE, Timelines
 
 ID_PREFIX: Final = "alert-"
+EVENT_US: Final = 100
 
 SEVERITY_WORDS: Final[Mapping[int, str]] = {
     alert_pb2.SEVERITY_LOW: "low",
@@ -181,6 +182,8 @@ class AlertStore:
             self._context.touch(topics.classroom_alerts(alert.classroom_id))
             for teacher_id in self._teachers_of(alert.classroom_id):
                 self._context.touch(topics.teacher_alerts(teacher_id))
+                self._context.work.spent_us += 1
+        self._context.work.spent_us += EVENT_US
         self.drop_events()
         return body
 

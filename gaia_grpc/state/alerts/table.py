@@ -1,7 +1,7 @@
 """The alerts' part of the state machine: commands of teachers, and the entry for metrics and time.
 
 Apply decides everything: when an alert opens, rises and ends, its teacher, its pushes, and the
-sequence of each event. metrics/table.py calls `observe` after each batch. Time comes from the
+sequence of each event. metrics/writer.py calls `observe` after each batch. Time comes from the
 machine's timers (live) and from `advance_timeline` (replays).
 """
 
@@ -30,6 +30,7 @@ from gaia_grpc.state.alerts.wrong_answers import WrongAnswers
 from gaia_grpc.state.base.context import PEER_LOST, CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import invalid
 from gaia_grpc.state.base.snapshot import Part, single_section
+from gaia_grpc.state.base.work import Backlog
 from gaia_grpc.state.detector.patterns import Touched
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 from gaia_grpc.state.windows.student_window import StudentWindow
@@ -69,6 +70,7 @@ class AlertsTable:
         )
         self._operational = OperationalAlerts(context, self._store, self._timers)
         self.retention = AlertRetention(context, self._store, self._interventions)
+        self._leaving = Backlog("ended_lessons", context.work, context.timers, self._end_alerts_of)
         self.commands: Mapping[str, CommandHandler] = {
             "acknowledge_alert": self.acknowledge,
             "snooze_alert": self.snooze,
@@ -106,6 +108,7 @@ class AlertsTable:
             *self._operational.parts,
             *rates.parts,
             *self.retention.parts,
+            self._leaving.part,
         )
 
     def settings_changed(self) -> None:
@@ -144,9 +147,9 @@ class AlertsTable:
         """Moves a student's open alerts to the window's new classroom."""
         self._episode_alerts.change_classroom(timeline.timeline_id, key, window.classroom_id)
 
-    def advance_timeline(self, timeline: Timeline, to_ms: int) -> None:
-        """Fires all timers of a replayed timeline that are due up to a time, in order."""
-        self._timers.run(timeline.timeline_id, to_ms)
+    def advance_timeline(self, timeline: Timeline, to_ms: int) -> bool:
+        """Fires the due timers of a replayed timeline; returns whether there was room for all."""
+        return self._timers.run(timeline.timeline_id, to_ms)
 
     def end_timeline(self, timeline: Timeline) -> None:
         """Ends the alerts of a timeline that is dropped."""
@@ -166,12 +169,14 @@ class AlertsTable:
 
     def end_alerts(self, classroom_id: str, student_ids: Sequence[str]) -> None:
         """Ends the live alerts of students in a classroom, because a teacher ended the lesson."""
-        for student_id in student_ids:
-            for episode in self._episode_alerts.episodes.of_student(LIVE, student_id):
-                record = self._store.get(episode.number) if episode.is_open else None
-                if record is not None and record.message().classroom_id == classroom_id:
-                    now_ms = self._store.clock_ms(LIVE)
-                    self._episode_alerts.end(episode, now_ms, note="the lesson has ended")
+        self._leaving.add([(classroom_id, student_id) for student_id in student_ids])
+
+    def _end_alerts_of(self, classroom_id: str, student_id: str) -> None:
+        for episode in self._episode_alerts.episodes.of_student(LIVE, student_id):
+            record = self._store.get(episode.number) if episode.is_open else None
+            if record is not None and record.message().classroom_id == classroom_id:
+                now_ms = self._store.clock_ms(LIVE)
+                self._episode_alerts.end(episode, now_ms, note="the lesson has ended")
 
     # --- commands
 
@@ -242,6 +247,7 @@ class AlertsTable:
     def forget_student(self, student_id: str) -> tuple[int, int]:
         """Drops a student's alerts, episodes and interventions, and empties their events; returns
         how many events and alerts."""
+        self._leaving.drop(lambda item: item[1] == student_id and self._context.sees(*item))
         for episode in self.episodes_of(student_id):
             self._episode_alerts.forget(episode)
         if self._context.sight is not None:

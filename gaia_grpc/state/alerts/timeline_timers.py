@@ -16,6 +16,8 @@ from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.timers import Timer
 from gaia_grpc.state.windows.timelines import LIVE
 
+TIMER_US = 20
+
 DueHandler: TypeAlias = Callable[[str, int | str, int], None]
 """Called with the timeline, the key, and the time up to which its timers are due."""
 Place: TypeAlias = tuple[str, int | str]
@@ -75,19 +77,29 @@ class TimelineTimers:
             due[place] = due_ms
             heapq.heappush(self._heaps.setdefault(timeline_id, []), (due_ms, kind, key))
 
-    def run(self, timeline_id: str, through_ms: int) -> None:
-        """Fires all timers of a replayed timeline that are due up to a time, in order."""
+    def run(self, timeline_id: str, through_ms: int) -> bool:
+        """Fires the timers of a replayed timeline that are due up to a time, in order.
+
+        Returns False if the entry has no room for all of them.
+        """
         heap = self._heaps.get(timeline_id)
         if not heap:
-            return
+            return True
         due = self._due[timeline_id]
         while heap and heap[0][0] <= through_ms:
-            due_ms, kind, key = heapq.heappop(heap)
-            if due.get((kind, key)) == due_ms:
+            due_ms, kind, key = heap[0]
+            is_set = due.get((kind, key)) == due_ms
+            # Only now: a restored peer has no cancelled timers.
+            if is_set and not self._context.work.has_room():
+                break
+            heapq.heappop(heap)
+            if is_set:
                 del due[kind, key]
                 self._running = (timeline_id, due_ms)
+                self._context.work.spent_us += TIMER_US
                 self._handlers[kind](timeline_id, key, due_ms)
         self._running = None
+        return not heap or heap[0][0] > through_ms
 
     def forget_timeline(self, timeline_id: str) -> None:
         """Drops all timers of a replayed timeline."""

@@ -8,6 +8,7 @@
     calendar.py          how log time relates to real time, and numbers to restores
     catching_up.py       moves log time on to the real time; erases what has outlived its retention
     timers.py            timers in log time or work time
+    work.py              the work of one entry, and effects that wait for the next
     sweep.py             drops items after a retention time
     topics.py            names by which watchers are woken
     changes.py           the last changes of a table

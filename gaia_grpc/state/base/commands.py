@@ -187,6 +187,12 @@ ANNOUNCED_EARLIER: frozenset[str] = frozenset(
 NUMBERED_BY_ENTRY = ("put_principal", "issue_credential", "appoint_operator", "sign_in")
 """Commands whose new record has the index of their entry as its number. Two in one entry would get
 the same, and with it each other's rights. So a leader gives each an entry of its own."""
+COSTLY_COMMANDS = (
+    "change_classroom", "deregister_session", "delete_classroom", "delete_question",
+    "delete_student_data", "end_lesson", "import_classrooms", "mark_answers", "put_classroom",
+    "record_intervention", "requeue_task", "update_settings",
+)  # fmt: skip
+"""Commands of a few bytes that may take many milliseconds. They get an entry of their own too."""
 
 
 def tag_of(name: str) -> bytes:

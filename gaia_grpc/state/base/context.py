@@ -25,6 +25,7 @@ from gaia_grpc.state.base.commands import FIRST_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.base.timers import Timers
+from gaia_grpc.state.base.work import Work
 
 CommandHandler: TypeAlias = Callable[[Any], command_pb2.CommandResult]
 QueryHandler: TypeAlias = Callable[[Any, int], query_pb2.QueryResult]
@@ -155,6 +156,7 @@ class Context:
         "slim",
         "timers",
         "wall_ms",
+        "work",
     )
 
     def __init__(self) -> None:
@@ -168,6 +170,7 @@ class Context:
         self.settings = Settings()
         self.calendar = Calendar()
         self.timers = Timers(self.calendar)
+        self.work = Work()
         self._touched: dict[str, None] = {}
         self.reporter: Reporter = _ignore_report
         self.secure = False

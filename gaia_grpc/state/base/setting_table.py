@@ -61,6 +61,11 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
     ("metrics.max_history_mib", "int", "512", "1", "1000000",
      "Most memory of past windows in MiB: of live metrics, and as much of all other timelines;"
      " the oldest windows go first."),
+    ("metrics.max_per_window", "int", "40000", "100", "100000000",
+     "Most metrics of a student in an app within metrics.window; one type may take half of them."
+     " Further ones count as missing."),
+    ("metrics.max_types", "int", "200", "1", "1000",
+     "Most metric types of a student in an app; metrics of further ones count as missing."),
     ("metrics.dedup_sequences", "int", "1024", "1", "65536",
      "Sequences of a source's epoch that are remembered one by one."),
     ("metrics.sampling", "int", "0", "0", "1000",
@@ -311,6 +316,8 @@ SINCE_LEVELS: dict[str, int] = {
     "lesson.retention": 17,
     "lesson.silence": 17,
     "lesson.max_records": 17,
+    "metrics.max_per_window": 20,
+    "metrics.max_types": 20,
 }
 """The first feature level at which a cluster has a setting; level 1 for all others.
 

@@ -109,14 +109,14 @@ class Timers:
         """Lets the current timer count for `timers` more, since its handler has more to do."""
         self._spent += timers
 
-    def fire_due(self, now_ms: int, limit: int) -> int:
-        """Fires up to `limit` due timers; returns how many. The rest stay due.
+    def fire_due(self, now_ms: int, limit: int, has_room: Callable[[], bool] = lambda: True) -> int:
+        """Fires up to `limit` due timers while there is room; returns how many. The rest stay due.
 
         Timers that a handler adds with `spend` count towards the limit.
         """
         fired = 0
         self._spent = 0
-        while fired + self._spent < limit:
+        while fired + self._spent < limit and has_room():
             heap = self._first_heap()
             if not heap or heap[0][0] > now_ms:
                 break

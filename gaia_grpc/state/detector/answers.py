@@ -15,7 +15,7 @@ from gaia_grpc.state.detector.channels import ACCURACY_TYPE, ERROR_TYPES, accura
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.rolling import RollingSum, Weights
 from gaia_grpc.state.windows.series import Series
-from gaia_grpc.state.windows.student_window import StudentWindow
+from gaia_grpc.state.windows.student_window import SEARCHED, SUMMED, StudentWindow
 
 WINDOW_MS: Final = 300_000
 LAST_ANSWERS: Final = 10
@@ -89,6 +89,8 @@ _KINDS: Final[tuple[tuple[tuple[str, ...], Split, Weights, Total], ...]] = (
 sum and count give the wrong part and the answers."""
 SPARSE: Final = 32
 """Up to this many values, adding all is as fast as moving a rolling sum."""
+RANGE_US: Final = 15
+VALUES_A_US: Final = 8
 
 
 def read_answers(window: StudentWindow, end_ms: int) -> Answers:
@@ -98,32 +100,30 @@ def read_answers(window: StudentWindow, end_ms: int) -> Answers:
     times: list[int] = []
     newest: list[Answer] = []
     for types, split, weights, total_of in _KINDS:
-        for series in window.series_of(types):
-            first, last = series.range(start_ms, end_ms)
-            if first < last:
-                times += (series.times[first], series.times[last - 1])
-                count = last - first
-                if series.all_ones(first, last):
-                    # Each metric is one answer then, so no other order matters.
-                    bad, all_ = split(MICRO)
-                    recent = series.times[max(first, last - LAST_ANSWERS) : last]
-                    newest += [(time_ms, bad, all_) for time_ms in recent]
-                    wrong += bad * count
-                    answers += all_ * count
-                    continue
-                _add_newest(newest, series, first, last, split)
-                if count <= SPARSE:
-                    total = sum(weights(series.values[first:last]))
-                else:
-                    total = _rolling(series, weights).over(series, start_ms, end_ms)
-                bad, all_ = total_of(total, count)
-                wrong += bad
-                answers += all_
-    for series in window.series_of(HINT_TYPES):
-        first, last = series.range(start_ms, end_ms)
-        if first < last:
+        for series, first, last in window.ranges(types, start_ms, end_ms, SUMMED):
             times += (series.times[first], series.times[last - 1])
-            hints += sum([value for value in series.values[first:last] if value > 0])
+            count = last - first
+            window.work.spent_us += RANGE_US + count // VALUES_A_US
+            if series.all_ones(first, last):
+                # Each metric is one answer then, so no other order matters.
+                bad, all_ = split(MICRO)
+                recent = series.times[max(first, last - LAST_ANSWERS) : last]
+                newest += [(time_ms, bad, all_) for time_ms in recent]
+                wrong += bad * count
+                answers += all_ * count
+                continue
+            searched = max(first, last - SEARCHED) if window.work.is_bounded else first
+            _add_newest(newest, series, searched, last, split)
+            if count <= SPARSE or series.is_cut(first, start_ms):
+                total = sum(weights(series.values[first:last]))
+            else:
+                total = _rolling(series, weights).over(series, start_ms, end_ms)
+            bad, all_ = total_of(total, count)
+            wrong += bad
+            answers += all_
+    for series, first, last in window.ranges(HINT_TYPES, start_ms, end_ms, SUMMED):
+        times += (series.times[first], series.times[last - 1])
+        hints += sum([value for value in series.values[first:last] if value > 0])
     share, streak, right_ms = _read_newest(newest)
     times.sort()
     return Answers(

@@ -8,7 +8,7 @@ is its number of errors; 0 or less is none.
 For each new error all windows that include it are checked, with every metric known by then. The
 windows of one set of errors are the same in any order of arrival, and each is complete when its
 last error comes. So the worst one does not depend on the order. At one instant, correct answers
-come before errors.
+come before errors. Of very many errors only the newest are read (`StudentWindow.ranges`).
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.state.detector.channels import ERROR_TYPES, SUCCESS_TYPES
 from gaia_grpc.state.windows.packing import MICRO
-from gaia_grpc.state.windows.series import Series
-from gaia_grpc.state.windows.student_window import StudentWindow
+from gaia_grpc.state.windows.student_window import SEARCHED, Range, StudentWindow
 
 REPEATED_ERRORS: Final = "repeated_errors"
 EXCESSIVE_ERRORS: Final = "excessive_errors"
 ERRORS_GROUP: Final = "errors"
+RANGE_US: Final = 10
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,16 +64,26 @@ class Finding:
 
 
 def running_errors(
-    window: StudentWindow, start_ms: int, end_ms: int
+    window: StudentWindow, start_ms: int, end_ms: int, needed: int = 0
 ) -> tuple[Sequence[int], Sequence[int]]:
     """Times of the errors in `start_ms < t <= end_ms`, ascending, and running sums in millionths:
     the errors before each, and at the end all of them."""
-    found = [(series, *series.range(start_ms, end_ms)) for series in window.series_of(ERROR_TYPES)]
-    return run_sums([part for part in found if part[1] < part[2]], int)
+    return run_sums(searched(window, ERROR_TYPES, start_ms, end_ms, needed), int)
+
+
+def searched(
+    window: StudentWindow, types: tuple[str, ...], start_ms: int, end_ms: int, needed: int = 0
+) -> list[Range]:
+    """Returns the metrics that a search for a threshold of `needed` walks through, and counts that
+    work."""
+    found = window.ranges(types, start_ms, end_ms, max(SEARCHED, 2 * needed))
+    for _, first, last in found:
+        window.work.spent_us += RANGE_US + last - first
+    return found
 
 
 def run_sums(
-    ranges: Sequence[tuple[Series, int, int]], weight: Callable[[int], int]
+    ranges: Sequence[Range], weight: Callable[[int], int]
 ) -> tuple[Sequence[int], Sequence[int]]:
     """Joins ranges of series by time; returns the times and the running sums of their weights."""
     if len(ranges) == 1 and weight(MICRO) == MICRO:
@@ -97,7 +107,8 @@ def find_errors(
     if one of those at 0, which that window does not include, arrives last.
     """
     reach_ms = max(limits.window_ms, limits.lookback_ms)
-    times, sums = running_errors(window, from_ms - limits.window_ms, to_ms + reach_ms - 1)
+    start_ms, end_ms = from_ms - limits.window_ms, to_ms + reach_ms - 1
+    times, sums = running_errors(window, start_ms, end_ms, limits.excessive)
     repeated = limits.repeated * MICRO
     if sums[-1] < repeated:
         return None
@@ -140,24 +151,20 @@ def streak_micro(window: StudentWindow, at_ms: int, lookback_ms: int, enough_mic
     no common order of the types, so a few steps in each will do.
     """
     start_ms = at_ms - lookback_ms
-    for series in window.series_of(SUCCESS_TYPES):
-        first, last = series.range(start_ms, at_ms)
+    for series, first, last in window.ranges(SUCCESS_TYPES, start_ms, at_ms):
         for at in range(last - 1, first - 1, -1):
             if series.values[at] > 0:
                 # Errors of the same instant come after the success.
-                start_ms = series.times[at] - 1
+                start_ms = max(start_ms, series.times[at] - 1)
                 break
-    return sum(
-        [
-            _count_back(series, start_ms, at_ms, enough_micro)
-            for series in window.series_of(ERROR_TYPES)
-        ]
-    )
+    most = max(SEARCHED, 2 * enough_micro // MICRO)
+    errors = window.ranges(ERROR_TYPES, start_ms, at_ms, most)
+    return sum([_count_back(each, enough_micro) for each in errors])
 
 
-def _count_back(series: Series, start_ms: int, end_ms: int, enough_micro: int) -> int:
-    """Errors of `start_ms < t <= end_ms`, from the newest back, until the sum is enough."""
-    first, last = series.range(start_ms, end_ms)
+def _count_back(errors: Range, enough_micro: int) -> int:
+    """Adds errors from the newest back, until the sum is enough."""
+    series, first, last = errors
     total = 0
     for at in range(last - 1, first - 1, -1):
         if total >= enough_micro:

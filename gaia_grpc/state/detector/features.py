@@ -21,6 +21,7 @@ from dataclasses import dataclass
 from types import MappingProxyType
 from typing import Final, NamedTuple, TypeAlias
 
+from gaia_grpc.state.detector.answers import RANGE_US, VALUES_A_US
 from gaia_grpc.state.detector.channels import (
     ACCURACY_TYPE,
     CORRECTION_TYPES,
@@ -36,7 +37,7 @@ from gaia_grpc.state.detector.error_patterns import streak_micro
 from gaia_grpc.state.detector.prior_model import wrong_of_last
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.rolling import RollingSum, Weights
-from gaia_grpc.state.windows.student_window import StudentWindow
+from gaia_grpc.state.windows.student_window import SUMMED, StudentWindow
 
 WINDOW_MS: Final = 300_000
 MINUTE_MS: Final = 60_000
@@ -168,6 +169,7 @@ def _add_up(
         first, last = series.range(start_ms, end_ms)
         if first == last:
             continue
+        window.work.spent_us += RANGE_US + (last - first) // VALUES_A_US
         if name not in _PASSIVE:
             if newest_ms is None or series.times[last - 1] > newest_ms:
                 newest_ms = series.times[last - 1]
@@ -264,8 +266,7 @@ def _since_success(window: StudentWindow, start_ms: int, end_ms: int) -> int:
     """Milliseconds since the last success; if there is none, since the first decision."""
     newest_ms = oldest_ms = None
     for name in (*SUCCESS_TYPES, ACCURACY_TYPE):
-        for series in window.series_of((name,)):
-            first, last = series.range(start_ms, end_ms)
+        for series, first, last in window.ranges((name,), start_ms, end_ms):
             for at in range(last - 1, first - 1, -1):
                 value = series.values[at]
                 if name == ACCURACY_TYPE:
@@ -276,8 +277,7 @@ def _since_success(window: StudentWindow, start_ms: int, end_ms: int) -> int:
                     break
     if newest_ms is not None:
         return end_ms - newest_ms
-    for series in window.series_of((*ERROR_TYPES, ACCURACY_TYPE)):
-        first, last = series.range(start_ms, end_ms)
-        if first < last and (oldest_ms is None or series.times[first] < oldest_ms):
+    for series, first, _ in window.ranges((*ERROR_TYPES, ACCURACY_TYPE), start_ms, end_ms, SUMMED):
+        if oldest_ms is None or series.times[first] < oldest_ms:
             oldest_ms = series.times[first]
     return end_ms - oldest_ms if oldest_ms is not None else 0

@@ -39,11 +39,12 @@ from gaia_grpc.state.detector.error_patterns import (
     find_errors,
     run_sums,
     running_errors,
+    searched,
 )
 from gaia_grpc.state.windows.falls import FallSearch
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.series import Series
-from gaia_grpc.state.windows.student_window import StudentWindow
+from gaia_grpc.state.windows.student_window import Range, StudentWindow
 
 CORRECTIONS_GROUP: Final = "corrections"
 HESITATION_GROUP: Final = "hesitation"
@@ -67,6 +68,10 @@ WRONG_ANSWERS: Final = "wrong_answers"
 ASKED_FOR_HELP: Final = "asked_for_help"
 HELP_HOLDS_MS: Final = 900_000
 """A request for help holds for so long."""
+DENSE_ACCURACIES: Final = 300
+"""With more accuracies around a batch, a fall is looked for only among the newest rows."""
+DENSE_ROWS: Final = 8
+ACCURACY_US: Final = 2
 
 Touched: TypeAlias = Sequence[tuple[str, int, int]]
 """(type, earliest, latest time in milliseconds) of a batch's metrics in a window, by the detector's
@@ -194,29 +199,33 @@ def _find_worst(
     times, sums = _running_amounts(window, types, weight, span, most, window_ms)
     if sums[-1] < least:
         return None
-    rank = (-1, -1)
-    at_ms = hold_until_ms = largest = 0
+    has_error = False
+    step = -1
+    at_ms = largest = last_end = 0
     errors_ms, _ = running_errors(window, *_reach(span, window_ms))
     for end_ms in _window_ends(window, times, span, window_ms):
         end = bisect_right(times, end_ms)
         total = sums[end] - sums[bisect_right(times, end_ms - window_ms)]
         if total < least:
             continue
-        largest = max(largest, total)
-        # The last position from which it still suffices.
-        tight = bisect_right(sums, sums[end] - least) - 1
-        hold_until_ms = max(hold_until_ms, times[tight] + window_ms)
-        step = sum([total >= amount for amount, _ in steps]) - 1
-        error = bisect_right(errors_ms, end_ms)
-        now = (int(error > 0 and errors_ms[error - 1] > end_ms - window_ms), step)
-        if now[0] > rank[0] or now[1] > rank[1]:
-            rank = (max(now[0], rank[0]), max(now[1], rank[1]))
-            at_ms = end_ms
-    if rank[1] < 0:
+        last_end = end
+        if total > largest:
+            largest = total
+            reached = sum([total >= amount for amount, _ in steps]) - 1
+            if reached > step:
+                step, at_ms = reached, end_ms
+        if errors_ms and not has_error:
+            error = bisect_right(errors_ms, end_ms)
+            if error > 0 and errors_ms[error - 1] > end_ms - window_ms:
+                has_error, at_ms = True, end_ms
+    if step < 0:
         return None
-    severity = alert_pb2.SEVERITY_MEDIUM if rank[0] else alert_pb2.SEVERITY_LOW
+    # The last position from which it still suffices.
+    tight = bisect_right(sums, sums[last_end] - least) - 1
+    hold_until_ms = max(times[tight] + window_ms, 0)
+    severity = alert_pb2.SEVERITY_MEDIUM if has_error else alert_pb2.SEVERITY_LOW
     return Finding(
-        pattern=steps[rank[1]][1],
+        pattern=steps[step][1],
         severity=severity,
         at_ms=at_ms,
         errors_micro=0,
@@ -239,16 +248,14 @@ def _running_amounts(
     They begin far enough back to know the windows that end at `span[0]` or later. Older metrics
     than needed for `most` are left out.
     """
-    ranges = []
     begin_ms = span[0] - window_ms
-    for series in window.series_of(types):
-        first, last = series.range(*_reach(span, window_ms))
-        if first < last:
-            ranges.append((series, first, last))
-            # If one type alone reaches `most`, older metrics change nothing.
-            enough_ms = _enough_from_ms(series, first, last, span[0], weight, most)
-            if enough_ms is not None:
-                begin_ms = max(begin_ms, enough_ms)
+    needed = most // MICRO if weight(MICRO) else 0
+    ranges = searched(window, types, *_reach(span, window_ms), needed)
+    for series, first, last in ranges:
+        # If one type alone reaches `most`, older metrics change nothing.
+        enough_ms = _enough_from_ms(series, first, last, span[0], weight, most)
+        if enough_ms is not None:
+            begin_ms = max(begin_ms, enough_ms)
     ranges = [
         (series, bisect_left(series.times, begin_ms, first, last), last)
         for series, first, last in ranges
@@ -283,8 +290,7 @@ def _window_ends(
     """Ends of the windows to check: at each amount, and at each error."""
     through_ms = span[1] + window_ms - 1
     ends = set(times[bisect_left(times, span[0]) :])
-    for series in window.series_of(ERROR_TYPES):
-        first, last = series.range(span[0] - 1, through_ms)
+    for series, first, last in searched(window, ERROR_TYPES, span[0] - 1, through_ms):
         ends.update(series.times[first:last])
     return sorted(ends)
 
@@ -299,15 +305,31 @@ def find_fall(window: StudentWindow, span: Span, limits: PatternLimits) -> Findi
     known = window.series_of((ACCURACY_TYPE,))
     if not known:
         return None
+    reach = _reach(span, limits.window_ms)
+    ranges = window.ranges((ACCURACY_TYPE,), *reach, 2 * DENSE_ACCURACIES)
+    is_dense = window.work.is_bounded and _size(ranges) > DENSE_ACCURACIES
+    if is_dense:
+        ranges = window.ranges((ACCURACY_TYPE,), *reach, DENSE_ROWS * limits.answers)
+    # Only the search of a late accuracy walks through all, but its peers' caches may differ.
+    window.work.spent_us += _size(ranges) * (ACCURACY_US if is_dense else 1)
     if (
         search is not None
+        and not is_dense
         and search.is_current(span[0])
         and known == [search.series]
         and (search.size, search.window_ms) == (limits.answers, limits.window_ms)
     ):
         events = [(time_ms, -accuracy_micro(value)) for time_ms, value in search.take_new()]
     else:
-        search, events = _search_anew(window, known, span, limits)
+        events = [
+            (series.times[at], -accuracy_micro(series.values[at]))
+            for series, first, last in ranges
+            for at in range(first, last)
+        ]
+        search = FallSearch(known[0], limits.answers, limits.window_ms)
+        # The window keeps a search that has seen all that later ones need.
+        is_all = len(known) == 1 and known[0].times[-1] <= reach[1] and not is_dense
+        window.falls = search if is_all else None
     events.sort()
     fall = search.feed(events, span[0], enough)
     if fall is None:
@@ -323,19 +345,5 @@ def find_fall(window: StudentWindow, span: Span, limits: PatternLimits) -> Findi
     )
 
 
-def _search_anew(
-    window: StudentWindow, known: Sequence[Series], span: Span, limits: PatternLimits
-) -> tuple[FallSearch, list[tuple[int, int]]]:
-    """Returns a new search with all accuracies that it needs. The window keeps it for later ones,
-    if there is one series and nothing after these."""
-    events: list[tuple[int, int]] = []
-    through_ms = span[1] + limits.window_ms - 1
-    for series in known:
-        first, last = series.range(span[0] - limits.window_ms, through_ms)
-        events += [
-            (series.times[at], -accuracy_micro(series.values[at])) for at in range(first, last)
-        ]
-    search = FallSearch(known[0], limits.answers, limits.window_ms)
-    is_all = len(known) == 1 and known[0].times[-1] <= through_ms
-    window.falls = search if is_all else None
-    return search, events
+def _size(ranges: Sequence[Range]) -> int:
+    return sum([last - first for _, first, last in ranges])

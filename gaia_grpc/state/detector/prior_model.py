@@ -125,10 +125,8 @@ def wrong_of_last(window: StudentWindow, start_ms: int, end_ms: int) -> float:
     """Share of the last 10 attempts in `start_ms < t <= end_ms` that went wrong."""
     evidence = _Evidence()
     for name in (*SUCCESS_TYPES, ACCURACY_TYPE, *ERROR_TYPES):
-        for series in window.series_of((name,)):
-            first, last = series.range(start_ms, end_ms)
-            if first < last:
-                evidence.keep_newest(name, series, first, last)
+        for series, first, last in window.ranges((name,), start_ms, end_ms):
+            evidence.keep_newest(name, series, first, last)
     return evidence.wrong_of_last()
 
 

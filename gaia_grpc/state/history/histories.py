@@ -18,22 +18,31 @@ from __future__ import annotations
 from binascii import crc32
 from bisect import bisect_right
 from collections.abc import Callable, Collection, Iterator, Sequence
-from typing import Final
+from typing import Final, NamedTuple
 
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Section
 from gaia_grpc.state.base.snapshot_copies import Copies
+from gaia_grpc.state.detector.channels import PLACES_OF
 from gaia_grpc.state.history import snapshot as history_snapshot
 from gaia_grpc.state.history.codec import PastWindow
-from gaia_grpc.state.history.store import KeyHistory, LateWork, Retention, TimelineHistory
-from gaia_grpc.state.history.unpacked import unpacked_windows
+from gaia_grpc.state.history.detector_inputs import STEP_MS
+from gaia_grpc.state.history.store import (
+    AT_ALL_TIMES,
+    KeyHistory,
+    LateWork,
+    Retention,
+    TimelineHistory,
+)
+from gaia_grpc.state.history.unpacked import next_unpacked_ms, unpacked_windows
 from gaia_grpc.state.windows.series import Series
+from gaia_grpc.state.windows.spellings import name_of
 from gaia_grpc.state.windows.student_window import StudentWindow
-from gaia_grpc.state.windows.timelines import LIVE, Timeline, Timelines
+from gaia_grpc.state.windows.timelines import LIVE, Key, Timeline, Timelines
 
 PACKED_A_COMMAND: Final = 8_192
-"""Metrics that one command may pack. Each batch adds twice its own metrics and the cost of its
-types, so that in the end everything is packed."""
+"""Metrics that one command may pack, below feature level 20. Each batch adds twice its own metrics
+and the cost of its types, so that in the end everything is packed."""
 OVERDRAWN: Final = 32_768
 """More metrics for a student far behind. After an outage all are, and may share a command."""
 TYPE_COST: Final = 200
@@ -51,6 +60,21 @@ SWEEP_STEP_MS: Final = 10_000
 SWEEP_AGAIN_MS: Final = 50
 SWEEP: Final = "history_sweep"
 MIB: Final = 1 << 20
+FOREVER: Final = 1 << 62
+RECORD_US: Final = 80
+TYPE_US: Final = 30
+STEP_US: Final = 3
+"""Costs of writing a past window, each of its types, and each step of the detector's inputs."""
+LATE_US: Final = 20_000
+"""Work on past windows that one batch may cause: 30 of them with five types each."""
+
+
+class LatePlan(NamedTuple):
+    """The past windows that a batch will change."""
+
+    after_ms: int
+    """Metrics up to here go into none."""
+    cost_us: int
 
 
 class Histories:
@@ -83,6 +107,7 @@ class Histories:
             self.window_ms,
         )
         self._max_bytes = settings.integer("metrics.max_history_mib") * MIB
+        self._max_types = settings.integer("metrics.max_types")
 
     def get(self, timeline_id: str) -> TimelineHistory | None:
         """The past of a timeline; None if it has none."""
@@ -99,24 +124,94 @@ class Histories:
         self, timeline: Timeline, window: StudentWindow, metric_count: int, type_count: int
     ) -> TimelineHistory:
         """Starts a batch for this window; packs closed windows if it is this student's turn."""
-        past = self._timelines.get(timeline.timeline_id)
-        if past is None:
-            past = self._timelines[timeline.timeline_id] = TimelineHistory(timeline.timeline_id)
-        clock_ms = timeline.clock_ms
-        past.advance(clock_ms, self.window_ms)
+        past = self._advanced(timeline)
         self._budget += 2 * metric_count + TYPE_COST * type_count
-        packed_ms = window.packed_through_ms
-        if packed_ms is None:
+        if window.packed_through_ms is None:
             # The series is empty, or its metrics came before there was a history.
             window.packed_through_ms = past.closed_ms
-        elif packed_ms < past.closed_ms and self._has_turn(past, window, packed_ms, clock_ms):
+        elif not self._context.work.is_bounded and self._has_turn(past, window, timeline.clock_ms):
             self._pack_closed(past, window)
         return past
 
-    def _has_turn(
-        self, past: TimelineHistory, window: StudentWindow, packed_ms: int, clock_ms: int
-    ) -> bool:
+    def _advanced(self, timeline: Timeline) -> TimelineHistory:
+        past = self._timelines.get(timeline.timeline_id)
+        if past is None:
+            past = self._timelines[timeline.timeline_id] = TimelineHistory(timeline.timeline_id)
+        past.advance(timeline.clock_ms, self.window_ms)
+        return past
+
+    def pack_due(self, timeline: Timeline, window: StudentWindow) -> bool:
+        """Packs closed windows if it is the student's turn; returns False if the entry is full."""
+        past = self._advanced(timeline)
+        if not self._has_turn(past, window, timeline.clock_ms):
+            return True
+        if not self.pack_through(window, past.closed_ms):
+            return False
+        self._clocks.changing(window)
+        self._end_packing(past, window)
+        return True
+
+    def pack_through(self, window: StudentWindow, through_ms: int = FOREVER) -> bool:
+        """Packs one past window after the other; returns False if the entry has no room for all."""
+        past, work = self._timelines.get(window.timeline_id), self._context.work
+        while past is not None and window.packed_through_ms is not None:
+            from_ms = max(window.packed_through_ms, past.floor_ms)
+            next_ms = next_unpacked_ms(window, from_ms)
+            if next_ms is None or next_ms > through_ms:
+                break
+            end_ms = min(past.grid.bounds(next_ms)[1], through_ms)
+            ranges = [series.range(from_ms, end_ms) for series in window.series.values()]
+            cost_us = sum([last - first for first, last in ranges]) // 2
+            cost_us += self._record_us(past, window.key, end_ms, window.series)
+            if not work.has_room(cost_us):
+                return False
+            work.spent_us += cost_us
+            self._clocks.changing(window)
+            self._pack(past, window, end_ms)
+            window.packed_through_ms = end_ms
+        return True
+
+    def _record_us(
+        self, past: TimelineHistory, key: Key, end_ms: int, new_types: Collection[str]
+    ) -> int:
+        """The cost of adding types to a past window, which is read and packed anew."""
+        history = past.keys.get(key)
+        at = history.find(end_ms) if history is not None else None
+        known = history.types[at] if history is not None and at is not None else ()
+        types = {*known, *new_types}  # for counting only
+        inputs = sum([name_of(metric_type) in PLACES_OF for metric_type in types])
+        steps = min(inputs, len(PLACES_OF)) * (self.window_ms // STEP_MS)
+        return RECORD_US + (len(known) + len(new_types)) * TYPE_US + steps * STEP_US
+
+    def plan_late(
+        self, timeline: Timeline, key: Key, times_by_type: Sequence[tuple[str, Sequence[int]]]
+    ) -> LatePlan:
+        """Chooses the newest past windows that a batch may change, from its ascending times."""
+        past, cost_us = self._advanced(timeline), 0
+        oldest_ms = timeline.clock_ms - self.retention.longest_ms
+        through_ms = FOREVER
+        while True:
+            newest = [
+                (times[at - 1], metric_type)
+                for metric_type, times in times_by_type
+                if (at := bisect_right(times, through_ms))
+            ]
+            if not newest:
+                return LatePlan(AT_ALL_TIMES, cost_us)
+            start_ms, end_ms = past.grid.bounds(max(newest)[0])
+            types = [metric_type for time_ms, metric_type in newest if time_ms > start_ms]
+            own_us = self._record_us(past, key, end_ms, types) + len(times_by_type)
+            is_expired = end_ms + past.spared_ms(end_ms, self.retention) <= oldest_ms
+            if is_expired or (cost_us and cost_us + own_us > LATE_US):
+                return LatePlan(end_ms, cost_us)
+            cost_us += own_us
+            through_ms = start_ms
+
+    def _has_turn(self, past: TimelineHistory, window: StudentWindow, clock_ms: int) -> bool:
         """Whether the student's own time has come, or one more whole window has passed."""
+        packed_ms = window.packed_through_ms
+        if packed_ms is None or packed_ms >= past.closed_ms:
+            return False
         if packed_ms < past.closed_ms - self.window_ms:
             return True
         spread_ms = max(1, self.window_ms // SPREAD)
@@ -139,6 +234,9 @@ class Histories:
             return
         self._budget -= count
         self._pack(past, window, past.closed_ms)
+        self._end_packing(past, window)
+
+    def _end_packing(self, past: TimelineHistory, window: StudentWindow) -> None:
         window.packed_through_ms = past.closed_ms
         history = past.keys.get(window.key)
         if history is not None:
@@ -222,7 +320,8 @@ class Histories:
         history = past.keys.get(window.key)
         at = history.find(end_ms) if history is not None else None
         known = history.types[at] if history is not None and at is not None else ()
-        return len(known) + len(noted) < MAX_LATE_TYPES or metric_type in (*known, *noted)
+        most = self._max_types if self._context.work.is_bounded else MAX_LATE_TYPES
+        return len(known) + len(noted) < most or metric_type in noted or metric_type in known
 
     def _change(self, start_ms: int, end_ms: int) -> PastWindow:
         change = self._changes.get(end_ms)
@@ -329,6 +428,7 @@ class Histories:
         self._copies.changing(history)
         before = past.bytes
         looked_at = past.expire(history, self._clock_ms(past), self.retention)
+        self._context.work.spent_us += looked_at
         history.visited_ms = self._context.now_ms
         if history.ends_ms:
             past.keys.move_to_end(history.key)
@@ -352,7 +452,7 @@ class Histories:
         for _ in range(VISITS_A_SWEEP):
             if not past.keys:
                 return
-            if left <= 0:
+            if left <= 0 or not self._context.work.has_room():
                 break
             history = next(iter(past.keys.values()))
             if history.visited_ms + VISIT_EVERY_MS > now_ms:

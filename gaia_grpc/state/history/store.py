@@ -280,10 +280,14 @@ class TimelineHistory:
 
     def expired(self, metric_type: str, end_ms: int, clock_ms: int, retention: Retention) -> bool:
         """Whether a type is no longer kept in the window with this end."""
-        kept_ms = retention.of(metric_type)
-        if retention.calendar.gaps and self.timeline_id == LIVE:
-            kept_ms += retention.calendar.spared_ms(end_ms - retention.window_ms)
+        kept_ms = retention.of(metric_type) + self.spared_ms(end_ms, retention)
         return end_ms <= self.floor_ms or end_ms + kept_ms <= clock_ms
+
+    def spared_ms(self, end_ms: int, retention: Retention) -> int:
+        """How much longer the window with this end is kept, because of skips of log time."""
+        if retention.calendar.gaps and self.timeline_id == LIVE:
+            return retention.calendar.spared_ms(end_ms - retention.window_ms)
+        return 0
 
     def trim(self, window: PastWindow, clock_ms: int, retention: Retention) -> None:
         """Removes expired types from a window."""
@@ -320,7 +324,7 @@ class TimelineHistory:
 
 
 class LateWork:
-    """Limits how many packed records one command may write anew.
+    """Limits how many packed records one command may write anew, below feature level 20.
 
     A late metric changes a packed record, which is read and packed again with all of its types. So
     it may cost a thousand times as much as one in time: for example, one metric in each of 96 past

@@ -22,11 +22,7 @@ def unpacked_windows(
         return
     position_ms = max(window.packed_through_ms, past.floor_ms)
     while True:
-        times = [ms for each in window.series.values() for ms in _after(each, position_ms)]
-        gap_ms = window.omissions.next_after(position_ms)
-        if gap_ms is not None:
-            times.append(gap_ms)
-        next_ms = min(times, default=None)
+        next_ms = next_unpacked_ms(window, position_ms)
         if next_ms is None or next_ms > through_ms:
             return
         start_ms, end_ms = past.grid.bounds(next_ms)
@@ -41,6 +37,15 @@ def unpacked_windows(
             found.get_figures(metric_type).omitted += count
         yield found
         position_ms = end_ms
+
+
+def next_unpacked_ms(window: StudentWindow, position_ms: int) -> int | None:
+    """The time of the first metric or missing metric after a position."""
+    times = [ms for each in window.series.values() for ms in _after(each, position_ms)]
+    gap_ms = window.omissions.next_after(position_ms)
+    if gap_ms is not None:
+        times.append(gap_ms)
+    return min(times, default=None)
 
 
 def _after(series: Series, position_ms: int) -> Sequence[int]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from array import array
+from bisect import bisect_left
 from collections.abc import Mapping, Sequence
 from typing import Final
 
@@ -38,6 +39,9 @@ NO_WORK: Final = frozenset((*IDLE_TYPES, "blur"))
 """A forgotten tablet may send these all day."""
 COUNTED: Final = frozenset((*ERROR_TYPES, *SUCCESS_TYPES, ACCURACY_TYPE, *HINT_TYPES))
 MAX_LESSONS_A_BATCH: Final = 16
+LARGE_LESSON: Final = 500
+"""A past lesson counts once more for each so many students."""
+LESSON_US: Final = 30
 ALERT_DELAY_MS: Final = 300_000
 """An alert may be raised this long after its metrics, even if `lesson.silence` is shorter."""
 
@@ -129,24 +133,34 @@ class LessonTable:
         metrics.sort()
         lesson: Lesson | None = None
         row: Row | None = None
-        left, until_ms = MAX_LESSONS_A_BATCH, 0
-        for time_ms, name, value in metrics:
-            if lesson is None or time_ms >= until_ms:
-                book, found = self._lesson_of(classroom_id, time_ms, silence_ms)
-                if found is not lesson:
-                    lesson, left = found, left - 1
-                    row = self.store.row(book, found, student_id, time_ms)
-                    if left < 0:
-                        found.incomplete = True
-                        return
-                until_ms = book.takes_until_ms(found, silence_ms)
-                if (count := book.begun_by(time_ms)) < len(book.lessons):
-                    until_ms = min(until_ms, book.lessons[count].start_ms)
-            if row is not None and lesson is not None:
-                row.work(time_ms, time_ms)
-                lesson.last_ms = max(lesson.last_ms, time_ms)
-                if name in COUNTED:
-                    _count(row, name, (value,))
+        left = MAX_LESSONS_A_BATCH
+        at = 0
+        while at < len(metrics):
+            time_ms = metrics[at][0]
+            book, found = self._lesson_of(classroom_id, time_ms, silence_ms)
+            if found is not lesson:
+                lesson, left = found, left - self._weigh(found, book)
+                row = self.store.row(book, found, student_id, time_ms)
+                if left < 0:
+                    found.incomplete = True
+                    return
+            until_ms = book.takes_until_ms(found, silence_ms)
+            if (count := book.begun_by(time_ms)) < len(book.lessons):
+                until_ms = min(until_ms, book.lessons[count].start_ms)
+            end = bisect_left(metrics, (until_ms,), at + 1)
+            if row is not None:
+                _add_run(row, metrics[at:end])
+                found.last_ms = max(found.last_ms, metrics[end - 1][0])
+            at = end
+
+    def _weigh(self, lesson: Lesson, book: Book) -> int:
+        """Counts the work on a lesson; returns for how many lessons it counts."""
+        work = self._context.work
+        work.spent_us += LESSON_US
+        if lesson is book.lessons[-1] or not work.is_bounded:
+            return 1
+        work.spent_us += len(lesson.students)
+        return 1 + len(lesson.students) // LARGE_LESSON
 
     def _lesson_of(self, classroom_id: str, time_ms: int, silence_ms: int) -> tuple[Book, Lesson]:
         book = self.store.books.get(classroom_id)
@@ -241,7 +255,22 @@ class LessonTable:
         self.store.retire(schools)
 
 
-def _count(row: Row, name: str, values: array[int] | tuple[int]) -> None:
+def _add_run(row: Row, metrics: Sequence[tuple[int, str, int]]) -> None:
+    """Adds (time, name, value), which are sorted and belong to one lesson."""
+    at = 0
+    while at < len(metrics):
+        time_ms = metrics[at][0]
+        at = bisect_left(metrics, ((time_ms // MINUTE_MS + 1) * MINUTE_MS,), at)
+        row.work(time_ms, metrics[at - 1][0])
+    values: dict[str, list[int]] = {}
+    for _, name, value in metrics:
+        if name in COUNTED:
+            values.setdefault(name, []).append(value)
+    for name in sorted(values):
+        _count(row, name, values[name])
+
+
+def _count(row: Row, name: str, values: array[int] | list[int]) -> None:
     """Adds answers or hints, by the rules of detector/answers.py."""
     if name == ACCURACY_TYPE:
         right = sum(map(accuracy_micro, values))

@@ -1,11 +1,12 @@
 """Batches of metrics: each is counted once, however often its sender repeats it.
 
-    table.py           applies batches
+    table.py           admits batches
+    writer.py          puts a batch into its window, its past, the lesson and the detector
     sources.py         remembers which batches of each sender were applied
     events.py          the same for batches that are named by an event
     queries.py         reads the rolling windows, with answer_steps.py: answers over time
 
-`table.py` asks `sources.py` or `events.py` whether a batch is new. Then it adds the metrics to the
-student's window (`windows/`), and late ones to a past window (`history/`). Last, `alerts/` looks at
-the window.
+`table.py` asks `sources.py` or `events.py` whether a batch is new. `writer.py` adds the metrics
+to the student's window (`windows/`), and late ones to a past window (`history/`). Last, `alerts/`
+looks at the window.
 """

@@ -107,8 +107,11 @@ class Events:
         chunks = [chunk for chunk in self._chunks if student in chunk.entries]
         return sum([each[_SLOT_BYTES:] == student for chunk in chunks for each in _entries(chunk)])
 
-    def forget_student(self, student_id: str) -> None:
-        """Removes a student's events."""
+    def forget_student(self, student_id: str, *, keep_keys: bool = False) -> None:
+        """Removes a student's events, or with `keep_keys` only what ties them to the student.
+
+        A key alone names nobody: it takes the event's id, which only its sender has, to make it.
+        """
         student = _student_hash(student_id)
         chunks: deque[Chunk] = deque()
         for chunk in self._chunks:
@@ -117,10 +120,12 @@ class Events:
                 continue
             others = []
             for entry in _entries(chunk):
-                if entry[_SLOT_BYTES:] == student:
-                    self._unindex(entry)
-                else:
+                if entry[_SLOT_BYTES:] != student:
                     others.append(entry)
+                elif keep_keys:
+                    others.append(entry[:_SLOT_BYTES].ljust(_ENTRY_BYTES, b"\0"))
+                else:
+                    self._unindex(entry)
             if others:
                 chunks.append(Chunk(chunk.begun_ms, b"".join(others)))
         self._chunks = chunks

@@ -9,12 +9,13 @@ taken for a success.
 An epoch below the newest of its source is served while its own record is kept. An epoch without a
 record may be one that was dropped, so it is refused.
 
-Bounds: epochs a source, sources, and the work time without a batch for both.
+Bounds: epochs a source, sources in all and of one principal, and the work time without a batch.
 """
 
 from __future__ import annotations
 
 import heapq
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum
@@ -47,6 +48,7 @@ class Admission(Enum):
     OTHER_CONTENT = "other content"
     TOO_OLD = "too old"
     TABLE_FULL = "table full"
+    SHARE_FULL = "share full"
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +64,7 @@ NEW: Final = Verdict(Admission.NEW)
 OTHER_CONTENT: Final = Verdict(Admission.OTHER_CONTENT)
 TOO_OLD: Final = Verdict(Admission.TOO_OLD)
 TABLE_FULL: Final = Verdict(Admission.TABLE_FULL)
+SHARE_FULL: Final = Verdict(Admission.SHARE_FULL)
 
 
 class EpochRecord:
@@ -154,12 +157,14 @@ class SourceRecord:
 class Sources:
     """All senders. `admit` decides and changes nothing; `record` keeps an applied batch."""
 
-    __slots__ = ("_copies", "_due", "_loading", "_records")
+    __slots__ = ("_copies", "_due", "_loading", "_owned", "_records")
 
     def __init__(self) -> None:
         self._records: dict[str, SourceRecord] = {}
         self._copies: Copies[SourceRecord] = Copies(SourceRecord.copy, encode_source)
         self._loading: SourceRecord | None = None
+        self._owned: Counter[int] = Counter()
+        """Sources by the number of their principal."""
         self._due: list[tuple[int, str]] = []
         """Heap of (lower bound of the idle time, source); corrected when it comes to the top."""
 
@@ -176,7 +181,23 @@ class Sources:
         record = self._records.get(source_id)
         if record is not None:
             self._copies.changing(record)
+            self._count(record, -1)
             record.owner = owner
+            self._count(record, 1)
+
+    def _count(self, record: SourceRecord, change: int) -> None:
+        self._owned[record.owner] += change
+        if not self._owned[record.owner]:
+            del self._owned[record.owner]
+
+    def admit_owner(self, source_id: str, owner: int, most: int) -> Verdict:
+        """Returns SHARE_FULL if the source is new and its principal has its share of the table.
+
+        A principal has no more sources than the table has room left. So two or three that run wild
+        still leave room for all others.
+        """
+        is_full = self._owned[owner] >= min(most, MAX_SOURCES - len(self._records))
+        return SHARE_FULL if is_full and source_id not in self._records else NEW
 
     def admit(self, source_id: str, epoch: int, sequence: int, digest: bytes) -> Verdict:
         record = self._records.get(source_id)
@@ -205,6 +226,7 @@ class Sources:
         if record is None:
             record = self._records[source_id] = SourceRecord(source_id)
             record.owner = owner
+            self._count(record, 1)
             self._copies.added(record)
             heapq.heappush(self._due, (now_ms + IDLE_AFTER_MS, source_id))
         else:
@@ -232,7 +254,7 @@ class Sources:
                 heapq.heapreplace(self._due, (due_ms, source_id))
                 continue
             heapq.heappop(self._due)
-            del self._records[source_id]
+            self._count(self._records.pop(source_id), -1)
             evicted += 1
         return evicted
 
@@ -256,6 +278,7 @@ class Sources:
             self._loading = self._records[stored.source_id] = SourceRecord(stored.source_id)
             self._loading.touched_ms = stored.touched_ms
             self._loading.owner = stored.owner
+            self._count(self._loading, 1)
         if self._loading is None or not stored.epochs:
             raise ValueError("a piece of no source")
         for epoch in stored.epochs:

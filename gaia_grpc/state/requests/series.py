@@ -19,6 +19,9 @@ from gaia_grpc.state.base.sweep import STEP_MS
 from gaia_grpc.state.requests.entries import Scope
 
 TIMER = "request.series"
+MAX_OUTCOMES = 2_000
+"""Outcomes that one receipt may end. Further ones are kept like those of any other request."""
+OUTCOME_US = 4
 
 
 @dataclass(slots=True)
@@ -63,8 +66,14 @@ class SeriesTable:
         if not series.due_ms:
             self._set_timer(key, series)
         if receipt.below > series.below:
+            before = len(series.outcomes)
             self._end_calls(series, receipt.below, frozenset(receipt.kept))
+            context.work.spent_us += (before - len(series.outcomes)) * OUTCOME_US
         return series
+
+    def is_full(self, series: Series) -> bool:
+        """Returns whether a series takes no further outcome."""
+        return self._context.work.is_bounded and len(series.outcomes) >= MAX_OUTCOMES
 
     def _end_calls(self, series: Series, below: int, kept: frozenset[int]) -> None:
         outcomes = series.outcomes

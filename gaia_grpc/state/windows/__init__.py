@@ -4,6 +4,7 @@
     sampling.py         leaves metrics out of a batch while a peer is overloaded
     timelines.py        holds all windows by timeline and classroom; drops idle ones
     student_window.py   one student in one app: its metrics and their figures
+    room.py             keeps a window within its limits; what it drops counts as missing
     series.py           the metrics of one type, sorted by time
     spellings.py        types that mean the same to the detector
     omissions.py        missing metrics: measured, but never to come
@@ -14,6 +15,6 @@
     codec.py            windows in a snapshot
     columns.py          columns of integers in a snapshot
 
-Ingress packs a batch. Once the batch is committed, `metrics/table.py` adds it to the window.
+Ingress packs a batch. Once the batch is committed, `metrics/writer.py` adds it to the window.
 Queries, `detector/` and `history/` read windows; none of them changes the metrics.
 """

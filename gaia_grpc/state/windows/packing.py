@@ -18,7 +18,7 @@ from array import array
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from hashlib import sha256
-from typing import Final
+from typing import Final, NamedTuple
 
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
@@ -55,8 +55,7 @@ class Packing:
     rejected: tuple[metrics_pb2.RejectedMetric, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class DecodedColumn:
+class DecodedColumn(NamedTuple):
     """One type's metrics: offsets in milliseconds, values in micro-units."""
 
     metric_type: str

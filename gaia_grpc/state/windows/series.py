@@ -51,15 +51,23 @@ class Series:
             self._insert(ordered, values)
 
     def _insert(self, times: list[int], values: array[int]) -> None:
-        """Puts ascending metrics in their places: one by one, or by merging the whole tail if that
-        moves less."""
+        """Puts ascending metrics in their places: between slices of the tail, or by sorting all of
+        it if it is short."""
         self._ones = 0
         first = bisect_right(self.times, times[0])
         if len(times) * MERGE_FACTOR <= len(self.times) - first:
+            old_times, old_values, at = self.times[first:], self.values[first:], 0
+            del self.times[first:], self.values[first:]
             for time_ms, value in zip(times, values, strict=True):
-                place = bisect_right(self.times, time_ms)
-                self.times.insert(place, time_ms)
-                self.values.insert(place, value)
+                place = bisect_right(old_times, time_ms, at)
+                if place > at:
+                    self.times += old_times[at:place]
+                    self.values += old_values[at:place]
+                    at = place
+                self.times.append(time_ms)
+                self.values.append(value)
+            self.times += old_times[at:]
+            self.values += old_values[at:]
             return
         tail = list(zip(self.times[first:], self.values[first:], strict=True))
         tail.extend(zip(times, values, strict=True))
@@ -91,6 +99,10 @@ class Series:
         if last == count:
             self._ones = count - first
         return True
+
+    def is_cut(self, first: int, start_ms: int) -> bool:
+        """Returns whether a range from this position lacks metrics after `start_ms`."""
+        return first > 0 and self.times[first - 1] > start_ms
 
     def range(self, start_ms: int, end_ms: int) -> tuple[int, int]:
         """Positions (first, past the last) of `start_ms < t <= end_ms`."""

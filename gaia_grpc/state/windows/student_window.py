@@ -21,8 +21,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from math import isqrt
 from operator import mul
-from typing import Final
+from typing import Final, TypeAlias
 
+from gaia_grpc.state.base.work import Work
 from gaia_grpc.state.windows.falls import FallSearch
 from gaia_grpc.state.windows.level import Level
 from gaia_grpc.state.windows.omissions import Omissions
@@ -36,6 +37,15 @@ ROOT_BITS: Final = 128
 """Bits of the number under the root; the root has half of them, more than a double."""
 
 ONE_SPELLING: Final = Spellings()
+SEARCHED: Final = 100
+"""Metrics of one kind that the detector walks through in one search: the newest of its range."""
+SUMMED: Final = 2_000
+"""The same for a sum."""
+READ_SPELLINGS: Final = 8
+"""Types of one kind that the detector reads."""
+
+Range: TypeAlias = tuple[Series, int, int]
+"""A series with positions in it: the first, and past the last."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,6 +153,7 @@ class StudentWindow:
         "timeline_id",
         "touched_ms",
         "version",
+        "work",
     )
 
     def __init__(
@@ -150,6 +161,7 @@ class StudentWindow:
         timeline_id: str = "",
         key: tuple[str, str] = ("", ""),
         spellings: Spellings = ONE_SPELLING,
+        work: Work | None = None,
     ) -> None:
         self.timeline_id = timeline_id
         self.key = key
@@ -161,6 +173,7 @@ class StudentWindow:
         self.series: dict[str, Series] = {}
         """By type, as it was sent."""
         self.spellings = spellings
+        self.work = work or Work()
         self._named: dict[tuple[str, ...], list[Series]] = {}
         """Answers of `series_of`, kept until a type comes or goes."""
         self.accepted_total = 0
@@ -260,6 +273,27 @@ class StudentWindow:
                 for each, metric_type in known
                 if each == name
             ]
+        return found
+
+    def ranges(
+        self, names: tuple[str, ...], start_ms: int, end_ms: int, most: int = SEARCHED
+    ) -> list[Range]:
+        """The metrics of one kind in `start_ms < t <= end_ms`, without empty ranges.
+
+        The detector reads metrics only through this. From feature level 20 on it gets at most the
+        newest `most`, so that a full window costs no more than that of a fast student.
+        """
+        found = []
+        count = 0
+        known, is_bounded = self.series_of(names), self.work.is_bounded
+        for series in known[:READ_SPELLINGS] if is_bounded else known:
+            first, last = series.range(start_ms, end_ms)
+            if first < last:
+                found.append((series, first, last))
+                count += last - first
+        if count > most and is_bounded:
+            share = most // len(found)
+            return [(series, max(first, last - share), last) for series, first, last in found]
         return found
 
     def summaries(self, window_end_ms: int, window_ms: int) -> tuple[Summary, ...]:

@@ -24,6 +24,7 @@ from gaia_grpc.state.base.commands import PROBATION_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Section
 from gaia_grpc.state.base.snapshot_copies import Copies
+from gaia_grpc.state.base.work import Work
 from gaia_grpc.state.windows.codec import add_piece, decode_window, encode_window
 from gaia_grpc.state.windows.spellings import Spellings
 from gaia_grpc.state.windows.student_window import StudentWindow
@@ -42,24 +43,34 @@ METRICS_EVICTED_AT_ONCE: Final = 8_192
 
 Key: TypeAlias = tuple[str, str]
 """(student_id, app_name)."""
-Evicting: TypeAlias = Callable[[StudentWindow], int]
-"""Called before a window is dropped; returns how many metrics were packed for it."""
+Evicting: TypeAlias = Callable[[StudentWindow], int | None]
+"""Called before a window is dropped; returns how many metrics were packed for it, or None if it
+must stay for a later entry."""
 
 
 class Timeline:
     """The windows of one timeline, by student and app."""
 
     __slots__ = (
-        "_copies", "_due", "_idle_ms", "_spellings", "classrooms", "clock_ms", "timeline_id",
-        "touched_ms", "windows",
+        "_copies",
+        "_due",
+        "_idle_ms",
+        "_spellings",
+        "_work",
+        "classrooms",
+        "clock_ms",
+        "timeline_id",
+        "touched_ms",
+        "windows",
     )  # fmt: skip
 
     def __init__(
-        self, timeline_id: str, copies: Copies[StudentWindow], spellings: Spellings
+        self, timeline_id: str, copies: Copies[StudentWindow], spellings: Spellings, work: Work
     ) -> None:
         self.timeline_id = timeline_id
         self._copies = copies
         self._spellings = spellings
+        self._work = work
         self._idle_ms = WINDOW_IDLE_MS
         self.clock_ms = 0
         self.touched_ms = 0
@@ -81,7 +92,7 @@ class Timeline:
         """
         window = self.windows.get(key)
         if window is None:
-            window = self.windows[key] = StudentWindow(self.timeline_id, key, self._spellings)
+            window = self.windows[key] = self._new_window(key)
             self._copies.added(window)
             window.classroom_id = classroom_id
             insort(self.classrooms.setdefault(classroom_id, []), key)
@@ -97,9 +108,12 @@ class Timeline:
         window.touched_ms = self.touched_ms = now_ms
         return window
 
+    def _new_window(self, key: Key) -> StudentWindow:
+        return StudentWindow(self.timeline_id, key, self._spellings, self._work)
+
     def empty(self, window: StudentWindow) -> None:
         """Replaces a window by one without metrics; a snapshot in progress keeps the old one."""
-        fresh = StudentWindow(self.timeline_id, window.key, self._spellings)
+        fresh = self._new_window(window.key)
         fresh.classroom_id = window.classroom_id
         self._copies.added(fresh)
         self.windows[window.key] = fresh
@@ -146,8 +160,10 @@ class Timeline:
             if due_ms > bound_ms:
                 heapq.heapreplace(self._due, (due_ms, key))
                 continue
+            if (packed := evicting(window)) is None:
+                break
             heapq.heappop(self._due)
-            left -= evicting(window)
+            left -= packed
             self._leave_classroom(key, window)
             del self.windows[key]
             evicted.append(key)
@@ -194,7 +210,7 @@ class Timelines:
         self.spellings = Spellings(lambda: context.feature_level)
         self._copies: Copies[StudentWindow] = Copies(StudentWindow.copy, encode_window)
         self._loading: StudentWindow | None = None
-        self.live = Timeline(LIVE, self._copies, self.spellings)
+        self.live = Timeline(LIVE, self._copies, self.spellings, context.work)
         self._timelines: dict[str, Timeline] = {LIVE: self.live}
         self._due: list[tuple[int, str]] = []
         self.window_count = 0
@@ -227,7 +243,8 @@ class Timelines:
         """The timeline; creates it if needed."""
         timeline = self._timelines.get(timeline_id)
         if timeline is None:
-            timeline = Timeline(timeline_id, self._copies, self.spellings)
+            timeline = Timeline(timeline_id, self._copies, self.spellings, self._context.work)
+            timeline.touched_ms = now_ms
             self._timelines[timeline_id] = timeline
             heapq.heappush(self._due, (now_ms + TIMELINE_IDLE_MS, timeline_id))
         return timeline
@@ -238,6 +255,10 @@ class Timelines:
         window = timeline.place(key, classroom_id, now_ms)
         self.window_count += len(timeline.windows) - before
         return window
+
+    def changing(self, window: StudentWindow) -> None:
+        """Must be called before a window changes, unless `place` has returned it."""
+        self._copies.changing(window)
 
     def evict_idle_windows(self, now_ms: int, evicting: Evicting) -> list[Key]:
         """Drops idle live windows; returns their keys."""
@@ -331,7 +352,9 @@ class Timelines:
         if stored.timeline_id != LIVE:
             if stored.timeline_id in self._timelines:
                 raise ValueError(f"the timeline {stored.timeline_id} is there twice")
-            timeline = Timeline(stored.timeline_id, self._copies, self.spellings)
+            timeline = Timeline(
+                stored.timeline_id, self._copies, self.spellings, self._context.work
+            )
             self._timelines[stored.timeline_id] = timeline
         timeline.clock_ms = stored.clock_ms
         timeline.touched_ms = stored.touched_ms
@@ -344,7 +367,7 @@ class Timelines:
             add_piece(self._loading, stored)
             return
         window = decode_window(stored)
-        window.spellings = self.spellings
+        window.spellings, window.work = self.spellings, self._context.work
         timeline = self._timelines.get(window.timeline_id)
         if timeline is None or window.key in timeline.windows:
             raise ValueError(f"the window {window.key} is there twice, or has no timeline")

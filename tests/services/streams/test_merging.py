@@ -294,3 +294,19 @@ async def test_a_worker_repeats_a_claim_with_an_unknown_outcome_by_its_id(
         await eventually(lambda: worker.counters.claimed == 3)
     assert any(lost[0] in each.request_ids for each in merged_of(served))
     assert (await client.tasks.stats()).claims_total == 3
+
+
+async def test_a_receipt_enters_the_log_once_for_all_groups_of_its_message(
+    peer: ServedPeer,
+) -> None:
+    stream = await raw_stream(peer)
+    receipt = batch_pb2.Receipt(series="s", below=500, kept=range(1, 400))
+    calls = [enqueue(f"s.{number}") for number in (500, 501, 502)]
+    timeouts_ms = [20_001, 20_002, 20_003]
+    results = await exchange(
+        stream, *calls, timeouts_ms=timeouts_ms, numbers=[500, 501, 502], receipt=receipt
+    )
+    assert all(each.response for each in results)
+    sent = [each.receipt for each in merged_of(peer)]
+    assert sorted(len(each.kept) for each in sent) == [0, 0, 399]
+    assert {each.series for each in sent} == {"s"}

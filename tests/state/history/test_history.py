@@ -10,6 +10,7 @@ from gaia.metrics.v1 import metrics_pb2
 from hypothesis import given
 from hypothesis import strategies as st
 
+from gaia_grpc.state.base.commands import SHARES_LEVEL
 from gaia_grpc.state.history import histories as history
 from gaia_grpc.state.history.store import MAX_CHANGES, Grid, KeyHistory, TimelineHistory
 from gaia_grpc.state.windows import timelines
@@ -160,18 +161,20 @@ def test_students_apps_and_timelines_never_mix() -> None:
     assert sums == [[1], [2], [3], [4]]
 
 
+@pytest.mark.parametrize("level", [SHARES_LEVEL - 1, SHARES_LEVEL])
 def test_late_data_fills_a_window_with_no_more_types_than_an_answer_can_bring(
-    monkeypatch: pytest.MonkeyPatch,
+    monkeypatch: pytest.MonkeyPatch, level: int
 ) -> None:
     monkeypatch.setattr(history, "MAX_LATE_TYPES", 3)
-    lesson = Lesson()
+    lesson = Lesson(*[("metrics.max_types", "3")] * (level == SHARES_LEVEL), level=level)
     old = lesson.now_ms - HOUR_MS
     first = lesson.publish([(f"a{number}", 1, old) for number in range(2)])
     second = lesson.publish([(f"b{number}", 1, old) for number in range(4)])
     third = lesson.publish([("a0", 1, old), ("b9", 1, old)])
-    assert [each.expired_count for each in (first, second, third)] == [0, 3, 1]
+    left_out = [each.expired_count + each.over_limit_count for each in (first, second, third)]
+    assert left_out == [0, 3, 1]
     assert counts(past(lesson)[0].aggregate) == {"a0": 2, "a1": 1, "b0": 1}
-    assert lesson.window().late_total == 8
+    assert lesson.window().late_total == 8 - second.over_limit_count
 
 
 # --- packing --------------------------------------------------------------------------------------
@@ -221,7 +224,7 @@ def test_students_are_packed_at_times_of_their_own_and_few_in_one_command() -> N
 def test_a_command_packs_little_more_than_it_brings(monkeypatch: pytest.MonkeyPatch) -> None:
     """Students who all return at once after a break are packed over several commands."""
     monkeypatch.setattr(history, "PACKED_A_COMMAND", 1_000)
-    lesson = Lesson()
+    lesson = Lesson(level=SHARES_LEVEL - 1)
     students = [f"s{number}" for number in range(30)]
     for student in students:
         lesson.publish([("keypress", 1, lesson.now_ms)] * 1_800, student=student)

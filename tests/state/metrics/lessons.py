@@ -61,10 +61,15 @@ class Lesson(Log):
         return found[0]
 
     def send(self, *batches: metrics_pb2.MetricBatch) -> list[metrics_pb2.BatchResult]:
-        """Packs and applies batches as one command."""
+        """Packs and applies batches as one command, and what it leaves as further ones."""
         packed = [pack_batch(batch, max_future_ms=MAX_FUTURE_MS).batch for batch in batches]
-        body = command_pb2.PublishMetrics(batches=packed)
-        return list(self.do(publish_metrics=body).publish.results)
+        results: list[metrics_pb2.BatchResult] = []
+        while not results or packed[len(results) :]:
+            body = command_pb2.PublishMetrics(batches=packed[len(results) :])
+            results += self.do(publish_metrics=body).publish.results
+            if not packed:
+                break
+        return results
 
     def batch(self, samples: Iterable[Sample], **fields: Any) -> metrics_pb2.MetricBatch:
         """A batch sent now with the next sequence."""

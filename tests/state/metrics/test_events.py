@@ -9,7 +9,7 @@ import pytest
 from gaia.metrics.v1.metrics_pb2 import BATCH_STATUS_ACCEPTED as ACCEPTED
 from gaia.metrics.v1.metrics_pb2 import BATCH_STATUS_DUPLICATE as DUPLICATE
 
-from gaia_grpc.state.base.commands import DOORS_LEVEL
+from gaia_grpc.state.base.commands import DOORS_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.metrics import events, sources
 from tests.state.access.school import APP, with_class
 from tests.state.metrics.lessons import ROOM, Lesson
@@ -90,8 +90,10 @@ def test_a_full_table_forgets_the_oldest_and_keeps_no_new_app_out(monkeypatch):
     assert lesson.errors(0, app="new").status == ACCEPTED
 
 
-def test_a_deleted_student_leaves_no_event():
-    lesson = Lesson()
+@pytest.mark.parametrize(("level", "kept"), [(SHARES_LEVEL - 1, 401), (SHARES_LEVEL, 802)])
+def test_no_event_names_a_deleted_student_and_no_retry_brings_one_back(level, kept):
+    lesson = Lesson(level=level)
+    status(lesson, "deleted", student="ana")
     for student in ("ben", "ana", "ben", "ana"):
         lesson.send(
             *[event(lesson, f"{len(lesson.entries)}.{n}", student=student) for n in range(200)]
@@ -101,7 +103,8 @@ def test_a_deleted_student_leaves_no_event():
     assert trace in whole_snapshot(lesson.machine)
     lesson.do(delete_student_data={"student_id": "ana"})
     assert trace not in whole_snapshot(lesson.machine)
-    assert len(lesson.metrics_table().events) == 401
+    assert len(lesson.metrics_table().events) == kept
+    assert (status(lesson, "deleted", student="ana") == DUPLICATE) == (level == SHARES_LEVEL)
     assert status(lesson, "kept", student="ben") == DUPLICATE
 
 

@@ -370,7 +370,7 @@ def test_a_sent_at_beyond_every_calendar_is_refused(timeline_id: str) -> None:
 
 def test_a_window_holds_a_bounded_number_of_types() -> None:
     """An app that makes up types once broke every watch of its classroom: answers got too large."""
-    lesson = Lesson()
+    lesson = Lesson(("metrics.max_types", "1000"))
     now = lesson.now_ms
     lesson.publish([(f"type-{number}", 1, now) for number in range(1_000)])
     batch = lesson.batch([("one-more", 1, now), ("type-0", 1, now)])

@@ -7,6 +7,8 @@ import pytest
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
+from gaia_grpc.state.base import work
+from gaia_grpc.state.base.commands import SHARES_LEVEL
 from gaia_grpc.state.history import histories as history
 from gaia_grpc.state.history import store as late_work
 from gaia_grpc.state.history import table as history_table
@@ -70,7 +72,7 @@ def test_a_school_that_was_away_is_packed_over_several_commands(
     """After an outage all students are far behind, and return in one command."""
     monkeypatch.setattr(history, "PACKED_A_COMMAND", 4 * TYPE_COST)
     monkeypatch.setattr(history, "OVERDRAWN", 4 * TYPE_COST)
-    lesson = Lesson()
+    lesson = Lesson(level=SHARES_LEVEL - 1)
     students = [f"s{number:02d}" for number in range(40)]
 
     def everybody() -> int:
@@ -103,11 +105,14 @@ def test_a_school_that_was_away_is_packed_over_several_commands(
     assert rounds > 2
 
 
-def test_all_that_comes_is_packed_at_last(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("level", [SHARES_LEVEL - 1, SHARES_LEVEL])
+def test_all_that_comes_is_packed_at_last(monkeypatch: pytest.MonkeyPatch, level: int) -> None:
     """Even if each batch brings only a metric or two of a type, none of it waits for ever."""
     monkeypatch.setattr(history, "PACKED_A_COMMAND", 1)
     monkeypatch.setattr(history, "OVERDRAWN", 0)
-    lesson = Lesson()
+    monkeypatch.setattr(work, "ENTRY_US", 1_000)
+    monkeypatch.setattr(work, "FRESH_US", 1)
+    lesson = Lesson(level=level)
     students = [f"s{number:02d}" for number in range(20)]
     for _ in range(30):
         samples = [("a", 1.0, lesson.now_ms), ("b", 1.0, lesson.now_ms)]
@@ -120,7 +125,7 @@ def test_all_that_comes_is_packed_at_last(monkeypatch: pytest.MonkeyPatch) -> No
 
 def test_a_command_writes_a_bounded_part_of_the_past_anew(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(late_work, "TYPES_A_COMMAND", 30)
-    lesson = Lesson()
+    lesson = Lesson(level=SHARES_LEVEL - 1)
     late = [lesson.now_ms - WINDOW_MS * number for number in range(2, 6)]
     many = [(f"t{kind}", 1.0, at_ms) for kind in range(10) for at_ms in late]
     assert lesson.publish(many).expired_count == 0

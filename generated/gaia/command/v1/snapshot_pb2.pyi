@@ -106,6 +106,7 @@ class SnapshotRecord(_message.Message):
     INTERVENTION_FIELD_NUMBER: _builtins.int
     APP_RATE_FIELD_NUMBER: _builtins.int
     ALERT_DAY_FIELD_NUMBER: _builtins.int
+    ENDED_LESSONS_FIELD_NUMBER: _builtins.int
     LESSONS_FIELD_NUMBER: _builtins.int
     DROPPED_LESSONS_FIELD_NUMBER: _builtins.int
     USUAL_FIELD_NUMBER: _builtins.int
@@ -114,6 +115,7 @@ class SnapshotRecord(_message.Message):
     ANSWER_COUNTERS_FIELD_NUMBER: _builtins.int
     QUESTION_FIELD_NUMBER: _builtins.int
     ANSWER_FIELD_NUMBER: _builtins.int
+    CHANGED_MARKS_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def header(self) -> Global___SnapshotHeader:
         """First record."""
@@ -293,6 +295,10 @@ class SnapshotRecord(_message.Message):
         """A day with alert events or interventions."""
 
     @_builtins.property
+    def ended_lessons(self) -> Global___BacklogRecord:
+        """Classroom and student whose alerts are yet to end with their lesson."""
+
+    @_builtins.property
     def lessons(self) -> _lesson_record_pb2.LessonsRecord:
         """Some lessons of a classroom."""
 
@@ -323,6 +329,10 @@ class SnapshotRecord(_message.Message):
     @_builtins.property
     def answer(self) -> _answer_record_pb2.AnswerRecord:
         """A written answer."""
+
+    @_builtins.property
+    def changed_marks(self) -> Global___BacklogRecord:
+        """Classroom, student and app whose marks are yet to reach metrics and alerts."""
 
     def __init__(
         self,
@@ -370,6 +380,7 @@ class SnapshotRecord(_message.Message):
         intervention: _metrics_record_pb2.InterventionRecord | None = ...,
         app_rate: _metrics_record_pb2.AppRateRecord | None = ...,
         alert_day: _metrics_record_pb2.AlertDayRecord | None = ...,
+        ended_lessons: Global___BacklogRecord | None = ...,
         lessons: _lesson_record_pb2.LessonsRecord | None = ...,
         dropped_lessons: _lesson_record_pb2.DroppedLessons | None = ...,
         usual: _lesson_record_pb2.UsualRecord | None = ...,
@@ -378,16 +389,41 @@ class SnapshotRecord(_message.Message):
         answer_counters: _answer_record_pb2.AnswerCounters | None = ...,
         question: _answer_record_pb2.QuestionRecord | None = ...,
         answer: _answer_record_pb2.AnswerRecord | None = ...,
+        changed_marks: Global___BacklogRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
 Global___SnapshotRecord: _TypeAlias = SnapshotRecord  # noqa: Y015
+
+@_typing.final
+class BacklogRecord(_message.Message):
+    """BacklogRecord holds effects of commands that wait for the next entries, in order."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ITEMS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def items(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The ids of each, separated by line feeds."""
+
+    def __init__(
+        self,
+        *,
+        items: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["items", b"items"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___BacklogRecord: _TypeAlias = BacklogRecord  # noqa: Y015
 
 @_typing.final
 class SnapshotHeader(_message.Message):

@@ -319,6 +319,7 @@ class BatchResult(_message.Message):
     EXPIRED_COUNT_FIELD_NUMBER: _builtins.int
     CAUSE_FIELD_NUMBER: _builtins.int
     EVENT_ID_FIELD_NUMBER: _builtins.int
+    OVER_LIMIT_COUNT_FIELD_NUMBER: _builtins.int
     source_id: _builtins.str
     """Source of the batch."""
     source_epoch: _builtins.int
@@ -342,10 +343,13 @@ class BatchResult(_message.Message):
     message: _builtins.str
     """The refusal for people."""
     sampled_count: _builtins.int
-    """Metrics that the peer left out under load (metrics.sampling); they count as omissions."""
+    """Metrics that were left out: by the peer under load (metrics.sampling), or see over_limit_count.
+    They count as omissions.
+    """
     expired_count: _builtins.int
     """Part of late_count: metrics that are counted but in no window. They are older than all kept
-    windows, or their window has too many types. Not set for a duplicate.
+    windows, their window has too many types, or the batch reaches into too many past windows. Not
+    set for a duplicate.
     """
     cause: _builtins.str
     """Narrows the reason NOT_YOUR_CLASS: CLASS_NOT_IN_TOKEN if the batch names a classroom that the
@@ -354,6 +358,10 @@ class BatchResult(_message.Message):
     """
     event_id: _builtins.str
     """The batch's event_id, if it has one."""
+    over_limit_count: _builtins.int
+    """Part of sampled_count: metrics for which the student's window had no room
+    (metrics.max_per_window, metrics.max_types). Not set for a duplicate.
+    """
     @_builtins.property
     def rejected(self) -> _containers.RepeatedCompositeFieldContainer[Global___RejectedMetric]:
         """Metrics that were not stored."""
@@ -375,10 +383,11 @@ class BatchResult(_message.Message):
         expired_count: _builtins.int = ...,
         cause: _builtins.str = ...,
         event_id: _builtins.str = ...,
+        over_limit_count: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_count", b"accepted_count", "cause", b"cause", "event_id", b"event_id", "expired_count", b"expired_count", "late_count", b"late_count", "message", b"message", "reason", b"reason", "rejected", b"rejected", "sampled_count", b"sampled_count", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "status", b"status", "time_shift_ms", b"time_shift_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_count", b"accepted_count", "cause", b"cause", "event_id", b"event_id", "expired_count", b"expired_count", "late_count", b"late_count", "message", b"message", "over_limit_count", b"over_limit_count", "reason", b"reason", "rejected", b"rejected", "sampled_count", b"sampled_count", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "status", b"status", "time_shift_ms", b"time_shift_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

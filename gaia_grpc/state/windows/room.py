@@ -1,0 +1,107 @@
+"""Keeps a window within `metrics.max_per_window` and `metrics.max_types` (feature level 20).
+
+Metrics without room become missing metrics, so the window's figures say how complete they are. A
+type may grow only while it has fewer metrics than the window has room left. So a flood of mouse
+moves takes half of the window at most, and an error or a request for help still finds room.
+"""
+
+from __future__ import annotations
+
+from array import array
+from bisect import bisect_right
+from itertools import compress
+from typing import NamedTuple
+
+from gaia.metrics.v1 import metrics_pb2
+
+from gaia_grpc.state.windows.omissions import Mark
+from gaia_grpc.state.windows.packing import DecodedColumn
+from gaia_grpc.state.windows.spellings import WORDS, name_of
+from gaia_grpc.state.windows.student_window import StudentWindow
+
+UNKNOWN_TYPE = ""
+
+
+class Room(NamedTuple):
+    """The limits of one window."""
+
+    metrics: int
+    types: int
+
+
+class Fitted(NamedTuple):
+    """The part of a batch that its window takes."""
+
+    columns: list[DecodedColumn]
+    gaps: list[Mark]
+    dropped: int
+    """Metrics that have become part of `gaps`."""
+
+
+def fit(window: StudentWindow, room: Room, batch: Fitted, base_ms: int, late_ms: int) -> Fitted:
+    """Returns what is left of a batch whose offsets relate to `base_ms`.
+
+    Metrics up to `late_ms` do not enter the window, so only their types count.
+    """
+    columns, gaps, _ = batch
+    types = len(window.series) + len(window.omissions.by_type) + len(columns) + len(gaps)
+    if types > room.types:
+        batch = _fit_types(window, room.types, batch)
+    stored = sum([len(series.times) for series in window.series.values()])
+    if 2 * (stored + sum([len(column.values) for column in columns])) > room.metrics:
+        batch = _fit_metrics(window, room.metrics, batch, base_ms, late_ms)
+    return batch
+
+
+def _fit_types(window: StudentWindow, most: int, batch: Fitted) -> Fitted:
+    types = {*window.series, *window.omissions.by_type} - {UNKNOWN_TYPE}  # for lookups only
+    names = {name_of(each) for each in types}
+
+    def takes(metric_type: str) -> bool:
+        if metric_type not in types:
+            name = name_of(metric_type)
+            if len(types) >= most and (name not in WORDS or name in names):
+                return False
+            types.add(metric_type)
+            names.add(name)
+        return True
+
+    columns: list[DecodedColumn] = []
+    others: list[DecodedColumn] = []
+    for column in batch.columns:
+        (columns if takes(column.metric_type) else others).append(column)
+    gaps = [gap if not gap[0] or takes(gap[0]) else (UNKNOWN_TYPE, *gap[1:]) for gap in batch.gaps]
+    dropped = sum([len(column.values) for column in others])
+    if dropped:
+        newest_ms = max([max(column.offsets_ms) for column in others])
+        gaps.append((UNKNOWN_TYPE, newest_ms, dropped, metrics_pb2.OMISSION_REASON_REFUSED))
+    return Fitted(columns, gaps, batch.dropped + dropped)
+
+
+def _fit_metrics(
+    window: StudentWindow, most: int, batch: Fitted, base_ms: int, late_ms: int
+) -> Fitted:
+    counts = {
+        metric_type: len(series.times) - bisect_right(series.times, late_ms)
+        for metric_type, series in window.series.items()
+    }
+    free = most - sum(counts.values())
+    columns, gaps, dropped = [], batch.gaps[:], batch.dropped
+    for column in batch.columns:
+        metric_type, offsets_ms = column.metric_type, column.offsets_ms
+        allowed = max(0, (free - counts.get(metric_type, 0)) // 2)
+        in_time = [at for at, each in enumerate(offsets_ms) if base_ms + each > late_ms]
+        free -= min(allowed, len(in_time))
+        if not (beyond := in_time[allowed:]):
+            columns.append(column)
+            continue
+        kept = bytearray([1]) * len(offsets_ms)
+        for at in beyond:
+            kept[at] = 0
+        if len(beyond) < len(kept):
+            rest = [array("q", compress(each, kept)) for each in (offsets_ms, column.values)]
+            columns.append(DecodedColumn(metric_type, *rest))
+        newest_ms = max([offsets_ms[at] for at in beyond])
+        gaps.append((metric_type, newest_ms, len(beyond), metrics_pb2.OMISSION_REASON_REFUSED))
+        dropped += len(beyond)
+    return Fitted(columns, gaps, dropped)

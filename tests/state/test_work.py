@@ -1,0 +1,255 @@
+"""An entry stops when its work is done, and the rest follows without loss."""
+
+import pytest
+from gaia.alert.v1 import alert_pb2
+from gaia.answer.v1 import answer_pb2
+from gaia.command.v1 import command_pb2
+from gaia.metrics.v1 import metrics_pb2
+
+from gaia_grpc.state.base import work
+from gaia_grpc.state.base.commands import SHARES_LEVEL
+from gaia_grpc.state.history import histories
+from gaia_grpc.state.machine import StateMachine
+from gaia_grpc.state.metrics import sources
+from gaia_grpc.state.requests import series
+from gaia_grpc.state.windows.packing import pack_batch
+from tests.state.access.school import APP, with_class
+from tests.state.metrics import scenario
+from tests.state.metrics.lessons import MAX_FUTURE_MS, ROOM, Lesson, counts, metric
+from tests.state.snapshot_checks import check_restored
+from tests.state.snapshots import restored, step, whole_snapshot
+
+WINDOW_MS = 300_000
+STUDENTS = [f"s{number:02d}" for number in range(12)]
+
+
+@pytest.fixture
+def short_entries(monkeypatch):
+    monkeypatch.setattr(work, "ENTRY_US", 600)
+    monkeypatch.setattr(work, "FRESH_US", 1)
+
+
+def packed(batches, **fields):
+    found = [pack_batch(batch, max_future_ms=MAX_FUTURE_MS).batch for batch in batches]
+    for batch in found:
+        batch.MergeFrom(command_pb2.PackedBatch(**fields))
+    return {"batches": found}
+
+
+def three_errors(lesson, **fields):
+    now_ms = fields.get("sent_at_ms", lesson.now_ms)
+    fields["source_id"] = "server"
+    return [lesson.batch([("error", 3, now_ms)], student=each, **fields) for each in STUDENTS]
+
+
+def open_alerts(lesson):
+    return [each for each in lesson.alerts() if each.state != alert_pb2.ALERT_STATE_RESOLVED]
+
+
+def past(lesson):
+    asked = {"student_id": "ana", "app_name": "reading", "page_size": 1_000}
+    return [counts(each.aggregate) for each in lesson.ask(get_history=asked).get_history.windows]
+
+
+@pytest.mark.parametrize("level", [SHARES_LEVEL - 1, SHARES_LEVEL])
+def test_batches_that_an_entry_leaves_have_no_trace(short_entries, level):
+    lesson = Lesson(level=level)
+    batches = three_errors(lesson)
+    done = len(lesson.do(publish_metrics=packed(batches)).publish.results)
+    assert done == len(lesson.windows()) == len(lesson.alerts())
+    assert (0 < done < 12) if level == SHARES_LEVEL else done == 12
+    statuses = [each.status for each in lesson.send(*batches)]
+    assert statuses.count(metrics_pb2.BATCH_STATUS_ACCEPTED) == 12 - done
+
+
+def test_a_replay_has_the_same_alerts_in_short_entries(monkeypatch):
+    def replay():
+        lesson = Lesson()
+        for at_ms in (1_000_000, 1_100_000, 5_000_000):
+            lesson.send(*three_errors(lesson, timeline_id="t", sent_at_ms=at_ms))
+        events = lesson.events(limit=1_000, timeline_id="t").events
+        return lesson, [(each.change, each.alert.SerializeToString()) for each in events]
+
+    whole, expected = replay()
+    monkeypatch.setattr(work, "ENTRY_US", 300)
+    monkeypatch.setattr(work, "FRESH_US", 1)
+    short, found = replay()
+    assert found == expected
+    assert len(short.entries) > 5 * len(whole.entries)
+    check_restored(short.entries, len(short.entries) - 15)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(3))
+def test_a_restored_peer_stops_each_entry_at_the_same_place(short_entries, seed):
+    """Its caches are empty, and the work must not depend on them."""
+    entries = scenario.run(seed, 120).entries
+    first = second = StateMachine()
+    for number, entry in enumerate(entries):
+        if number % 20 == 1:
+            second = restored(whole_snapshot(first))
+        expected = step(first, entry)
+        if number:
+            assert step(second, entry) == expected
+            assert second._context.work.spent_us == first._context.work.spent_us
+
+
+def test_timers_go_on_in_the_next_entry(short_entries):
+    lesson = Lesson()
+    lesson.send(*three_errors(lesson))
+    lesson.now_ms += 30 * WINDOW_MS
+    lesson.do(advance_time={})
+    assert open_alerts(lesson)
+    lesson.advance(0)
+    assert not open_alerts(lesson)
+
+
+def test_the_alerts_of_an_ended_lesson_end_with_the_next_entries(short_entries):
+    lesson = Lesson()
+    lesson.send(*three_errors(lesson))
+    lesson.do(end_lesson={"classroom_id": ROOM})
+    assert 0 < len(open_alerts(lesson)) < 12
+    index = len(lesson.entries)
+    lesson.do(delete_student_data={"student_id": STUDENTS[-1]})
+    assert STUDENTS[-1].encode() not in whole_snapshot(lesson.machine)
+    lesson.advance(0)
+    assert not open_alerts(lesson)
+    check_restored(lesson.entries, index)
+
+
+def test_a_pile_of_marks_reaches_windows_and_alerts_with_the_next_entries(short_entries):
+    lesson, answer_ids = Lesson(), []
+    for question_id in "abcdefg":
+        named = {"classroom_id": ROOM, "question_id": question_id}
+        lesson.do(put_question={**named, "text": "Why?"})
+        for student_id in STUDENTS:
+            ids = {"student_id": student_id, "app_name": "reading", "answer_key": question_id}
+            answer_ids.append(lesson.do(submit_answer={**named, **ids}).hand_in.answer_id)
+    marks = {"answer_ids": answer_ids, "verdict": answer_pb2.VERDICT_WRONG}
+    assert lesson.do(mark_answers={"classroom_id": ROOM, **marks}).changed_count == 84
+    assert len(lesson.windows()) < 12
+    index = len(lesson.entries)
+    lesson.advance(0)
+    assert [counts(window) for window in lesson.windows()] == [{"error": 7}] * 12
+    assert [each.pattern for each in lesson.alerts()].count("wrong_answers") == 12
+    check_restored(lesson.entries, index)
+
+
+def test_windows_are_packed_step_by_step_before_they_move_or_go(short_entries):
+    school = with_class()
+    for _ in range(2):
+        school.publish([(f"t{kind}", 1, school.now_ms) for kind in range(30)])
+        school.advance(WINDOW_MS)
+    before = len(school.entries)
+    school.publish([("moved", 1, school.now_ms)], classroom_id="room-2")
+    assert len(school.entries) > before + 1
+    school.advance(5 * WINDOW_MS)
+    for _ in range(3):
+        school.do(advance_time={})
+    assert not school.metrics_table()._timelines.live.windows
+    assert [sum(each.values()) for each in past(school)] == [30, 30, 1]
+    check_restored(school.entries, before + 1)
+
+
+def test_a_flood_of_one_type_is_counted_as_missing_and_leaves_room_for_help():
+    lesson = Lesson(("metrics.max_per_window", "100"))
+    now_ms = lesson.now_ms
+    flood = [("mouse_move", 1, now_ms)] * 70 + [("mouse_move", 1, now_ms - 2 * WINDOW_MS)] * 5
+    first, second = lesson.publish(flood), lesson.publish(flood)
+    assert (first.accepted_count, first.over_limit_count, first.late_count) == (50, 20, 5)
+    assert (second.accepted_count, second.over_limit_count, second.late_count) == (0, 70, 5)
+    assert lesson.publish([("help", 1, now_ms)]).accepted_count == 1
+    assert [each.pattern for each in lesson.alerts()] == ["asked_for_help"]
+    moves = metric(lesson.window(), "mouse_move")
+    assert (moves.count, moves.omitted_count) == (50, 90)
+    lesson.advance(WINDOW_MS)
+    assert lesson.publish([("mouse_move", 1, lesson.now_ms)] * 50).over_limit_count == 0
+
+
+def test_further_types_are_counted_as_missing_unless_the_detector_needs_them():
+    lesson = Lesson(("metrics.max_types", "3"))
+    now_ms = lesson.now_ms
+    result = lesson.publish([(kind, 1, now_ms) for kind in "abcde"])
+    assert (result.accepted_count, result.over_limit_count) == (3, 2)
+    result = lesson.omit(
+        ("f", 2, now_ms), samples=[(x, 1, now_ms) for x in ("Error", "error", "a")]
+    )
+    assert (result.accepted_count, result.over_limit_count) == (2, 1)
+    assert counts(lesson.window()) == {"a": 2, "b": 1, "c": 1, "Error": 1}
+    assert lesson.window().completeness == 0.5
+
+
+def test_a_batch_changes_only_its_newest_past_windows_and_counts_for_all_lessons(monkeypatch):
+    monkeypatch.setattr(histories, "LATE_US", 1_000)
+    lesson = Lesson()
+    ages = range(2, 12)
+    result = lesson.publish([("correct", 1, lesson.now_ms - age * WINDOW_MS) for age in ages])
+    assert (result.late_count, result.expired_count) == (10, 7)
+    assert past(lesson) == [{"correct": 1}] * 3
+    [found] = lesson.ask(list_lessons={"classroom_id": ROOM}).list_lessons.lessons
+    assert found.students[0].right == 10
+
+
+def test_two_hours_of_a_real_student_fit_into_one_batch():
+    lesson = Lesson()
+    kinds = ("correct", "error", "hint", "level", "score")
+    ages_ms = range(WINDOW_MS, 25 * WINDOW_MS, 60_000)
+    result = lesson.publish([(kind, 1, lesson.now_ms - age) for age in ages_ms for kind in kinds])
+    assert (result.late_count, result.expired_count) == (600, 0)
+
+
+def test_a_held_key_is_counted_exactly_and_still_alerts():
+    lesson = Lesson()
+    for _ in range(20):
+        lesson.errors(*[at / 100 for at in range(30)])
+        lesson.advance(1_000)
+    assert counts(lesson.window()) == {"error": 600}
+    assert [each.severity for each in open_alerts(lesson)] == [alert_pb2.SEVERITY_CRITICAL]
+
+
+@pytest.mark.parametrize("each_batch", [2, 400])
+def test_a_fall_of_the_accuracy_shows_at_the_end_of_a_dense_window(each_batch):
+    lesson = Lesson()
+    for _ in range(400 // each_batch):
+        lesson.publish([("accuracy", 1, lesson.now_ms - at) for at in range(each_batch)])
+        lesson.advance(10)
+    lesson.publish([("accuracy", 0, lesson.now_ms)] * 3)
+    assert "performance_degradation" in [each.pattern for each in lesson.alerts()]
+
+
+def test_calls_beyond_the_room_of_a_series_keep_their_outcomes(monkeypatch):
+    monkeypatch.setattr(series, "MAX_OUTCOMES", 2)
+    lesson = Lesson()
+    body = command_pb2.Command(enqueue_tasks={"tasks": [{"task_type": "a"}]}).SerializeToString()
+
+    def call(number, below=0):
+        columns = {"bodies": [body], "request_ids": [""], "digests": [b"d"], "numbers": [number]}
+        merged = lesson.do(merged_calls={**columns, "receipt": {"series": "s", "below": below}})
+        return command_pb2.CommandResult.FromString(merged.merged.results[0])
+
+    first = [call(number) for number in (1, 2, 3)]
+    assert call(1, below=4).refusal.reason == "REQUEST_ENDED"
+    assert call(3).tasks == first[2].tasks
+    check_restored(lesson.entries, 4)
+
+
+def test_each_principal_leaves_room_for_the_sources_of_others(monkeypatch):
+    monkeypatch.setattr(sources, "MAX_SOURCES", 16)
+    school = with_class()
+
+    def take(app, most=100, names="abcdefghijkl"):
+        if app not in school.credentials:
+            school.add(app, APP, all_classrooms=True)
+        batches = [school.batch([("a", 1, 0)], source_id=f"{app}-{each}") for each in names]
+        with school.caller(app):
+            results = school.do(publish_metrics=packed(batches, max_sources=most)).publish.results
+        assert {each.reason for each in results} <= {"", "RESOURCE_EXHAUSTED"}
+        return sum(not each.reason for each in results)
+
+    assert [take("small", most=2), take("wild"), take("wilder"), take("next")] == [2, 7, 4, 2]
+    index = len(school.entries)
+    assert take("wild") == 7  # the same sources again
+    check_restored(school.entries, index)
+    school.advance(sources.IDLE_AFTER_MS)
+    school.do(advance_time={})
+    assert take("small", most=2, names="xyz") == 2
