@@ -253,3 +253,28 @@ def test_each_principal_leaves_room_for_the_sources_of_others(monkeypatch):
     school.advance(sources.IDLE_AFTER_MS)
     school.do(advance_time={})
     assert take("small", most=2, names="xyz") == 2
+
+
+def test_a_restored_peer_finds_the_same_falls_in_a_window_that_becomes_dense():
+    """Only the first peer has a search that has seen all of the window."""
+    lesson = Lesson()
+    lesson.publish([("accuracy", 1, lesson.now_ms - at) for at in range(3)])
+    for _ in range(100):
+        lesson.advance(10)
+        lesson.publish([("accuracy", 0.85, lesson.now_ms - at) for at in range(2)])
+    other = restored(whole_snapshot(lesson.machine))
+    lesson.advance(1_000)
+    lesson.machine.take_touched()
+    lesson.publish([("accuracy", 0.7, lesson.now_ms - at) for at in range(120)])
+    for entry in lesson.entries[other.applied_index :]:
+        step(other, entry)
+    assert whole_snapshot(other) == whole_snapshot(lesson.machine)
+
+
+def test_merged_calls_stop_when_the_entry_has_done_its_work(short_entries):
+    lesson = Lesson()
+    body = command_pb2.Command(enqueue_tasks={"tasks": [{"task_type": "a"}] * 10})
+    columns = {"request_ids": [""] * 9, "digests": [b""] * 9, "numbers": [0] * 9}
+    merged = lesson.do(merged_calls={"bodies": [body.SerializeToString()] * 9, **columns}).merged
+    assert 0 < len(merged.results) < 9
+    assert lesson.stats().enqueued_total == 10 * len(merged.results)
