@@ -53,10 +53,6 @@ class Log:
         """Returns a range of this length; a short one in a quick run."""
         return range(max(2, number // 100) if self._quick else number)
 
-    def begin(self) -> None:
-        """Forgets the entries so far, which only filled the state."""
-        self.longest_s = 0.0
-
     def do(self, **fields: Any) -> command_pb2.CommandResult:
         """Applies a command that must not be refused."""
         machine, now_ms = self._machine, self._now_ms
@@ -266,6 +262,16 @@ def rosters(log: Log) -> None:
     log.do(delete_classroom={"classroom_id": ROOM})
 
 
+def largest_import(log: Log) -> None:
+    """An operator's import of 200,000 members in one step, and one that replaces them all."""
+    for year in "ab":
+        classrooms = [
+            {"classroom_id": f"c{at}", "student_ids": [f"{year}{at}-{n}" for n in range(200)]}
+            for at in log.many(1_000)
+        ]
+        log.do(import_classrooms={"classrooms": classrooms})
+
+
 CASES: Final[Sequence[Callable[[Log], None]]] = (
     late_in_full_window,
     spellings,
@@ -279,6 +285,7 @@ CASES: Final[Sequence[Callable[[Log], None]]] = (
     tasks,
     receipts,
     rosters,
+    largest_import,
 )
 
 
