@@ -110,6 +110,7 @@ class AnswerServiceServicer(object):
 
     def PutQuestion(self, request, context):
         """PutQuestion creates or replaces a question. The text of one that has answers can't change.
+        Answers that the caller can't see do not count; a new text deletes them.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

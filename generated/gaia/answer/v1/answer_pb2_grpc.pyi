@@ -41,7 +41,9 @@ class AnswerServiceStub:
     @_typing.overload
     def __new__(cls, channel: _aio.Channel) -> AnswerServiceAsyncStub: ...
     PutQuestion: _grpc.UnaryUnaryMultiCallable[_answer_pb2.PutQuestionRequest, _answer_pb2.PutQuestionResponse]
-    """PutQuestion creates or replaces a question. The text of one that has answers can't change."""
+    """PutQuestion creates or replaces a question. The text of one that has answers can't change.
+    Answers that the caller can't see do not count; a new text deletes them.
+    """
     ListQuestions: _grpc.UnaryUnaryMultiCallable[_answer_pb2.ListQuestionsRequest, _answer_pb2.ListQuestionsResponse]
     """ListQuestions reads the questions of a classroom, sorted by id, a page at a time."""
     ListQuestionTexts: _grpc.UnaryUnaryMultiCallable[_answer_pb2.ListQuestionTextsRequest, _answer_pb2.ListQuestionTextsResponse]
@@ -84,7 +86,9 @@ class AnswerServiceAsyncStub(AnswerServiceStub):
 
     def __init__(self, channel: _aio.Channel) -> None: ...
     PutQuestion: _aio.UnaryUnaryMultiCallable[_answer_pb2.PutQuestionRequest, _answer_pb2.PutQuestionResponse]  # type: ignore[assignment]
-    """PutQuestion creates or replaces a question. The text of one that has answers can't change."""
+    """PutQuestion creates or replaces a question. The text of one that has answers can't change.
+    Answers that the caller can't see do not count; a new text deletes them.
+    """
     ListQuestions: _aio.UnaryUnaryMultiCallable[_answer_pb2.ListQuestionsRequest, _answer_pb2.ListQuestionsResponse]  # type: ignore[assignment]
     """ListQuestions reads the questions of a classroom, sorted by id, a page at a time."""
     ListQuestionTexts: _aio.UnaryUnaryMultiCallable[_answer_pb2.ListQuestionTextsRequest, _answer_pb2.ListQuestionTextsResponse]  # type: ignore[assignment]
@@ -129,7 +133,9 @@ class AnswerServiceServicer:
         request: _answer_pb2.PutQuestionRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_answer_pb2.PutQuestionResponse, _abc.Awaitable[_answer_pb2.PutQuestionResponse]]:
-        """PutQuestion creates or replaces a question. The text of one that has answers can't change."""
+        """PutQuestion creates or replaces a question. The text of one that has answers can't change.
+        Answers that the caller can't see do not count; a new text deletes them.
+        """
 
     def ListQuestions(
         self,
