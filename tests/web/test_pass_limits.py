@@ -96,7 +96,7 @@ class Door:
     def __init__(self, monkeypatch):
         self.now_s, self.turns, self.parts = 0.0, 0, []
         self.holders = holders.Holders(lambda: self.now_s)
-        self.holders.lane = SimpleNamespace(turn=self._turn, lengthen=lambda points: None)
+        self.holders.lane = SimpleNamespace(turn=self._turn)
         own = SimpleNamespace(sleep=self._sleep, timeout=asyncio.timeout)
         monkeypatch.setattr(holders, "asyncio", own)
 
@@ -248,30 +248,43 @@ async def test_no_error_of_a_part_denies_what_the_others_have_stored(door, error
         assert [(each.sequence, each.reason) for each in results] == list(enumerate(reasons, 1))
 
 
-async def test_the_slow_lane_serves_holders_in_rotation_and_skips_who_has_left():
-    slow, served = lane.Lane(), []
+@pytest.fixture
+def slow_lane(monkeypatch):
+    """Returns what runs a lane with calls of 1,000 points; it returns who was served, and when."""
 
-    async def call(holder):
-        await slow.turn(holder, 1)
-        served.append(holder)
+    async def run(holders_in_order, leaving=""):
+        real, timers, served = asyncio.get_running_loop(), [], []
+        loop = SimpleNamespace(now_s=100.0, create_future=real.create_future)
+        loop.time = lambda: loop.now_s
+        loop.call_at = lambda *timer: timers.append(timer) or timer
+        monkeypatch.setattr(lane, "asyncio", SimpleNamespace(get_running_loop=lambda: loop))
+        slow = lane.Lane()
 
-    slow.lengthen(200)
-    calls = [asyncio.create_task(call(holder)) for holder in "aaaabxc"]
-    await asyncio.sleep(0)
-    calls[5].cancel()
-    await asyncio.wait(calls)
-    assert "".join(served) == "abcaaa"
+        async def call(holder):
+            await slow.turn(holder, 1_000)
+            served.append((holder, loop.now_s - 100))
+
+        calls = {asyncio.create_task(call(each)): each for each in holders_in_order}
+        await asyncio.sleep(0)
+        for task, holder in calls.items():
+            if holder == leaving:
+                task.cancel()
+        while timers:
+            loop.now_s, fire = timers.pop()
+            fire()
+            await asyncio.sleep(0)
+        await asyncio.wait(calls)
+        return served
+
+    return run
 
 
-@pytest.mark.parametrize(("waiting", "turn_s"), [(10, 0.1), (500, 0.1 / 42)])
-async def test_the_slow_lane_widens_for_a_whole_school(waiting, turn_s):
-    slow = lane.Lane()
-    slow.lengthen(1_000_000)
-    calls = [asyncio.create_task(slow.turn(str(each), 1)) for each in range(waiting)]
-    await asyncio.sleep(0)
-    before_s = slow._free_s
-    slow.lengthen(1_000)
-    assert slow._free_s - before_s == pytest.approx(turn_s)
-    for each in calls:
-        each.cancel()
-    await asyncio.wait(calls)
+async def test_the_slow_lane_serves_holders_in_rotation_and_skips_who_has_left(slow_lane):
+    names, times_s = zip(*await slow_lane("aaaabxc", leaving="x"), strict=True)
+    assert "".join(names) == "aabcaa"
+    assert times_s == pytest.approx([0, 0.1, 0.2, 0.3, 0.4, 0.5], abs=0.01)
+
+
+async def test_the_slow_lane_widens_for_a_whole_school(slow_lane):
+    served = await slow_lane([f"h{each}" for each in range(500)])
+    assert (len(served), served[-1][1] < 6) == (500, True)

@@ -94,7 +94,7 @@ KINDS: Final[Mapping[str, Callable[[], Request]]] = {
     ),
     "1,000 statements": _statements,
     "long answers with a short deadline": _hand_in,
-    "slow JSON, short": lambda: _empty_metrics(1_300),
+    "slow JSON, short": lambda: _empty_metrics(320),
     "slow JSON, long": lambda: _empty_metrics(20_000),
     "gzip of 100 MB": lambda: Request(
         gzip.compress(b" " * 100_000_000, 1), headers="Content-Encoding: gzip\r\n"

@@ -10,6 +10,7 @@ LANE_POINTS_A_SECOND: Final = 10_000
 HOLDERS_A_WIDTH: Final = 12
 """For so many who wait, the lane takes as much again: a whole school may return after an outage."""
 CATCH_UP_S: Final = 0.005
+"""A wide lane has turns that are shorter than a pass of a busy loop."""
 
 
 class Lane:
@@ -29,14 +30,6 @@ class Lane:
             self._begin_turns()
         await turn
 
-    def lengthen(self, points: int) -> None:
-        """Makes the next turn wait for work that was not known before."""
-        self._take(asyncio.get_running_loop().time(), points)
-
-    def _take(self, since_s: float, points: int) -> None:
-        width = 1 + len(self._waiting) // HOLDERS_A_WIDTH
-        self._free_s = max(self._free_s, since_s) + points / (width * LANE_POINTS_A_SECOND)
-
     def _begin_turns(self) -> None:
         loop = asyncio.get_running_loop()
         now_s, self._timer = loop.time(), None
@@ -48,7 +41,8 @@ class Lane:
                 self._waiting[holder] = turns
             if not turn.cancelled():
                 turn.set_result(None)
-                # A wide lane has turns that are shorter than a pass of a busy loop.
-                self._take(now_s - CATCH_UP_S, points)
+                width = 1 + len(self._waiting) // HOLDERS_A_WIDTH
+                turn_s = points / (width * LANE_POINTS_A_SECOND)
+                self._free_s = max(self._free_s, now_s - CATCH_UP_S) + turn_s
         if self._waiting:
             self._timer = loop.call_at(self._free_s, self._begin_turns)
