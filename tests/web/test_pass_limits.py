@@ -201,8 +201,10 @@ async def test_the_time_of_parsing_counts_also_if_it_fails(door, monkeypatch):
     times_s = iter([0.0, 1.0])
     clock = SimpleNamespace(thread_time=lambda: next(times_s), monotonic=lambda: 0.0)
     monkeypatch.setattr(holders, "time", clock)
+    call = await door.begin()
     with pytest.raises(ZeroDivisionError):
-        await (await door.begin()).parse(lambda: 1 / 0)
+        await call.parse(lambda: 1 / 0)
+    call.end()
     with pytest.raises(errors.ResourceExhaustedError):
         await door.begin()
 

@@ -12,7 +12,7 @@ import base64
 import time
 from collections import OrderedDict
 from collections.abc import Awaitable, Iterable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from typing import Any, Final
 
@@ -115,7 +115,9 @@ class Entrance:
                 permits.check_call(call)
                 if any(key[1:]):
                     say_ignored(exchange, filter(exchange.header, permits.IGNORED_HEADERS))
-                return replace(caller, call=own)
+                return Caller(
+                    caller.connection, caller.token, False, caller.user, caller.pass_, own
+                )
         except GaiaError as error:
             if metrics:
                 self.note_refusal(caller, error)
@@ -185,7 +187,8 @@ class Entrance:
             if caller.pass_ is None or caller.call is None:
                 answer = await _send(caller, request, timeout_s)
             else:
-                own = await caller.call.parse(partial(PassBatches, caller.pass_, request))
+                bind = partial(PassBatches, caller.pass_, request)
+                own = bind() if caller.call.is_tiny else await caller.call.parse(bind)
                 say_ignored(exchange, own.ignored)
                 answer = await own.publish(caller.call, partial(_send, caller), timeout_s)
         except GaiaError as error:

@@ -85,6 +85,8 @@ class PassBatches:
             if 0 != metric.event_time_ms < oldest_ms:
                 metric.Clear()
                 self._too_old.setdefault(place, set()).add(index)
+        if not batch.omissions:
+            return
         kept = [each for each in batch.omissions if not 0 != each.event_time_ms < oldest_ms]
         if len(kept) < len(batch.omissions):
             self.ignored.add("omissions")
@@ -102,7 +104,7 @@ class PassBatches:
         call.count(sum(map(_price, self._points)) + POINTS_AN_EVENT * events)
         call.counted()
         call.count_sources(self._sources)
-        if call.is_busy and sum(self._points) > PART_POINTS:
+        if sum(self._points) > PART_POINTS and call.is_busy:
             answer = await self._send_in_parts(call, send, timeout_s)
         else:
             answer = await send(self._request, timeout_s)
