@@ -28,7 +28,7 @@ def _pattern(
             "--school",
             envvar="GAIA_SCHOOL",
             metavar="ID",
-            help="Use the cell of this school.",
+            help="Use this school's cell, and leave out the classrooms of other schools.",
             callback=_take,
             expose_value=False,
         ),

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from collections.abc import Sequence
 from typing import Final
 
 from gaia_grpc.errors import InvalidArgumentError
@@ -25,9 +26,17 @@ SCHOOL_RULE: Final = (
 SIGNED_IN: Final = "signin:"
 """Begins the id of each principal that SignIn makes."""
 PUNCTUATION: Final = frozenset("._:-@+/'{}")
+MOST_NAMED: Final = 10
+"""Ids in one message."""
 _PLAIN = re.compile(r"[A-Za-z0-9._:-]{1,128}")
 _MOST_JOINED: Final = 4
 """Most characters that NFC joins to one."""
+
+
+def name_first(ids: Sequence[str]) -> str:
+    """Returns the first ids for a message, and counts the rest: `a, b and 3 more`."""
+    more = len(ids) - MOST_NAMED
+    return ", ".join(ids[:MOST_NAMED]) + (f" and {more:,} more" if more > 0 else "")
 
 
 def is_plain_id(text: str) -> bool:

@@ -7,7 +7,8 @@ from typing import Final, NamedTuple, TypeAlias
 
 from gaia.classroom.v1.classroom_pb2 import Classroom, ClassroomImport
 
-MOST_NAMED: Final = 10
+from gaia_grpc.common.ids import name_first
+
 CONSEQUENCE: Final = "each counts as one person, and such a teacher sees the classes of both"
 
 
@@ -50,8 +51,7 @@ def in_order(shared: Schools) -> list[Person]:
 def describe(shared: Schools) -> str:
     """Returns the first people with their schools, like `teacher 7 (elm, oak)`."""
     named = []
-    for person in in_order(shared)[:MOST_NAMED]:
+    for person in in_order(shared):
         schools = ", ".join(each or "no school" for each in sorted(shared[person]))
         named.append(f"{person.role} {person.person_id} ({schools})")
-    more = len(shared) - len(named)
-    return ", ".join(named) + (f" and {more:,} more" if more else "")
+    return name_first(named)

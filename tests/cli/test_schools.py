@@ -12,7 +12,10 @@ import pytest
 
 from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep.people import check_people
+from gaia_grpc.errors import WrongCellError
+from gaia_grpc.testing import Cluster
 from tests.support.patience import PATIENCE_S
+from tests.support.patient_clusters import PATIENT
 from tests.support.two_cells import two_cells
 
 pytestmark = pytest.mark.e2e
@@ -125,10 +128,122 @@ async def test_two_schools_count_their_people_from_1(run, tmp_path, monkeypatch)
         assert "1 membership warning: another school" in forgotten
 
         await cells.new.classrooms.put("9z", teacher_ids=["elm:7"], student_ids=["18"])
+        with monkeypatch.context() as older:
+            older.setattr("gaia_grpc.cli.schools.move.PREFIX_LEVEL", 1_000)
+            assert "would forget the prefix" in await run("schools move elm --to south", 1)
         assert "warning: the other cell has" in await run("schools move elm --to south")
         assert "1 unchanged" in await run(export("elm", 17, 18))
         assert "--same-people" in await run("schools move oak --to south", 1)
         await run("schools move oak --to south --same-people")
+
+        await run(f"{export('elm', 20)} --no-prefix-ids --same-people --delete-missing")
+        await run(f"schools move elm --to north --cluster {cells.south.addresses[0]}")
+        # The old cell still has elm's earlier classroom, and that of oak, which does not count.
+        assert "1 unchanged, 1 not in the files" in await run(export("elm", 20))
+
+
+async def test_two_schools_count_their_classes_from_1_too(run, tmp_path, monkeypatch):
+    def files(name, *students):
+        (folder := tmp_path / name).mkdir(exist_ok=True)
+        (folder / "classes.csv").write_text(f"sourcedId,title\n1,{name}\n")
+        rows = "".join(f"1,{each},student\n" for each in students)
+        head = "classSourcedId,userSourcedId,role\n1,7,teacher\n"
+        (folder / "enrollments.csv").write_text(head + rows)
+        return f"classrooms import {folder}"
+
+    async with two_cells(tmp_path) as cells:
+        monkeypatch.setenv("GAIA_CLUSTER", cells.north.addresses[0])
+        for school in ("oak", "elm", "ash"):
+            await run(f"schools put {school}")
+        await run(f"{files('oak', 3, 4)} --school oak --yes")
+        elm = files("elm", 3, 5, "a:b")
+        shown = await run(f"{elm} --school elm")
+        assert "the class 1 has the id of a classroom of the school oak" in shown
+        assert "would share these ids: teacher 7 (elm, oak), student 3 (elm, oak)." in shown
+        assert "0 new, 0 changed" in shown
+        assert "--prefix-ids puts elm:" in await run(f"{elm} --school elm --same-people --yes", 1)
+        assert "changes classrooms of the school oak: 1 (1)" in await run(elm)
+        assert "0 not in the files" in await run(f"{elm} --school elm --prefix-ids --yes")
+
+        forget = "classrooms forget-student --yes --no-compact --school elm"
+        for shown in (
+            await run(f"{forget} 3", 1),
+            await run("classrooms export-student 3 --school elm"),
+        ):
+            assert "the student 3 of its files is elm:3" in shown
+            assert "another school" not in shown
+        assert "is elm:a:b" in await run(f"{forget} a:b", 1)
+        assert "prefix" not in await run(f"{forget} moodle:3")
+        assert "1 membership" in await run(f"{forget} elm:3")
+        await run("classrooms put old --students 5 --school elm")
+        assert "is elm:5, whose records stay" in await run(f"{forget} 5")
+
+        ash = f"{files('ash', 9)} --school ash"
+        await run(f"{ash} --prefix-ids --yes")
+        await run("classrooms delete 1 --yes")
+        await run("classrooms put 1 --name ash --teachers 7 --students 9 --school ash")
+        assert "add --yes" in await run(f"{ash} --no-prefix-ids")
+        assert "0 changed, 1 unchanged" in await run(f"{ash} --no-prefix-ids --yes")
+        assert json.loads(await run(f"{ash} --delete-missing --json"))["deleted"] == ["ash:1"]
+
+
+async def test_later_pages_and_reads_by_id_stay_in_the_school(tmp_path):
+    async with two_cells(tmp_path) as cells:
+        for school in ("oak", "elm"):
+            await cells.old.schools.put(school)
+        async with cells.client("oak") as oak, cells.client("elm") as elm:
+            for client, name in ((oak, "1"), (elm, "2"), (oak, "3")):
+                await client.classrooms.put(name, student_ids=["17"])
+            async with elm.metrics.buffer(
+                student_id="17", app_name="math", classroom_id="2"
+            ) as buffer:
+                buffer.record("help")
+            [alert] = [each async for each in elm.alerts.list()]
+            assert alert.alert_id.endswith("@north")
+            await elm.alerts.intervene(
+                "help", student_id="17", teacher_id="kim", alert_id=alert.alert_id
+            )
+
+            async def interventions(client):
+                found = client.alerts.interventions(alert_id=alert.alert_id)
+                return [each.kind async for each in found]
+
+            listed = [each.classroom_id async for each in oak.classrooms.list(page_size=1)]
+            assert listed == ["1", "3"]
+            assert not (await oak.classrooms.export_student_data("17")).alerts
+            assert (await interventions(oak), await interventions(elm)) == ([], ["help"])
+
+            half_read = oak.classrooms.list(page_size=1)
+            await anext(half_read)
+            for school in ("oak", "elm"):
+                await cells.move(school)
+            assert await interventions(elm) == ["help"]
+            with pytest.raises(WrongCellError):
+                await anext(half_read)
+
+
+async def test_an_export_has_no_calls_of_another_school(run, tmp_path, monkeypatch):
+    async def calls(student):
+        file = tmp_path / f"{len(list(tmp_path.iterdir()))}.json"
+        warned = await run(f"classrooms export-student {student} --school elm --output {file}")
+        events = json.loads(file.read_text())["auditEvents"]
+        found = {(each["method"].split("/")[-1], each.get("schoolId", "")) for each in events}
+        return found - {("ExportStudentData", "elm")}, "another school" in warned
+
+    async with Cluster(1, settings=PATIENT, secure=True) as cluster:
+        monkeypatch.setenv("GAIA_CREDENTIALS", str(cluster.credentials))
+        for school, students in (("oak", "20,21"), ("elm", "20,21,22")):
+            await run(f"schools put {school}")
+            await run(f"classrooms put {school}-5b --students {students} --school {school}")
+        async with cluster.client() as client:
+            await client.questions.put("oak-5b", "why", "Why?", ["so"])
+            await client.answers.submit("oak-5b", "20", "math", "why", "so")
+            assert [each async for each in client.answers.list("oak-5b")]
+            await client.classrooms.export_student_data("22")
+        await run("classrooms remove oak-5b --student 20")
+        await run("classrooms forget-student 21 --school oak --yes --no-compact")
+        assert await calls(20) == await calls(21) == (set(), True)
+        assert await calls(22) == ({("ExportStudentData", "")}, False)
 
 
 async def test_a_token_stays_in_its_secure_cell(

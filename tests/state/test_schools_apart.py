@@ -130,6 +130,51 @@ def test_a_school_keeps_its_prefix():
     check_restored(log.entries, len(log.entries) - 1)
 
 
+def test_a_prefix_does_not_change_since_when_a_school_is_open():
+    log = with_oak()
+    before = log.ask(list_schools={}).list_schools
+    log.advance(5_000)
+    log.do(**imports("elm", prefixed_ids=True))
+    [elm] = log.ask(list_schools={"after_index": before.through_index}).list_schools.schools
+    assert (elm.prefixed_ids, elm.update_time) == (True, before.schools[0].update_time)
+
+
+def test_a_deletion_spares_the_stored_outcomes_of_another_school():
+    log = with_oak()
+    log.do(**imports("elm", room("elm-5b"), same_people=True))
+    calls = {}
+    for school in ("oak", "elm"):
+        publish(log, f"{school}-5b", app=school)
+        [alert] = log.ask(list_alerts={}, school_id=school).list_alerts.alerts
+        app = {"principal_id": school, "role": APP, "classroom_ids": [f"{school}-5b"]}
+        about = {"alert_id": alert.alert_id, "teacher_id": "7"}
+        calls[school, "alert"] = {"acknowledge_alert": about}
+        calls[school, "intervention"] = {
+            "record_intervention": {**about, "student_id": "17", "kind": "help"}
+        }
+        calls[school, "principal"] = {"put_principal": {**app, "student_id": "17"}}
+
+    def naming():
+        results = {
+            key: log.do(**call, request_id="-".join(key), school_id=key[0])
+            for key, call in calls.items()
+        }
+        return [key[0] for key, result in results.items() if getattr(result, key[1]).student_id]
+
+    assert naming() == ["oak"] * 3 + ["elm"] * 3
+    log.do(delete_student_data={"student_id": "17"}, school_id="oak")
+    assert naming() == ["elm"] * 3
+    log.do(delete_student_data={"student_id": "17"})
+    assert naming() == []
+
+
+def test_a_refusal_names_ten_people_and_counts_the_rest():
+    log, many = with_oak(), " ".join(map(str, range(20, 32)))
+    log.do(**imports("oak", room("oak-6a", "", many)))
+    refusal = log.refuse(**imports("elm", room("elm-6a", "", many)))
+    assert "student 29 (oak) and 2 more." in refusal.message
+
+
 def test_an_app_of_all_classrooms_stays_in_the_school_that_it_names():
     log = with_oak()
     log.add("lms", APP, all_classrooms=True)

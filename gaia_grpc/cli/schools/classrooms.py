@@ -22,12 +22,15 @@ from gaia_grpc.cli.output import (
 from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.schools.roster_import import import_rosters
 from gaia_grpc.cli.schools.student_export import export_student
-from gaia_grpc.errors import ConfigError, UnavailableError
+from gaia_grpc.cli.schools.student_id import prefix_hint
+from gaia_grpc.common.ids import name_first
+from gaia_grpc.errors import ConfigError, NotFoundError, UnavailableError
 
 if TYPE_CHECKING:
     from gaia.classroom.v1.classroom_pb2 import (
         ChangeClassroomRequest,
         ChangeClassroomResponse,
+        DeleteStudentDataResponse,
         PutClassroomResponse,
     )
 
@@ -232,7 +235,8 @@ def forget_student(
 ) -> None:
     """Delete all data of a student: metrics, history, alerts, lessons and roster entries.
 
-    With --school, the records of other schools stay.
+    With --school, the records of other schools stay. If that school's ids have a prefix, give the
+    whole id, such as elm:17.
 
     Older backups and other copies still hold the data. Exits with 1 if a peer's disk does, too.
     """
@@ -242,8 +246,33 @@ def forget_student(
 
     if not yes:
         raise ConfigError(f"this deletes all data of {student} and can't be undone: add --yes")
+    hint = prefix_hint(cluster, student)
     request = classroom_pb2.DeleteStudentDataRequest(student_id=student)
     answer = ask(cluster, lambda peer: peer.classrooms.DeleteStudentData, request)
+    if hint and not any(field.name.startswith("removed_") for field, _ in answer.ListFields()):
+        if compact:  # this may be the repetition that cleans the last disk
+            _compact(cluster, answer.compact_through_index)
+        raise NotFoundError(f"found no records of {student}: {hint}")
+    _print_deletion(student, answer, json_output)
+    if hint:
+        print_note(f"warning: {hint}, whose records stay")
+    if not compact:
+        return
+    left = _compact(cluster, answer.compact_through_index)
+    if left:
+        raise UnavailableError(
+            f"deleted, but some disks still hold the data: {'; '.join(left)}. A peer cleans its "
+            f"disk with its next snapshot after entry {answer.compact_through_index}; to request "
+            "one, run the same command again"
+        )
+    if not json_output:
+        print(
+            "every peer has taken a snapshot and cleans its disk, except an audit log; "
+            "delete old backups yourself"
+        )
+
+
+def _print_deletion(student: str, answer: DeleteStudentDataResponse, json_output: bool) -> None:
     if json_output:
         print_json(answer)
     else:
@@ -262,20 +291,6 @@ def forget_student(
         )
     elif answer.id_is_shared:
         print_note(f"warning: several schools had a student {student}; all have lost the data")
-    if not compact:
-        return
-    left = _compact(cluster, answer.compact_through_index)
-    if left:
-        raise UnavailableError(
-            f"deleted, but some disks still hold the data: {'; '.join(left)}. A peer cleans its "
-            f"disk with its next snapshot after entry {answer.compact_through_index}; to request "
-            "one, run the same command again"
-        )
-    if not json_output:
-        print(
-            "every peer has taken a snapshot and cleans its disk, except an audit log; "
-            "delete old backups yourself"
-        )
 
 
 def _compact(cluster: str, through_index: int) -> list[str]:
@@ -318,12 +333,11 @@ def _take_snapshot(address: str, through_index: int, deadline_s: float) -> str:
 def _print_change(
     answer: PutClassroomResponse | ChangeClassroomResponse, json_output: bool
 ) -> None:
-    from gaia_grpc.rosters.overlaps import CONSEQUENCE, MOST_NAMED
+    from gaia_grpc.rosters.overlaps import CONSEQUENCE
 
     shared = [f"teacher {each}" for each in answer.shared.teacher_ids]
     if shared := [*shared, *(f"student {each}" for each in answer.shared.student_ids)]:
-        more = f" and {len(shared) - MOST_NAMED:,} more" if shared[MOST_NAMED:] else ""
-        named = ", ".join(shared[:MOST_NAMED]) + more
+        named = name_first(shared)
         print_note(f"warning: another school has these ids too: {named}; {CONSEQUENCE}")
     if json_output:
         print_json(answer)

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from decimal import Decimal
 
 from gaia.answer.v1.answer_pb2 import Question
-from gaia.classroom.v1.classroom_pb2 import Classroom, ClassroomImport
+from gaia.classroom.v1.classroom_pb2 import Classroom
 from gaia.task.v1.task_pb2 import Budget
 
 from gaia_grpc.cli.output import print_note
@@ -21,6 +21,7 @@ from gaia_grpc.errors import (
     UnimplementedError,
 )
 from gaia_grpc.rosters.overlaps import CONSEQUENCE, Person, describe
+from gaia_grpc.rosters.writer import PREFIX_LEVEL
 
 LOOK_S = 0.2
 
@@ -36,7 +37,12 @@ async def move_school(
             "prints the addresses for --cluster"
         )
     async with door.client() as new:
-        arrived = school_id in [each.school_id async for each in new.schools.list() if each.open]
+        there = [each async for each in new.schools.list() if each.school_id == school_id]
+        arrived = any(each.open for each in there)
+        if here[0].prefixed_ids and (await new.cluster.status()).feature_level < PREFIX_LEVEL:
+            raise FailedPreconditionError(
+                f"the cell {to} would forget the prefix of the school: upgrade its peers first"
+            )
         if not arrived:
             # Whatever the new cell refuses shows now, while the school still works.
             copied = await _copy(await _rooms(old, school_id), new, school_id, (), same_people)
@@ -53,15 +59,9 @@ async def move_school(
         for room in rooms:
             # A change in its name gives a classroom to the school.
             await school.classrooms.change(room.classroom_id)
-        if rooms and here[0].prefixed_ids:
-            first = (await school.classrooms.get(rooms[0].classroom_id)).classroom
-            unchanged = ClassroomImport(
-                classroom_id=first.classroom_id,
-                name=first.name,
-                teacher_ids=first.teacher_ids,
-                student_ids=first.student_ids,
-            )
-            await school.classrooms.import_all([unchanged], prefixed_ids=True)
+        # The new cell may remember a prefix from an earlier stay.
+        if here[0].prefixed_ids or (not arrived and any(each.prefixed_ids for each in there)):
+            await school.classrooms.import_all([], prefixed_ids=here[0].prefixed_ids)
     return len(rooms)
 
 

@@ -6,6 +6,7 @@ import json
 import os
 import sys
 import time
+from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
@@ -14,6 +15,7 @@ import typer
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, run_async
 from gaia_grpc.cli.output import moment_text, print_note
 from gaia_grpc.cli.school_option import SCHOOL
+from gaia_grpc.cli.schools.student_id import prefix_hint
 from gaia_grpc.errors import ConfigError, FailedPreconditionError, UnavailableError
 
 if TYPE_CHECKING:
@@ -32,13 +34,20 @@ def export_student(
 ) -> None:
     """Print all data of a student, for example at a parent's request.
 
+    With --school, it leaves out the records and calls of other schools. If that school's ids have a
+    prefix, give the whole id, such as elm:17.
+
     In a secure cluster this includes who has read it. Exits with 1 if a peer does not answer.
     """
     from google.protobuf.json_format import MessageToDict
 
     from gaia_grpc.cli.schools.student_page import page_of
 
-    data, events, silent = run_async(_read(cluster, student))
+    hint = prefix_hint(cluster, student)
+    data, events, silent, owners = run_async(_read(cluster, student))
+    is_in_other_roster = data.id_is_shared
+    if school_id := SCHOOL.get():
+        events, data.id_is_shared = _of_school(events, school_id, owners, data.id_is_shared)
     made = moment_text(time.time_ns() // 1_000_000)
     if html:
         text = page_of(data, events, made)
@@ -49,30 +58,63 @@ def export_student(
         # JSON leaves these control characters as they are, and a terminal would obey them.
         text = text.translate({code: f"\\u{code:04x}" for code in range(0x7F, 0xA0)})
     _write(text.encode(), output)
-    if len(data.ListFields()) == 1 + data.id_is_shared:
+    is_empty = len(data.ListFields()) == 1 + data.id_is_shared
+    if hint and is_empty:
+        print_note(f"warning: found no records of {student}: {hint}")
+    elif hint:
+        print_note(f"warning: {hint}, whose records are not in this export")
+    elif is_empty:
         print_note(f"the cluster has no records of {student}; ids are case-sensitive")
-    if data.id_is_shared and SCHOOL.get():
-        print_note(
-            f"warning: another school has a student {student} too, so this has only the records "
-            "and calls that are known to be this school's"
-        )
-    elif data.id_is_shared:
-        print_note(f"warning: several schools have a student {student}; --school exports one")
+    if data.id_is_shared and not (hint and is_empty):
+        print_note(f"warning: {_shared_text(student, is_in_other_roster)}")
     if silent:
         raise UnavailableError(f"the audit log is not complete: no answer from {', '.join(silent)}")
 
 
-async def _read(cluster: str, student: str) -> tuple[StudentData, list[AuditEvent], list[str]]:
-    """Returns the data, the calls that concerned the student, and the peers that are silent."""
+def _shared_text(student: str, is_in_other_roster: bool) -> str:
+    if not SCHOOL.get():
+        return f"several schools have a student {student}; --school exports one"
+    if is_in_other_roster:
+        return (
+            f"another school has a student {student} too, so this has only the records and calls "
+            "that are known to be this school's"
+        )
+    return (
+        f"calls of another school concerned a student {student} too, so this has only the calls "
+        "that are known to be this school's. Check any records in classrooms of no school"
+    )
+
+
+def _of_school(
+    events: list[AuditEvent], school_id: str, owners: Mapping[str, str], is_shared: bool
+) -> tuple[list[AuditEvent], bool]:
+    """Returns the events that a school may hand out, and whether the id is another's too.
+
+    The audit log outlasts rosters, so it may be all that is left of the other school's child.
+    """
+    schools = [{each.school_id, owners.get(each.target, "")} - {""} for each in events]
+    if not is_shared and all(each <= {school_id} for each in schools):
+        return events, False
+    return [each for each, its in zip(events, schools, strict=True) if its == {school_id}], True
+
+
+async def _read(
+    cluster: str, student: str
+) -> tuple[StudentData, list[AuditEvent], list[str], dict[str, str]]:
+    """Returns the data, the calls that concerned the student, and the peers that are silent.
+
+    With `--school`, the last item has the school of each classroom, by its target in an event.
+    """
     from gaia.access.v1 import access_pb2
 
     from gaia_grpc.cli.audit import collect_events
     from gaia_grpc.cli.connect import connect
+    from gaia_grpc.rosters.writer import list_all_classrooms
 
     async with connect(cluster) as client:
         data = await client.classrooms.export_student_data(student)
-        school_id = SCHOOL.get() if data.id_is_shared else None
-        rooms = [each async for each in client.classrooms.list()] if school_id else []
+        rooms = await list_all_classrooms(client) if SCHOOL.get() else []
+    owners = {f"classroom:{each.classroom_id}": each.school_id for each in rooms}
     request = access_pb2.ListAuditEventsRequest(
         page_size=1_000, target=f"student:{data.student_id}"
     )
@@ -81,16 +123,13 @@ async def _read(cluster: str, student: str) -> tuple[StudentData, list[AuditEven
     except FailedPreconditionError as error:
         if error.instance_reason != "CLUSTER_OPEN":
             raise
-        return data, [], []
+        return data, [], [], owners
     events = [event for each in found.values() for event in each.events]
-    if school_id:
-        own = {f"classroom:{each.classroom_id}" for each in rooms if each.school_id == school_id}
-        events = [each for each in events if each.school_id == school_id or each.target in own]
     for event in events:  # a call may have concerned other children too
         event.ClearField("student_ids")
         if event.target.startswith("student:") and event.target != request.target:
             event.ClearField("target")
-    return data, sorted(events, key=lambda event: event.time.ToNanoseconds()), silent
+    return data, sorted(events, key=lambda event: event.time.ToNanoseconds()), silent, owners
 
 
 def _write(content: bytes, output: Path | None) -> None:

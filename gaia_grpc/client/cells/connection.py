@@ -20,7 +20,7 @@ from google.protobuf.message import Message
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.calls._series import OWN_ID
 from gaia_grpc.client.cells.doubts import Doubts
-from gaia_grpc.client.cells.ids import add_cell, take_cell
+from gaia_grpc.client.cells.ids import add_cell, names_record, take_cell
 from gaia_grpc.client.cells.route import Cell, Route
 from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.connection import (
@@ -137,15 +137,17 @@ class SchoolConnection(Connection):
 
     async def way(self, request: Request) -> Way[Request]:
         """See `Connection.way`."""
-        return await self._way(request, "", self.timeout)
+        # Only a watch of one task has an id. It outlasts a move, and tasks belong to no school.
+        return await self._way(request, "", self.timeout, for_school=not _reads_record(request))
 
-    async def _way(self, request: Request, asked: str, timeout_s: float) -> _SchoolWay[Request]:
+    async def _way(
+        self, request: Request, asked: str, timeout_s: float, *, for_school: bool
+    ) -> _SchoolWay[Request]:
         """`asked` is the cell that may have applied the request already."""
         self.require_open()
         bare, named = take_cell(request)
         cell = await self._route.cell(named or asked, timeout_s)
-        # What a school has left behind is readable only for those who name no school.
-        connection = self._into(cell, for_school=not (named and is_read(request)))
+        connection = self._into(cell, for_school=for_school)
         bound = bool(named) or self._secure or isinstance(request, WITH_FENCING_TOKEN)
         return _SchoolWay(connection, bare, self._route, cell.cell_id, bound=bound)
 
@@ -174,10 +176,10 @@ class SchoolConnection(Connection):
 
     async def _deliver(self, call: _Call, keys: list[Hashable]) -> Any:
         """Tries one cell after the other. `keys` name the changes, which stay in doubt."""
-        attempts = Attempts(self.draw)
+        attempts, for_school = Attempts(self.draw), True
         while True:
             asked = self._doubts.cell_of(keys[0]) if keys else ""
-            way = await self._way(call.request, asked, call.left_s)
+            way = await self._way(call.request, asked, call.left_s, for_school=for_school)
             try:
                 with self._doubts.sending(keys, way.cell_id):
                     answer = await way.connection.call(
@@ -188,6 +190,11 @@ class SchoolConnection(Connection):
                         before_attempt=partial(self._before_attempt, call, keys, way.cell_id),
                     )
             except GaiaError as failure:
+                is_left = for_school and isinstance(failure, WrongCellError)
+                if is_left and _reads_record(call.request):
+                    # What a school has left behind is readable only for those who name no school.
+                    for_school = False
+                    continue
                 attempts.after(failure)
                 pause_s = attempts.pause_s(Next.OTHER_PEER, fresh_peer=False)
                 if not way.leads_on(failure) or pause_s + MIN_RETRY_S >= call.left_s:
@@ -241,6 +248,10 @@ class SchoolConnection(Connection):
         await self._end_chores()
         await self._route.close()
         self._closed = True
+
+
+def _reads_record(request: Message) -> bool:
+    return is_read(request) and names_record(request)
 
 
 def _only(call: _Call, places: Sequence[int]) -> _Call:

@@ -57,6 +57,14 @@ def take_cell(request: Request) -> tuple[Request, str]:
     return (bare, named.pop()) if named else (request, "")
 
 
+def names_record(request: Message) -> bool:
+    """Returns whether an id with a cell is in a request. The token of a page is no record."""
+    if getattr(request, "page_token", ""):
+        request = copy.deepcopy(request)
+        request.ClearField("page_token")
+    return bool(take_cell(request)[1])
+
+
 def _change(message: Message, change: Callable[[str], str]) -> None:
     for name in _fields_with_ids(message.DESCRIPTOR):
         value = getattr(message, name)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Protocol
 
 from gaia.access.v1 import access_pb2
@@ -122,10 +122,10 @@ class RequestTable:
         name = "request.ingress_retention" if ingress_assigned else "request.retention"
         return self._context.work_ms + self._context.settings.milliseconds(name)
 
-    def forget_student(self, student_id: str) -> int:
+    def forget_student(self, student_id: str, is_foreign: Callable[[str], bool]) -> int:
         """Removes a student's data from stored outcomes; returns how many changed.
 
-        Looks at all outcomes: 0.1 us each.
+        Those about a classroom that `is_foreign` stay. Looks at all outcomes: 0.1 us each.
         """
         needle = student_id.encode()
         changed = 0
@@ -138,6 +138,8 @@ class RequestTable:
             result = command_pb2.CommandResult.FromString(entry.outcome)
             alerts_only = self._context.feature_level < WHOLE_DELETION_LEVEL
             if alerts_only and not result.HasField("alert"):
+                continue
+            if any(map(is_foreign, classrooms_in(result))):
                 continue
             if remove_student(result, student_id):
                 self._change(key, entry, result.SerializeToString(deterministic=True))
@@ -213,6 +215,15 @@ class RequestTable:
 def scope_of(message: command_pb2.Command | snapshot_pb2.RequestRecord) -> Scope:
     """Returns the scope of a request_id."""
     return message.principal, message.client_id
+
+
+def classrooms_in(result: command_pb2.CommandResult) -> Sequence[str]:
+    """Returns the classrooms of an outcome that may name a student."""
+    match body := result.WhichOneof("body"):
+        case "alert" | "intervention" | "classroom":
+            return (getattr(result, body).classroom_id,)
+        case _:
+            return result.principal.classroom_ids
 
 
 def remove_student(result: command_pb2.CommandResult, student_id: str) -> bool:

@@ -14,6 +14,7 @@ from typing import Final, TypeAlias
 from gaia.classroom.v1 import classroom_pb2
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
 
+from gaia_grpc.common.ids import name_first
 from gaia_grpc.common.roster_limits import MAX_STUDENTS, MAX_TEACHERS
 from gaia_grpc.state.base import page_tokens, refusal, topics
 from gaia_grpc.state.base.commands import ROSTERS_LEVEL, SHARES_LEVEL
@@ -27,8 +28,6 @@ PIECE_MEMBERS: Final = 500
 """Members in one record of a snapshot: about 50 us."""
 PAGE_MEMBERS: Final = 20_000
 """A page of classrooms ends after this many members, with a token for the next one: about 2 ms."""
-MOST_NAMED: Final = 10
-"""Ids in the text of a refusal."""
 
 Index: TypeAlias = dict[str, tuple[str] | list[str]]
 """Person -> ids of the person's classrooms, sorted. Its keys have no fixed order.
@@ -253,11 +252,10 @@ class ClassroomTable:
             for person_id, other in self._newly_shared(role, changes)
         ]
         if joined:
-            more = f" and {len(joined) - MOST_NAMED} more" if joined[MOST_NAMED:] else ""
             raise refusal.refused(
                 refusal.FAILED_PRECONDITION,
                 "IDS_SHARED",
-                f"another school has these ids: {', '.join(joined[:MOST_NAMED])}{more}. Give the "
+                f"another school has these ids: {name_first(joined)}. Give the "
                 "school's ids a prefix, or confirm that they are the same people",
                 details={"count": str(len(joined))},
                 transient=True,  # a kept outcome would name students after their deletion

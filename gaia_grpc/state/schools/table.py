@@ -136,8 +136,7 @@ class SchoolTable:
         """Remembers for later imports whether a school's ids have its prefix."""
         known, context = self._records[school_id], self._context
         if known.prefixed_ids != prefixed:
-            changed = replace(known, update_ms=context.now_ms, update_index=context.index)
-            self._store(replace(changed, prefixed_ids=prefixed))
+            self._store(replace(known, update_index=context.index, prefixed_ids=prefixed))
             context.touch(topics.SCHOOLS)
 
     def _change(self, school_id: str, *, is_open: bool, moved_to: str) -> command_pb2.CommandResult:

@@ -81,7 +81,9 @@ class StudentDataTable:
             compact_through_index=context.index,
             id_is_shared=is_shared and context.feature_level >= SHARES_LEVEL,
         )
-        self._requests.forget_student(student_id)
+        self._requests.forget_student(
+            student_id, lambda room: self._classrooms.is_foreign(room, context.school_id)
+        )
         self._access.forget_student(student_id)
         self.last_index = self._context.index
         return command_pb2.CommandResult(deleted=answer)

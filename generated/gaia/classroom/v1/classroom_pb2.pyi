@@ -349,7 +349,9 @@ class ImportClassroomsRequest(_message.Message):
     """
     @_builtins.property
     def classrooms(self) -> _containers.RepeatedCompositeFieldContainer[Global___ClassroomImport]:
-        """1 to 20,000 classrooms, each once, with at most 200,000 teachers and students together."""
+        """1 to 20,000 classrooms, each once, with at most 200,000 teachers and students together.
+        With prefixed_ids there may be none.
+        """
 
     def __init__(
         self,

@@ -41,7 +41,7 @@ class School(_message.Message):
     """Whether its imports put the school's id and a colon before each id of its export."""
     @_builtins.property
     def update_time(self) -> _timestamp_pb2.Timestamp:
-        """Log time of the last change."""
+        """Log time since which it is open, closed or moved."""
 
     def __init__(
         self,
