@@ -94,6 +94,7 @@ class Log:
         """Applies batches as one command, and what it leaves as further ones."""
         while batches:
             batches = batches[len(self.do(publish_metrics={"batches": batches}).publish.results) :]
+            self.wait(0)
 
     def send(self, student_id: str, samples: Iterable[Sample], **fields: Any) -> None:
         """Applies metrics in batches of the largest size."""

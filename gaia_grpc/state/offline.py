@@ -18,6 +18,7 @@ from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, stamp
 from gaia_grpc.state.base.settings import Settings
+from gaia_grpc.state.base.work import AT_ONCE_MS
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.windows.packing import pack_batch
 
@@ -50,7 +51,12 @@ class OfflineState:
         while rest := packed[len(answer.results) :]:
             body = command_pb2.PublishMetrics(batches=rest)
             answer.MergeFrom(self.apply(command_pb2.Command(publish_metrics=body)).publish)
+            self._finish_backlogs()
         return answer
+
+    def _finish_backlogs(self) -> None:
+        while self.machine.next_due_ms() == AT_ONCE_MS:
+            self.apply(command_pb2.Command(advance_time=command_pb2.AdvanceTime()))
 
     def alert_events(self, timeline_id: str) -> list[alert_pb2.AlertEvent]:
         """All alert events of a timeline that are retained."""

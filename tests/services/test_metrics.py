@@ -203,6 +203,25 @@ async def test_a_later_epoch_of_a_call_does_not_pass_an_earlier_one(peer: Served
     assert [each.reason for each in response.results] == [""] * 4
 
 
+@pytest.mark.parametrize("later", [{"source_epoch": 2}, {"sequence": 2, "classroom_id": "room-2"}])
+async def test_a_batch_does_not_pass_one_that_its_entry_has_left(
+    peer: ServedPeer, monkeypatch: pytest.MonkeyPatch, later: dict[str, Any]
+) -> None:
+    peer.node.answers.clear()
+    index = peer.node.machine.applied_index
+    with monkeypatch.context() as patch:
+        patch.setattr(work.Work, "has_room", lambda *_: False)
+        first = asyncio.create_task(publish(peer, make_batch()))
+        await eventually(lambda: peer.node.machine.applied_index > index)
+    second = asyncio.create_task(publish(peer, make_batch(**later)))
+    other = asyncio.create_task(publish(peer, make_batch(student_id="cem", source_id="cem")))
+    await eventually(lambda: len(peer.node.commands) > 1)
+    peer.node.answers.set()
+    responses = await asyncio.gather(first, second, other)
+    assert not any(each.reason for response in responses for each in response.results)
+    assert (await get_aggregate(peer)).classroom_id == later.get("classroom_id", "room-1")
+
+
 async def test_metrics_beyond_the_room_of_their_window_are_reported_and_counted() -> None:
     async with serve_peer(FakeNode({"metrics.max_per_window": "100"})) as peer:
         [result] = (await publish(peer, make_batch(values=(1.0,) * 60))).results

@@ -8,9 +8,8 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.state.base import work
 from gaia_grpc.state.base.commands import SHARES_LEVEL
-from gaia_grpc.state.history import histories
 from gaia_grpc.state.machine import StateMachine
-from gaia_grpc.state.metrics import sources
+from gaia_grpc.state.metrics import sources, writer
 from gaia_grpc.state.requests import series
 from gaia_grpc.state.windows.packing import pack_batch
 from tests.state.access.school import APP, with_class
@@ -112,8 +111,9 @@ def test_the_alerts_of_an_ended_lesson_end_with_the_next_entries(short_entries):
     index = len(lesson.entries)
     lesson.do(delete_student_data={"student_id": STUDENTS[-1]})
     assert STUDENTS[-1].encode() not in whole_snapshot(lesson.machine)
+    lesson.publish([("help", 1, lesson.now_ms)], student=STUDENTS[-2])
     lesson.advance(0)
-    assert not open_alerts(lesson)
+    assert [each.pattern for each in open_alerts(lesson)] == ["asked_for_help"]
     check_restored(lesson.entries, index)
 
 
@@ -129,6 +129,7 @@ def test_a_pile_of_marks_reaches_windows_and_alerts_with_the_next_entries(short_
     assert lesson.do(mark_answers={"classroom_id": ROOM, **marks}).changed_count == 84
     assert len(lesson.windows()) < 12
     index = len(lesson.entries)
+    lesson.do(delete_question={"classroom_id": ROOM, "question_id": "g"})
     lesson.advance(0)
     assert [counts(window) for window in lesson.windows()] == [{"error": 7}] * 12
     assert [each.pattern for each in lesson.alerts()].count("wrong_answers") == 12
@@ -179,23 +180,64 @@ def test_further_types_are_counted_as_missing_unless_the_detector_needs_them():
     assert lesson.window().completeness == 0.5
 
 
-def test_a_batch_changes_only_its_newest_past_windows_and_counts_for_all_lessons(monkeypatch):
-    monkeypatch.setattr(histories, "LATE_US", 1_000)
-    lesson = Lesson()
-    ages = range(2, 12)
-    result = lesson.publish([("correct", 1, lesson.now_ms - age * WINDOW_MS) for age in ages])
-    assert (result.late_count, result.expired_count) == (10, 7)
-    assert past(lesson) == [{"correct": 1}] * 3
-    [found] = lesson.ask(list_lessons={"classroom_id": ROOM}).list_lessons.lessons
-    assert found.students[0].right == 10
+def long_past(lesson, student="ana"):
+    """Returns a batch with 100 past windows, of which the oldest four are expired."""
+    end_ms = lesson.now_ms // WINDOW_MS * WINDOW_MS
+    times_ms = [end_ms - age * WINDOW_MS for age in range(1, 100)]
+    samples = [(kind, 1, time_ms) for time_ms in times_ms for kind in ("correct", "error", "level")]
+    batch = lesson.batch(samples, student=student)
+    batch.omissions.add(metric_type="level", count=2, event_time_ms=times_ms[80])
+    return batch
 
 
-def test_two_hours_of_a_real_student_fit_into_one_batch():
+def test_a_long_past_is_written_by_several_entries_as_it_was_by_one():
+    old, new = Lesson(level=SHARES_LEVEL - 1), Lesson()
+    expected, found = [each.send(long_past(each)) for each in (old, new)]
+    assert found == expected
+    assert found[0].expired_count == 3 * 4
+    assert 0 < len(past(new)) < 95
+    index = len(new.entries)
+    other = packed([long_past(new, "ben")])
+    assert not new.do(publish_metrics=other).publish.results
+    new.advance(0)
+    asked = {"student_id": "ana", "app_name": "reading", "page_size": 1_000}
+    assert new.ask(get_history=asked) == old.ask(get_history=asked)
+    assert new.do(publish_metrics=other).publish.results
+    check_restored(new.entries, index)
+
+
+def test_the_past_that_waits_is_deleted_with_its_student():
     lesson = Lesson()
-    kinds = ("correct", "error", "hint", "level", "score")
-    ages_ms = range(WINDOW_MS, 25 * WINDOW_MS, 60_000)
-    result = lesson.publish([(kind, 1, lesson.now_ms - age) for age in ages_ms for kind in kinds])
-    assert (result.late_count, result.expired_count) == (600, 0)
+    lesson.send(long_past(lesson))
+    lesson.do(delete_student_data={"student_id": "ana"})
+    lesson.publish([("keypress", 1, lesson.now_ms)])
+    lesson.advance(0)
+    assert not past(lesson)
+
+
+def test_a_request_for_help_finds_room_in_a_window_that_many_types_have_filled():
+    lesson = Lesson(("metrics.max_per_window", "100"))
+    for kind in range(10):
+        lesson.publish([(f"t{kind}", 1, lesson.now_ms)] * 100)
+    result = lesson.publish([(kind, 1, lesson.now_ms) for kind in ("help", "other")])
+    assert (result.accepted_count, result.over_limit_count) == (1, 1)
+    assert [each.pattern for each in lesson.alerts()] == ["asked_for_help"]
+
+
+def test_only_the_types_within_the_window_count_for_its_limit():
+    lesson = Lesson(("metrics.max_types", "2"))
+    lesson.publish([(kind, 1, lesson.now_ms) for kind in "ab"])
+    assert lesson.publish([("c", 1, lesson.now_ms - 3 * WINDOW_MS)]).late_count == 1
+    lesson.advance(WINDOW_MS)
+    assert lesson.publish([(kind, 1, lesson.now_ms) for kind in "de"]).accepted_count == 2
+
+
+def test_a_student_has_a_bounded_number_of_apps(monkeypatch):
+    monkeypatch.setattr(writer, "MAX_APPS", 2)
+    lesson = Lesson()
+    lesson.publish([("a", 1, 0)], student="anabel")
+    reasons = [lesson.publish([("a", 1, 0)], app=app).reason for app in "xyzx"]
+    assert reasons == ["", "", "RESOURCE_EXHAUSTED", ""]
 
 
 def test_a_held_key_is_counted_exactly_and_still_alerts():

@@ -19,7 +19,6 @@ import time
 from collections import Counter, deque
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from functools import partial
 
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
@@ -48,6 +47,11 @@ ENOUGH_CALLS = 100
 """So many calls are worth a round of their own."""
 PACK_SLICE_NS = 2_000_000
 """Packing pauses after this time, since peers wait for heartbeats."""
+
+Order = dict[tuple[str, ...], object]
+"""Timelines, sources and windows, each with the value that batches give it."""
+ANY = object()
+"""A value that differs from every other."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,8 +83,6 @@ class Submission:
     """Packed batches for which a command or an entry had no room."""
     proposed: bool = False
     is_queued: bool = False
-    on_way: int = 0
-    """Proposed commands that hold some of its batches."""
 
     async def wait(self) -> Published:
         """Returns the results; raises if the outcome is unknown or nothing was stored."""
@@ -115,17 +117,6 @@ class Submission:
         waits = bool(self.packed) or self.next_batch < len(self.batches)
         return waits and not self.future.done()
 
-    @property
-    def must_wait(self) -> bool:
-        """Whether the rest must wait for the commands before it.
-
-        A source's first batch of an epoch is refused after one of a later epoch.
-        """
-        if not self.on_way:
-            return False
-        epochs = {(batch.source_id, batch.source_epoch) for batch in self.batches}
-        return len(epochs) > len(dict(epochs))
-
 
 @dataclass(frozen=True, slots=True)
 class Packed:
@@ -142,15 +133,30 @@ class Packed:
     window: tuple[str, str, str]
     """Timeline, student and app."""
 
+    @property
+    def order(self) -> Order:
+        """Returns what the batch sets. It must not pass a batch that sets one of these otherwise.
+
+        A timeline's clock makes earlier batches late. A source's later epoch makes the first batch
+        of an earlier one too old. A window stays in the classroom of its last batch.
+        """
+        batch = self.packing.batch
+        if batch.timeline_id:
+            return {("timeline", batch.timeline_id): ANY}
+        order: Order = {self.window: batch.classroom_id}
+        if batch.source_id:
+            order["source", batch.source_id] = batch.source_epoch
+        return order
+
 
 @dataclass(slots=True)
 class Gathered:
     """The batches of the next command, with their submissions; limits the work to apply them."""
 
     room: int
-    busy_timelines: set[str]
-    """Those of other commands. A timeline's batches move its clock: if one were left or lost, and
-    sent again after a later one, its metrics would be late."""
+    ahead: Order
+    """That of earlier batches that may yet be left or lost, or that did not fit."""
+    order: Order = field(default_factory=dict)
     parts: list[tuple[Submission, Packed]] = field(default_factory=list)
     metrics: int = 0
     pieces: int = 0
@@ -158,30 +164,36 @@ class Gathered:
     _windows: Counter[tuple[str, str, str]] = field(default_factory=Counter)
 
     @property
-    def timelines(self) -> set[str]:
-        return {window[0] for window in self._windows if window[0]}
-
-    @property
     def submissions(self) -> list[Submission]:
         return list(dict.fromkeys(submission for submission, _ in self.parts))
 
     def take(self, submission: Submission, packed: Packed) -> bool:
         """Adds a batch, or returns False if it does not fit. An empty command has room for any."""
-        timeline_id = packed.window[0]
-        if timeline_id in self.busy_timelines:
-            return False
+        order = packed.order
         if self.parts:
             pieces = self.pieces + packed.parts
             if self.metrics + packed.metrics > self.room or pieces > MAX_PARTS_PER_COMMAND:
                 self.full = True
                 return False
-            if not timeline_id and self._windows[packed.window] >= MAX_WINDOW_BATCHES:
-                return False
+        is_due = packed.window[0] or self._windows[packed.window] < MAX_WINDOW_BATCHES
+        if not is_due or any(_differ(self.ahead, key, value) for key, value in order.items()):
+            self.ahead.update(dict.fromkeys(order, ANY))
+            return False
+        _join(self.order, order)
         self.parts.append((submission, packed))
         self.metrics += packed.metrics
         self.pieces += packed.parts
         self._windows[packed.window] += 1
         return True
+
+
+def _differ(order: Order, key: tuple[str, ...], value: object) -> bool:
+    return key in order and (value is ANY or order[key] != value)
+
+
+def _join(order: Order, other: Order) -> None:
+    for key, value in other.items():
+        order[key] = ANY if _differ(order, key, value) else value
 
 
 class Publisher:
@@ -193,11 +205,10 @@ class Publisher:
         self._settings = settings
         self._max_in_log = ingress.limits.max_metrics_in_log
         self._queue: deque[Submission] = deque()
-        self._left: list[tuple[Submission, Packed]] = []
-        """Batches that their entries have left, until no command is being filled."""
+        self._left: list[tuple[Submission, Packed, bool]] = []
+        """Batches that their entries have left, and whether that entry has served their caller."""
         self._gathering: asyncio.Task[None] | None = None
-        self._commands: set[asyncio.Task[None]] = set()
-        self._busy_timelines: set[str] = set()
+        self._commands: dict[asyncio.Task[None], Gathered] = {}
         self._in_log = 0
         self._woken = asyncio.Event()
         """Set when a command is done or a new submission is queued."""
@@ -273,7 +284,9 @@ class Publisher:
                 await self._woken.wait()
                 continue
             self._woken.clear()
-            gathered = Gathered(room, set(self._busy_timelines))
+            gathered = Gathered(room, {})
+            for other in self._commands.values():
+                _join(gathered.ahead, other.order)
             try:
                 max_future_ms = await self._settings.number("metrics.max_future")
                 one_in = await self._settings.number("metrics.sampling")
@@ -284,13 +297,10 @@ class Publisher:
                 self._queue.clear()
                 return
             if gathered.parts:
-                for submission in gathered.submissions:
-                    submission.on_way += 1
                 self._in_log += gathered.metrics
-                self._busy_timelines |= gathered.timelines
                 task = asyncio.get_running_loop().create_task(self._send(gathered))
-                self._commands.add(task)
-                task.add_done_callback(partial(self._sent, gathered))
+                self._commands[task] = gathered
+                task.add_done_callback(self._sent)
             elif self._commands:
                 await self._woken.wait()
 
@@ -315,8 +325,7 @@ class Publisher:
         slice_end_ns = time.perf_counter_ns() + PACK_SLICE_NS
         while self._queue and not gathered.full:
             submission = self._queue.popleft()
-            must_wait = submission.must_wait
-            while submission.unpacked and not must_wait:
+            while submission.unpacked:
                 if not submission.packed and not self._pack(submission, max_future_ms, one_in):
                     break
                 if not gathered.take(submission, submission.packed[0]):
@@ -378,12 +387,8 @@ class Publisher:
             for submission in submissions:
                 submission.fail(error)
 
-    def _sent(self, gathered: Gathered, task: asyncio.Task[None]) -> None:
-        self._commands.discard(task)
-        for submission in gathered.submissions:
-            submission.on_way -= 1
-        self._in_log -= gathered.metrics
-        self._busy_timelines -= gathered.timelines
+    def _sent(self, task: asyncio.Task[None]) -> None:
+        self._in_log -= self._commands.pop(task).metrics
         self._woken.set()
 
     def _settle(self, gathered: Gathered, outcome: Outcome) -> None:
@@ -392,17 +397,18 @@ class Publisher:
             self._complete(packed, result)
             submission.settle(packed.place, result, outcome)
         if left := gathered.parts[len(results) :]:
-            self._left += left
+            served = gathered.parts[len(results) - 1][0] if results else None
+            self._left += [(each, packed, each is served) for each, packed in left]
             self.hurry()
 
     def _queue_again(self) -> None:
         """Returns batches to the front of the queue; a caller who was served in part goes last."""
         while self._left:
-            submission, packed = self._left.pop()
+            submission, packed, was_served = self._left.pop()
             submission.packed.appendleft(packed)
             if not submission.is_queued:
                 submission.is_queued = True
-                if submission.results:
+                if was_served:
                     self._queue.append(submission)
                 else:
                     self._queue.appendleft(submission)

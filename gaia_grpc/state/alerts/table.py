@@ -169,11 +169,13 @@ class AlertsTable:
 
     def end_alerts(self, classroom_id: str, student_ids: Sequence[str]) -> None:
         """Ends the live alerts of students in a classroom, because a teacher ended the lesson."""
-        self._leaving.add([(classroom_id, student_id) for student_id in student_ids])
+        newest = str(self._store.last_number)
+        self._leaving.add([(classroom_id, student_id, newest) for student_id in student_ids])
 
-    def _end_alerts_of(self, classroom_id: str, student_id: str) -> None:
+    def _end_alerts_of(self, classroom_id: str, student_id: str, newest: str) -> None:
         for episode in self._episode_alerts.episodes.of_student(LIVE, student_id):
-            record = self._store.get(episode.number) if episode.is_open else None
+            is_over = episode.is_open and episode.number <= int(newest)
+            record = self._store.get(episode.number) if is_over else None
             if record is not None and record.message().classroom_id == classroom_id:
                 now_ms = self._store.clock_ms(LIVE)
                 self._episode_alerts.end(episode, now_ms, note="the lesson has ended")
@@ -247,7 +249,7 @@ class AlertsTable:
     def forget_student(self, student_id: str) -> tuple[int, int]:
         """Drops a student's alerts, episodes and interventions, and empties their events; returns
         how many events and alerts."""
-        self._leaving.drop(lambda item: item[1] == student_id and self._context.sees(*item))
+        self._leaving.drop(lambda item: item[1] == student_id and self._context.sees(*item[:2]))
         for episode in self.episodes_of(student_id):
             self._episode_alerts.forget(episode)
         if self._context.sight is not None:

@@ -155,11 +155,6 @@ class Answer:
         return NO_VERDICT if mark is None else mark.verdict
 
     @property
-    def awaits_record(self) -> bool:
-        """Whether it has a mark that counts, and no metric for it yet."""
-        return not self.recorded and self.verdict != NO_VERDICT
-
-    @property
     def may_be_regraded(self) -> bool:
         """Whether it is open, and has no proposal of a language model."""
         by_model = self.proposal is not None and self.proposal.marker == answer_pb2.MARKER_MODEL

@@ -46,7 +46,6 @@ class AnswerStore:
         self.answers: OrderedDict[int, Answer] = OrderedDict()
         self._rooms: dict[str, Room] = {}
         self._by_student: dict[str, list[Answer]] = {}
-        self._unrecorded: dict[str, dict[int, Answer]] = {}
         self._counts: Counter[str] = Counter()
         self.size_bytes = 0
         self.proposals = 0
@@ -69,11 +68,6 @@ class AnswerStore:
     def of_student(self, student_id: str) -> Sequence[Answer]:
         """Returns a student's answers, oldest first; the caller must not change the list."""
         return self._by_student.get(student_id, ())
-
-    def unrecorded(self, student_id: str) -> list[Answer]:
-        """Returns a student's answers whose first mark is no metric yet, oldest first."""
-        found = self._unrecorded.get(student_id, {})
-        return [found[number] for number in sorted(found)]
 
     def of_question(self, question: Question) -> list[Answer]:
         """Returns the answers to a question, oldest first."""
@@ -177,7 +171,6 @@ class AnswerStore:
         for number in room.numbers:
             self._frozen_answers.changing(number)
             removed.append(self.answers.pop(number))
-            self._count_unrecorded(removed[-1], -1)
         for student_id in dict.fromkeys([each.student_id for each in removed]):
             own = self._by_student.pop(student_id)
             if kept := [each for each in own if each.number in self.answers]:
@@ -204,7 +197,6 @@ class AnswerStore:
         for name in answer.counted_as:
             answer.question.counts[name] += step
             self._counts[name] += step
-        self._count_unrecorded(answer, step)
         size_bytes, proposals = step * answer.size_bytes, step * (answer.proposal is not None)
         for sums in (self, self._rooms[answer.question.classroom_id]):
             sums.size_bytes += size_bytes
@@ -214,17 +206,6 @@ class AnswerStore:
             waiting[answer.student_id] += step
             if not waiting[answer.student_id]:
                 del waiting[answer.student_id]
-
-    def _count_unrecorded(self, answer: Answer, step: int) -> None:
-        if not answer.awaits_record:
-            return
-        own = self._unrecorded.setdefault(answer.student_id, {})
-        if step > 0:
-            own[answer.number] = answer
-            return
-        del own[answer.number]
-        if not own:
-            del self._unrecorded[answer.student_id]
 
     def _touch(self, answer: Answer) -> None:
         self._context.touch(topics.classroom_answers(answer.question.classroom_id))

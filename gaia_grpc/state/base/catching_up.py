@@ -302,6 +302,7 @@ class CatchingUp:
                 "no skip explains that log time is ahead, so the peers' clocks are probably "
                 "behind. If they are right, name the real time at which log time went wrong"
             )
+        context.work.finish_backlogs()  # the times in them would not move
         for shift in shifts:
             self._move(shift)
         # What is left of a wrong skip is an outage like any other.

@@ -32,12 +32,19 @@ Item = tuple[str, ...]
 class Work:
     """The work of the current entry."""
 
-    __slots__ = ("is_bounded", "spent_us")
+    __slots__ = ("backlogs", "is_bounded", "spent_us")
 
     def __init__(self) -> None:
         self.is_bounded = False
         """Whether the cluster's feature level has the bounds."""
         self.spent_us = 0
+        self.backlogs: dict[str, Backlog] = {}
+
+    def finish_backlogs(self) -> None:
+        """Carries out all effects that wait, however long that takes."""
+        while waiting := [each for _, each in sorted(self.backlogs.items()) if each]:
+            self.spent_us = 0
+            waiting[0].add(())
 
     def begin(self, feature_level: int) -> None:
         """Starts an entry."""
@@ -57,9 +64,14 @@ class Work:
 class Backlog:
     """Effects that are carried out at once, or by the next entries if there are too many."""
 
-    def __init__(self, name: str, work: Work, timers: Timers, handle: Callable[..., None]) -> None:
-        """`name` is that of its section in a snapshot; `handle` gets the parts of an item."""
+    def __init__(
+        self, name: str, work: Work, timers: Timers, handle: Callable[..., None], step_us: int = 0
+    ) -> None:
+        """`name` is that of its section in a snapshot. `handle` gets the parts of an item, if the
+        entry has room for `step_us`."""
+        work.backlogs[name] = self
         self._name = name
+        self._step_us = step_us
         self._work = work
         self._timers = timers
         self._handle = handle
@@ -68,10 +80,13 @@ class Backlog:
         timers.register(name, self._due)
         self.part: Part = list_section(name, lambda: list(self._items), _encode, self._load)
 
+    def __len__(self) -> int:
+        return len(self._items)
+
     def add(self, items: Iterable[Item]) -> None:
         """Handles items in order, after those that wait."""
         self._items.extend(items)
-        while self._items and self._work.has_room():
+        while self._items and self._work.has_room(self._step_us):
             self._handle(*self._items.popleft())
         self._set_timer()
 
@@ -95,6 +110,8 @@ class Backlog:
         del key
         self._timer = None
         self.add(())
+        if self._items:
+            self._work.spent_us += ENTRY_US  # or its timer would fire again in this entry
 
     def _load(self, data: bytes) -> None:
         stored = snapshot_pb2.BacklogRecord.FromString(data)

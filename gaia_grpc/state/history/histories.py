@@ -66,15 +66,21 @@ TYPE_US: Final = 30
 STEP_US: Final = 3
 """Costs of writing a past window, each of its types, and each step of the detector's inputs."""
 LATE_US: Final = 20_000
-"""Work on past windows that one batch may cause: 30 of them with five types each."""
+"""Work on past windows in one step of a batch: 30 of them with five types each."""
 
 
 class LatePlan(NamedTuple):
     """The past windows that a batch will change."""
 
     after_ms: int
-    """Metrics up to here go into none."""
+    """Metrics up to here go into none of them."""
     cost_us: int
+    kept_after_ms: int = AT_ALL_TIMES
+    """Those of them that are later than this are not expired, and wait for another entry."""
+
+    @property
+    def leaves_some(self) -> bool:
+        return self.kept_after_ms < self.after_ms
 
 
 class Histories:
@@ -186,8 +192,9 @@ class Histories:
     def plan_late(
         self, timeline: Timeline, key: Key, times_by_type: Sequence[tuple[str, Sequence[int]]]
     ) -> LatePlan:
-        """Chooses the newest past windows that a batch may change, from its ascending times."""
+        """Chooses the newest past windows that one step may change, from its ascending times."""
         past, cost_us = self._advanced(timeline), 0
+        metrics_us = sum([len(times) for _, times in times_by_type])
         oldest_ms = timeline.clock_ms - self.retention.longest_ms
         through_ms = FOREVER
         while True:
@@ -197,13 +204,18 @@ class Histories:
                 if (at := bisect_right(times, through_ms))
             ]
             if not newest:
-                return LatePlan(AT_ALL_TIMES, cost_us)
+                return LatePlan(AT_ALL_TIMES, cost_us + metrics_us)
             start_ms, end_ms = past.grid.bounds(max(newest)[0])
             types = [metric_type for time_ms, metric_type in newest if time_ms > start_ms]
             own_us = self._record_us(past, key, end_ms, types) + len(times_by_type)
-            is_expired = end_ms + past.spared_ms(end_ms, self.retention) <= oldest_ms
-            if is_expired or (cost_us and cost_us + own_us > LATE_US):
-                return LatePlan(end_ms, cost_us)
+            if end_ms + past.spared_ms(end_ms, self.retention) <= oldest_ms:
+                return LatePlan(end_ms, cost_us + metrics_us, end_ms)
+            if cost_us and cost_us + own_us > LATE_US:
+                gone_ms = past.grid.bounds(oldest_ms + 1)[0]
+                is_spared = past.spared_ms(gone_ms, self.retention) > 0
+                return LatePlan(
+                    end_ms, cost_us + metrics_us, AT_ALL_TIMES if is_spared else gone_ms
+                )
             cost_us += own_us
             through_ms = start_ms
 

@@ -2,6 +2,7 @@
 
     table.py           admits batches
     writer.py          puts a batch into its window, its past, the lesson and the detector
+    late.py            writes a long past over several entries
     sources.py         remembers which batches of each sender were applied
     events.py          the same for batches that are named by an event
     queries.py         reads the rolling windows, with answer_steps.py: answers over time

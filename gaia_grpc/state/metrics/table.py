@@ -76,6 +76,7 @@ class MetricsTable:
             self.sources.section(),
             self.events.section(),
             *timelines.sections(self.settings_changed),
+            self._writer.late.backlog.part,
         )
 
     def settings_changed(self) -> None:
@@ -215,6 +216,9 @@ class MetricsTable:
 
         Sources and events still know its batches, so a sender's retry brings none of them back.
         """
+        self._writer.late.backlog.drop(
+            lambda at: at[1] == student_id and self._context.sees(*at[:2])
+        )
         self.events.forget_student(student_id, keep_keys=self._context.work.is_bounded)
         forgotten = self._timelines.forget_student(student_id)
         self._touch_classrooms(forgotten)
@@ -222,6 +226,7 @@ class MetricsTable:
 
     def forget_classrooms(self, classroom_ids: Collection[str]) -> list[StudentWindow]:
         """Removes the windows of classrooms on every timeline; returns them."""
+        self._writer.late.backlog.drop(lambda item: item[0] in classroom_ids)
         forgotten = self._timelines.forget_classrooms(classroom_ids)
         self._touch_classrooms(forgotten)
         return forgotten

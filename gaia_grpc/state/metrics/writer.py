@@ -28,18 +28,20 @@ from gaia_grpc.state.detector.features import WINDOW_MS as DETECTOR_WINDOW_MS
 from gaia_grpc.state.history.histories import Histories, LatePlan
 from gaia_grpc.state.history.store import AT_ALL_TIMES, TimelineHistory
 from gaia_grpc.state.lessons.table import LessonTable
+from gaia_grpc.state.metrics.late import LateMetrics
 from gaia_grpc.state.windows.omissions import Mark
 from gaia_grpc.state.windows.packing import MICRO, DecodedColumn
 from gaia_grpc.state.windows.room import Fitted, Room, fit
 from gaia_grpc.state.windows.student_window import RETAINED_WINDOWS, StudentWindow
 from gaia_grpc.state.windows.timelines import LIVE, Key, Timeline, Timelines
 
+MAX_APPS: Final = 100
+"""Windows of one student in one classroom. A teacher's visit looks at all of them."""
 MAX_WINDOW_TYPES: Final = 1_000
 """Types of one student in one app. Each answer and each update of a watch holds all of them."""
 BATCH_US: Final = 50
 COLUMN_US: Final = 10
 METRICS_A_US: Final = 2
-LATE_METRIC_US: Final = 1
 EVICTION_US: Final = 50
 NOTHING_LATE: Final = LatePlan(AT_ALL_TIMES, 0)
 
@@ -69,6 +71,7 @@ class WindowWriter:
         self._alerts = alerts
         self._history = history
         self._lessons = lessons
+        self.late = LateMetrics(context, timelines, history)
         self.read_settings()
 
     def read_settings(self) -> None:
@@ -89,6 +92,8 @@ class WindowWriter:
         types = {column.metric_type for column in columns} | {gap[0] for gap in gaps}
         if not self._has_room_for_types(batch.timeline_id, key, types):
             return "too many metric types in one window"
+        if not self._has_room_for_app(batch):
+            return "too many apps of one student"
         if not self._has_room_for_late(batch, key, columns, gaps):
             return "too much of the past changes at once"
         return ""
@@ -101,7 +106,9 @@ class WindowWriter:
         if work.is_bounded and not self._catch_up(batch, key):
             return None
         content, plan = self._plan(batch, key, content)
-        return self._store(batch, key, content, plan) if work.has_room(plan.cost_us) else None
+        if not work.has_room(plan.cost_us) or (plan.leaves_some and self.late.backlog):
+            return None
+        return self._store(batch, key, content, plan)
 
     def record(self, classroom_id: str, events: Sequence[tuple[Key, str, int]]) -> None:
         """Adds live metrics with the value 1, each of (student, app), a type and a past time.
@@ -163,7 +170,7 @@ class WindowWriter:
         if window is None:
             return True
         if batch.classroom_id not in ("", window.classroom_id) and self._empties_windows:
-            return self._history.pack_through(window)
+            return not self.late.backlog and self._history.pack_through(window)
         return self._history.pack_due(timeline, window)
 
     def _plan(
@@ -189,9 +196,15 @@ class WindowWriter:
         ]
         if not old:
             return content, LatePlan(AT_ALL_TIMES, cost_us)
-        after_ms, late_us = self._history.plan_late(timeline, key, old)
-        cost_us += late_us + sum([len(times) for _, times in old]) * LATE_METRIC_US
-        return content, LatePlan(after_ms, cost_us)
+        plan = self._history.plan_late(timeline, key, old)
+        return content, plan._replace(cost_us=cost_us + plan.cost_us)
+
+    def _has_room_for_app(self, batch: command_pb2.PackedBatch) -> bool:
+        timeline = self._timelines.get(batch.timeline_id)
+        if timeline is None or (batch.student_id, batch.app_name) in timeline.windows:
+            return True
+        is_full = timeline.apps_of(batch.classroom_id, batch.student_id) >= MAX_APPS
+        return not (is_full and self._context.work.is_bounded)
 
     def _has_room_for_types(self, timeline_id: str, key: Key, types: set[str]) -> bool:
         """Whether the window would hold no more types than one answer can bring."""
@@ -251,7 +264,7 @@ class WindowWriter:
                 pairs = zip(times, values, strict=True)
                 old = [pair for pair in pairs if plan.after_ms < pair[0] <= past_ms]
                 expired += self._history.collect(past, window, column.metric_type, old, late_ms)
-                expired += _count_through(times, min(plan.after_ms, late_ms))
+                expired += _count_through(times, min(plan.kept_after_ms, late_ms))
             if oldest_ms <= late_ms:
                 kept = [at for at, time_ms in enumerate(times) if time_ms > late_ms]
                 late += len(times) - len(kept)
@@ -266,11 +279,10 @@ class WindowWriter:
         if past is not None:
             self._add_missing(past, window, base_ms, late_ms, gaps, plan)
             self._history.end_batch(past, window)
+            self.late.keep_rest(window, content, base_ms, plan)
         window.late_total += late
         window.version = context.index
-        context.touch(topics.classroom_metrics(timeline.timeline_id, window.classroom_id))
-        if moved_from != window.classroom_id:
-            self._change_classroom(timeline, window, moved_from)
+        self._follow_classroom(timeline, window, moved_from)
         if not batch.timeline_id:
             self._lessons.note_batch(
                 window.classroom_id, key[0], columns, None if late else touched
@@ -305,8 +317,11 @@ class WindowWriter:
     def _empties_windows(self) -> bool:
         return self._context.secure and self._context.feature_level >= RECORD_RIGHTS_LEVEL
 
-    def _change_classroom(self, timeline: Timeline, window: StudentWindow, left: str) -> None:
-        """Follows a student to the classroom that the last batch named."""
+    def _follow_classroom(self, timeline: Timeline, window: StudentWindow, left: str) -> None:
+        """Wakes the watchers, and follows a student to the classroom that the last batch named."""
+        self._context.touch(topics.classroom_metrics(timeline.timeline_id, window.classroom_id))
+        if left == window.classroom_id:
+            return
         self._context.touch(topics.classroom_metrics(timeline.timeline_id, left))
         if self._context.secure and not self._empties_windows:
             window.since_ms = timeline.clock_ms + self._window_ms - 1

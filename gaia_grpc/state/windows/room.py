@@ -2,7 +2,7 @@
 
 Metrics without room become missing metrics, so the window's figures say how complete they are. A
 type may grow only while it has fewer metrics than the window has room left. So a flood of mouse
-moves takes half of the window at most, and an error or a request for help still finds room.
+moves takes half of the window at most, and an error or a request for help always finds room.
 """
 
 from __future__ import annotations
@@ -20,6 +20,8 @@ from gaia_grpc.state.windows.spellings import WORDS, name_of
 from gaia_grpc.state.windows.student_window import StudentWindow
 
 UNKNOWN_TYPE = ""
+RESERVED = 50
+"""Metrics that a type of the detector may have in any case."""
 
 
 class Room(NamedTuple):
@@ -41,24 +43,27 @@ class Fitted(NamedTuple):
 def fit(window: StudentWindow, room: Room, batch: Fitted, base_ms: int, late_ms: int) -> Fitted:
     """Returns what is left of a batch whose offsets relate to `base_ms`.
 
-    Metrics up to `late_ms` do not enter the window, so only their types count.
+    Metrics up to `late_ms` do not enter the window, and do not count.
     """
     columns, gaps, _ = batch
     types = len(window.series) + len(window.omissions.by_type) + len(columns) + len(gaps)
     if types > room.types:
-        batch = _fit_types(window, room.types, batch)
+        batch = _fit_types(window, room.types, batch, base_ms, late_ms)
     stored = sum([len(series.times) for series in window.series.values()])
     if 2 * (stored + sum([len(column.values) for column in columns])) > room.metrics:
         batch = _fit_metrics(window, room.metrics, batch, base_ms, late_ms)
     return batch
 
 
-def _fit_types(window: StudentWindow, most: int, batch: Fitted) -> Fitted:
-    types = {*window.series, *window.omissions.by_type} - {UNKNOWN_TYPE}  # for lookups only
+def _fit_types(
+    window: StudentWindow, most: int, batch: Fitted, base_ms: int, late_ms: int
+) -> Fitted:
+    held = [*window.series.items(), *window.omissions.by_type.items()]
+    types = {name for name, each in held if name and each.times and each.times[-1] > late_ms}
     names = {name_of(each) for each in types}
 
-    def takes(metric_type: str) -> bool:
-        if metric_type not in types:
+    def takes(metric_type: str, offset_ms: int) -> bool:
+        if metric_type and metric_type not in types and base_ms + offset_ms > late_ms:
             name = name_of(metric_type)
             if len(types) >= most and (name not in WORDS or name in names):
                 return False
@@ -69,8 +74,8 @@ def _fit_types(window: StudentWindow, most: int, batch: Fitted) -> Fitted:
     columns: list[DecodedColumn] = []
     others: list[DecodedColumn] = []
     for column in batch.columns:
-        (columns if takes(column.metric_type) else others).append(column)
-    gaps = [gap if not gap[0] or takes(gap[0]) else (UNKNOWN_TYPE, *gap[1:]) for gap in batch.gaps]
+        (columns if takes(column.metric_type, max(column.offsets_ms)) else others).append(column)
+    gaps = [gap if takes(*gap[:2]) else (UNKNOWN_TYPE, *gap[1:]) for gap in batch.gaps]
     dropped = sum([len(column.values) for column in others])
     if dropped:
         newest_ms = max([max(column.offsets_ms) for column in others])
@@ -89,7 +94,8 @@ def _fit_metrics(
     columns, gaps, dropped = [], batch.gaps[:], batch.dropped
     for column in batch.columns:
         metric_type, offsets_ms = column.metric_type, column.offsets_ms
-        allowed = max(0, (free - counts.get(metric_type, 0)) // 2)
+        count, reserved = counts.get(metric_type, 0), RESERVED * (name_of(metric_type) in WORDS)
+        allowed = max(0, (free - count) // 2, reserved - count)
         in_time = [at for at, each in enumerate(offsets_ms) if base_ms + each > late_ms]
         free -= min(allowed, len(in_time))
         if not (beyond := in_time[allowed:]):

@@ -144,6 +144,11 @@ class Timeline:
         for at in range(bisect_right(keys, after), len(keys)):
             yield keys[at]
 
+    def apps_of(self, classroom_id: str, student_id: str) -> int:
+        """Counts the windows of a student in a classroom."""
+        keys = self.classrooms.get(classroom_id, [])
+        return bisect_left(keys, (f"{student_id}\0", "")) - bisect_left(keys, (student_id, ""))
+
     def evict_idle(self, now_ms: int, evicting: Evicting) -> list[Key]:
         """Drops up to 64 live windows without a recent batch, the longest idle first."""
         evicted: list[Key] = []

@@ -66,7 +66,10 @@ class Lesson(Log):
         results: list[metrics_pb2.BatchResult] = []
         while not results or packed[len(results) :]:
             body = command_pb2.PublishMetrics(batches=packed[len(results) :])
-            results += self.do(publish_metrics=body).publish.results
+            found = self.do(publish_metrics=body).publish.results
+            results += found
+            if packed and not found:
+                self.advance(0)  # the batch may wait for a backlog
             if not packed:
                 break
         return results

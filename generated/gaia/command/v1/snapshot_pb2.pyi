@@ -96,6 +96,7 @@ class SnapshotRecord(_message.Message):
     HISTORY_TIMELINE_FIELD_NUMBER: _builtins.int
     HISTORY_FIELD_NUMBER: _builtins.int
     EVENTS_FIELD_NUMBER: _builtins.int
+    LATE_METRICS_FIELD_NUMBER: _builtins.int
     ALERT_EVENTS_FIELD_NUMBER: _builtins.int
     ALERT_COUNTERS_FIELD_NUMBER: _builtins.int
     ALERT_FIELD_NUMBER: _builtins.int
@@ -255,6 +256,10 @@ class SnapshotRecord(_message.Message):
         """Some batches in a row that had an event_id."""
 
     @_builtins.property
+    def late_metrics(self) -> Global___BacklogRecord:
+        """Classroom, student, and a PackedBatch in base64 with metrics that are yet to enter past windows."""
+
+    @_builtins.property
     def alert_events(self) -> _metrics_record_pb2.AlertEventRecords:
         """Some alert events in a row."""
 
@@ -296,7 +301,7 @@ class SnapshotRecord(_message.Message):
 
     @_builtins.property
     def ended_lessons(self) -> Global___BacklogRecord:
-        """Classroom and student whose alerts are yet to end with their lesson."""
+        """Classroom and student whose alerts are yet to end with their lesson, up to a number."""
 
     @_builtins.property
     def lessons(self) -> _lesson_record_pb2.LessonsRecord:
@@ -332,7 +337,9 @@ class SnapshotRecord(_message.Message):
 
     @_builtins.property
     def changed_marks(self) -> Global___BacklogRecord:
-        """Classroom, student and app whose marks are yet to reach metrics and alerts."""
+        """Classroom, student and app whose alert is yet to follow the marks; with type and time, a mark
+        that is yet to become a metric.
+        """
 
     def __init__(
         self,
@@ -370,6 +377,7 @@ class SnapshotRecord(_message.Message):
         history_timeline: _metrics_record_pb2.HistoryTimelineRecord | None = ...,
         history: _metrics_record_pb2.HistoryRecord | None = ...,
         events: _metrics_record_pb2.EventsRecord | None = ...,
+        late_metrics: Global___BacklogRecord | None = ...,
         alert_events: _metrics_record_pb2.AlertEventRecords | None = ...,
         alert_counters: _metrics_record_pb2.AlertCounters | None = ...,
         alert: _metrics_record_pb2.AlertRecord | None = ...,
@@ -391,11 +399,11 @@ class SnapshotRecord(_message.Message):
         answer: _answer_record_pb2.AnswerRecord | None = ...,
         changed_marks: Global___BacklogRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "late_metrics", b"late_metrics", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "late_metrics", b"late_metrics", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 

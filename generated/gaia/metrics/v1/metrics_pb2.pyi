@@ -348,8 +348,7 @@ class BatchResult(_message.Message):
     """
     expired_count: _builtins.int
     """Part of late_count: metrics that are counted but in no window. They are older than all kept
-    windows, their window has too many types, or the batch reaches into too many past windows. Not
-    set for a duplicate.
+    windows, or their window has too many types. Not set for a duplicate.
     """
     cause: _builtins.str
     """Narrows the reason NOT_YOUR_CLASS: CLASS_NOT_IN_TOKEN if the batch names a classroom that the
