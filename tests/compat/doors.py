@@ -148,7 +148,10 @@ def meaning_of(file: Path) -> dict[str, Any]:
     text = json.dumps(
         asdict(load_doors(file)), default=lambda path: str(path.relative_to(file.parent))
     )
-    return json.loads(text)
+    meaning = json.loads(text)
+    # The record of 0.3.0 has the one file of names that this release knew.
+    [names] = [each for each in meaning["name_files"] if not each["prefix"]]
+    return {**meaning, "names": names["path"], "id_column": names["id_column"]}
 
 
 def shape_of(message: dict[str, Any]) -> dict[str, Any]:

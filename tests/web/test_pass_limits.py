@@ -14,6 +14,7 @@ from gaia_grpc import errors
 from gaia_grpc.web.doors import entrance, holders, lane, permits
 from gaia_grpc.web.doors.pass_metrics import PassBatches, check_objects
 from gaia_grpc.web.doors.passes import Pass
+from tests.support.patience import PATIENCE_S
 
 ANA = Pass("holder", "", "ana", "5b", "math", "", 0)
 NOW_MS = 1_800_000_000_000
@@ -95,6 +96,7 @@ class Door:
 
     def __init__(self, monkeypatch):
         self.now_s, self.turns, self.parts = 0.0, 0, []
+        self.has_turns = True
         self.holders = holders.Holders(lambda: self.now_s)
         self.holders.lane = SimpleNamespace(turn=self._turn)
         own = SimpleNamespace(sleep=self._sleep, timeout=asyncio.timeout)
@@ -103,8 +105,9 @@ class Door:
     async def _sleep(self, seconds):
         self.now_s += seconds
 
-    async def _turn(self, holder, points):
+    async def _turn(self, holder, points, timeout_s):
         self.turns += 1
+        return self.has_turns
 
     async def store(self, request, timeout_s):
         self.parts.append(len(request.batches))
@@ -149,7 +152,7 @@ async def test_a_page_in_a_lesson_neither_waits_nor_takes_the_slow_lane(door):
 
 @pytest.mark.parametrize(
     ("calls", "count", "size", "most_s"),
-    [(6, 18, 100, 1), (17, 200, 3, 80), (50, 200, 1, 190)],
+    [(6, 18, 100, 1), (17, 200, 3, 1), (50, 200, 1, 80)],
     ids=["10,000 metrics at once", "55 minutes of typing", "10,000 errors"],
 )
 async def test_a_full_outbox_is_never_refused(door, calls, count, size, most_s):
@@ -160,8 +163,16 @@ async def test_a_full_outbox_is_never_refused(door, calls, count, size, most_s):
     assert max(door.parts) <= 5
 
 
-async def test_a_huge_batch_stops_its_holders_metrics_for_long_but_no_answer(door):
-    await door.publish(batches(1, 10_000))
+async def test_a_call_without_a_turn_is_refused_and_gives_its_place_back(door):
+    await door.publish(batches(50))
+    door.has_turns = False
+    with pytest.raises(errors.ResourceExhaustedError, match="busy pages"):
+        await door.publish(batches(1))
+    assert not door.holders.open
+
+
+async def test_huge_batches_stop_their_holders_metrics_for_long_but_no_answer(door):
+    await door.publish(batches(2, 10_000))
     (await door.begin(metrics=False)).end()
     assert door.now_s == 0
     with pytest.raises(errors.ResourceExhaustedError, match="points of work") as refused:
@@ -191,14 +202,14 @@ async def test_large_calls_do_not_pass_on_the_same_credit(door):
     first = await door.begin(large=True)
     second = asyncio.create_task(door.begin(large=True))
     await asyncio.sleep(0)
-    first.count(100_000)
+    first.count(2 * holders.POINTS_AT_ONCE)
     first.counted()
     with pytest.raises(errors.ResourceExhaustedError, match="points of work"):
         await second
 
 
 async def test_the_time_of_parsing_counts_also_if_it_fails(door, monkeypatch):
-    times_s = iter([0.0, 1.0])
+    times_s = iter([0.0, 2.0])
     clock = SimpleNamespace(thread_time=lambda: next(times_s), monotonic=lambda: 0.0)
     monkeypatch.setattr(holders, "time", clock)
     call = await door.begin()
@@ -254,16 +265,17 @@ async def test_no_error_of_a_part_denies_what_the_others_have_stored(door, error
 def slow_lane(monkeypatch):
     """Returns what runs a lane with calls of 1,000 points; it returns who was served, and when."""
 
-    async def run(holders_in_order, leaving=""):
+    async def run(holders_in_order, leaving="", small=""):
         real, timers, served = asyncio.get_running_loop(), [], []
         loop = SimpleNamespace(now_s=100.0, create_future=real.create_future)
         loop.time = lambda: loop.now_s
         loop.call_at = lambda *timer: timers.append(timer) or timer
-        monkeypatch.setattr(lane, "asyncio", SimpleNamespace(get_running_loop=lambda: loop))
+        own = SimpleNamespace(get_running_loop=lambda: loop, timeout=asyncio.timeout)
+        monkeypatch.setattr(lane, "asyncio", own)
         slow = lane.Lane()
 
         async def call(holder):
-            await slow.turn(holder, 1_000)
+            await slow.turn(holder, 100 if holder == small else 1_000, PATIENCE_S)
             served.append((holder, loop.now_s - 100))
 
         calls = {asyncio.create_task(call(each)): each for each in holders_in_order}
@@ -285,6 +297,16 @@ async def test_the_slow_lane_serves_holders_in_rotation_and_skips_who_has_left(s
     names, times_s = zip(*await slow_lane("aaaabxc", leaving="x"), strict=True)
     assert "".join(names) == "aabcaa"
     assert times_s == pytest.approx([0, 0.1, 0.2, 0.3, 0.4, 0.5], abs=0.01)
+
+
+async def test_small_turns_do_not_wait_for_each_round_of_large_ones(slow_lane):
+    names = [name for name, _ in await slow_lane("abcabcssss", small="s")]
+    assert "".join(names) == "assssbcabc"
+
+
+async def test_a_wait_for_a_turn_ends_with_its_time():
+    slow = lane.Lane()
+    assert [await slow.turn("a", 1_000, 0) for _ in range(2)] == [True, False]
 
 
 async def test_the_slow_lane_widens_for_a_whole_school(slow_lane):

@@ -190,7 +190,7 @@ the same, and with it each other's rights. So a leader gives each an entry of it
 COSTLY_COMMANDS = (
     "change_classroom", "deregister_session", "delete_classroom", "delete_question",
     "delete_student_data", "end_lesson", "import_classrooms", "mark_answers", "put_classroom",
-    "record_intervention", "requeue_task", "update_settings",
+    "record_intervention", "requeue_task",
 )  # fmt: skip
 """Commands of a few bytes that may take many milliseconds. They get an entry of their own too."""
 

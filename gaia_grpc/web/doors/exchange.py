@@ -22,6 +22,8 @@ from gaia_grpc.web.doors.refusals import (
 )
 
 MAX_BODY_BYTES: Final = 4 << 20
+GZIP_RATIO: Final = 1_032
+"""No gzip data unpacks to more than so many times its size."""
 SMALL_BODY_BYTES: Final = 32 << 10
 """A body up to this size always finds room, so that large ones can't shut out a class."""
 SHORT_BODY_BYTES: Final = 4 << 10
@@ -162,7 +164,8 @@ class Exchange:
             raise HttpError(400, "BAD_GZIP", f"the body is no gzip: {error}") from None
         finally:
             if self.on_bytes is not None:
-                self.on_bytes(self.most_bytes if content is None else len(content))
+                most = min(self.most_bytes, GZIP_RATIO * len(data))
+                self.on_bytes(most if content is None else len(content))
         if len(content) > self.most_bytes:
             raise too_large(self.most_bytes)
         if not reader.eof or reader.unused_data:

@@ -132,9 +132,10 @@ class PassBatches:
         for first, last in _parts(self._points):
             part = batches[first:last]
             try:
-                await call.turn(POINTS_A_CALL + sum(self._points[first:last]))
+                points = POINTS_A_CALL + sum(self._points[first:last])
+                has_turn = await call.turn(points, end_s - time.monotonic())
                 left_s = end_s - time.monotonic()
-                if first and left_s <= 0:
+                if not has_turn or (first and left_s <= 0):
                     raise errors.OverloadedError("the time of the call is over")
                 request = PublishMetricsRequest(batches=part, sender_id=self._request.sender_id)
                 # Results are appended, and term and index replaced.
