@@ -58,8 +58,9 @@ def fit(window: StudentWindow, room: Room, batch: Fitted, base_ms: int, late_ms:
 def _fit_types(
     window: StudentWindow, most: int, batch: Fitted, base_ms: int, late_ms: int
 ) -> Fitted:
-    held = [*window.series.items(), *window.omissions.by_type.items()]
-    types = {name for name, each in held if name and each.times and each.times[-1] > late_ms}
+    held = [(name, series.times) for name, series in window.series.items()]
+    held += [(name, gaps.times) for name, gaps in window.omissions.by_type.items()]
+    types = {name for name, times in held if name and times and times[-1] > late_ms}
     names = {name_of(each) for each in types}
 
     def takes(metric_type: str, offset_ms: int) -> bool:
