@@ -154,7 +154,8 @@ race: setup ## run the tests in Python's debug mode, with very frequent thread s
 	  PYTHONPATH="$(CURDIR)/tests/support/race" $(PY) -X dev -W error $(ALL_TESTS) $(ARGS)
 
 long: setup ## run the long versions of tests, which do not fit into CI
-	@GAIA_LONG=1 $(PY) $(ALL_TESTS) $$(grep -rlE --include='test_*.py' 'GAIA_LONG|mark\.long' tests | sort) $(ARGS)
+	@GAIA_LONG=1 $(PY) $(ALL_TESTS) $$(grep -rlE --include='test_*.py' --exclude-dir=services 'GAIA_LONG|mark\.long' tests | sort) \
+	  tests/services $(ARGS)
 
 sim: setup ## simulate clusters in memory with random faults (SEEDS=how many, SEED=n for one)
 	@$(PY) -m tests.sim $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(ARGS)

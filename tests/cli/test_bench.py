@@ -91,6 +91,7 @@ def test_the_report_is_a_page_and_data(tmp_path: Path) -> None:
 
 
 @pytest.mark.benchmark
+@pytest.mark.long
 def test_the_load_scenarios_lose_nothing_and_another_case_may_fail(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:

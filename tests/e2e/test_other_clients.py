@@ -265,7 +265,10 @@ def example(name: str, language: str) -> tuple[str, str]:
     return page, page.partition(f"```{language}\n")[2].partition("```")[0]
 
 
-@pytest.mark.parametrize("language", ["javascript", "go", "java"])
+@pytest.mark.parametrize(
+    "language",
+    ["javascript", *(pytest.param(each, marks=pytest.mark.long) for each in ("go", "java"))],
+)
 def test_examples_in_other_languages(
     cluster3: Cluster, language: str, tmp_path: Path, request: pytest.FixtureRequest
 ) -> None:

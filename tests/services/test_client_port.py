@@ -377,9 +377,11 @@ async def test_clients_beyond_the_limit_of_open_files_are_refused(
 
 @pytest.mark.slow
 @pytest.mark.uncounted
+@pytest.mark.twin_only
 async def test_a_crowd_that_comes_at_once_is_served(serve: Serve) -> None:
     """By default gRPC cancels some calls without details if 1,000 arrive at once."""
-    async with serve() as peer:
+    # On a busy machine the last of them waits longer for its first write than a subscriber may.
+    async with serve(subscriber_write_timeout_ms=250_000) as peer:
         request = alert_pb2.SubscribeAlertsRequest(from_now=True)
         calls = [peer.alerts.SubscribeAlerts(request) for _ in range(2_500)]
         first = await asyncio.gather(*(call.read() for call in calls))

@@ -80,6 +80,7 @@ def test_a_replay_has_the_same_alerts_in_short_entries(monkeypatch):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
+@pytest.mark.uncounted
 def test_a_restored_peer_stops_each_entry_at_the_same_place(short_entries, seed):
     """Its caches are empty, and the work must not depend on them."""
     entries = scenario.run(seed, 120).entries

@@ -139,6 +139,7 @@ async def explore(worlds, seed):
 
 
 @pytest.mark.parametrize("role", CALLERS, ids=CALLERS.values())
+@pytest.mark.uncounted
 async def test_hidden_things_change_no_answer_and_no_call_changes_them(role, tmp_path):
     outcomes = defaultdict(Counter)
     for seed in range(FIRST_SEED, FIRST_SEED + MAX_SEEDS):
