@@ -141,7 +141,6 @@ def test_a_snapshot_may_be_taken_as_late_as_one_likes(name: str, seed: int) -> N
 @pytest.mark.uncounted
 @pytest.mark.parametrize("name", LOGS)
 @pytest.mark.parametrize("seed", range(3))
-@pytest.mark.uncounted
 def test_a_restored_machine_goes_on_as_the_other_does(name: str, seed: int) -> None:
     entries = entries_of(name, seed)
     for begin_at in range(1, len(entries) + 1, max(1, len(entries) // 9)):
