@@ -40,9 +40,9 @@ from gaia_grpc.errors import (
     UnavailableError,
 )
 from gaia_grpc.web.doors import permits
-from gaia_grpc.web.doors.codecs import BinaryCodec, JsonCodec, Unparsed
+from gaia_grpc.web.doors.codecs import BinaryCodec, JsonCodec, Unparsed, off_loop
 from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, Attempts, Caller, Entrance, say_ignored
-from gaia_grpc.web.doors.exchange import MAX_BODY_BYTES, Exchange
+from gaia_grpc.web.doors.exchange import MAX_BODY_BYTES, SMALL_BODY_BYTES, Exchange
 from gaia_grpc.web.doors.pass_metrics import check_objects
 from gaia_grpc.web.doors.permits import ANSWERS, PUBLISH
 from gaia_grpc.web.doors.refusals import (
@@ -295,7 +295,9 @@ class Gateway:
                 self._entrance.note_refusal(caller, error)
             raise
         answer = await self._entrance.publish(exchange, caller, request)
-        await exchange.answer(200, codec.encode(answer), content_type)
+        is_large = answer.ByteSize() > SMALL_BODY_BYTES
+        body = await off_loop(partial(codec.encode, answer)) if is_large else codec.encode(answer)
+        await exchange.answer(200, body, content_type)
 
     async def _hand_over(
         self, exchange: Exchange, caller: Caller, content_type: str, body: bytes

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import time
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from typing import Final
@@ -23,14 +24,14 @@ MAX_PASS_METRICS: Final = 20_000
 MAX_SOURCE_CHARACTERS: Final = 100
 """Length of a `source_id` under a pass; the holder takes the rest of the cluster's 128."""
 POINTS_A_BATCH: Final = 30
-POINTS_A_TYPE: Final = 5
+POINTS_A_TYPE: Final = 10
 POINTS_AN_EVENT: Final = 100
 """All schools share the table of events, so ten passes must not fill it within its hour."""
 POINTS_A_REJECTION: Final = 10
-LARGE_BATCH_POINTS: Final = 700
+LARGE_BATCH_POINTS: Final = 1_200
 """More than the JavaScript SDK puts into a batch. No batch can be split, so a larger one holds up
 everybody, and must be rare."""
-LARGE_BATCH_FACTOR: Final = 30
+LARGE_BATCH_FACTOR: Final = 60
 PART_POINTS: Final = 200
 SHORTEST_PART_S: Final = 1.0
 TOO_OLD: Final = "TIME_TOO_OLD"
@@ -113,6 +114,7 @@ class PassBatches:
             if result.rejected:
                 call.count(POINTS_A_REJECTION * len(result.rejected))
                 self._explain(place, result)
+                await asyncio.sleep(0)  # there may be 20,000 in all
         return answer
 
     def _explain(self, place: int, result: metrics_pb2.BatchResult) -> None:
@@ -132,7 +134,8 @@ class PassBatches:
         for first, last in _parts(self._points):
             part = batches[first:last]
             try:
-                points = POINTS_A_CALL + sum(self._points[first:last])
+                too_old = sum([len(self._too_old.get(place, ())) for place in range(first, last)])
+                points = POINTS_A_CALL + sum(self._points[first:last]) + too_old
                 has_turn = await call.turn(points, end_s - time.monotonic())
                 left_s = end_s - time.monotonic()
                 if not has_turn or (first and left_s <= 0):
