@@ -22,8 +22,8 @@ RUN := PATH="$(VENV)/bin:$$PATH"
 # An installation runs again only if this folder or pyproject.toml has changed.
 KEY := $(shell { cat pyproject.toml; pwd; } | cksum | tr -d ' ')
 STAMP := $(VENV)/.gaia-setup-$(KEY)
-# JetStream needs a NATS server, which comes with the tools.
-SETUP_TO_RUN = $(if $(findstring jetstream,$(ARGS) $(GAIA_ENGINE))$(findstring --cells,$(ARGS)),setup,setup-run)
+# JetStream needs a NATS server, and nghttp2 its extra. Both come with the tools.
+SETUP_TO_RUN = $(if $(findstring jetstream,$(ARGS) $(GAIA_ENGINE))$(findstring nghttp2,$(ARGS) $(GAIA_TRANSPORT))$(findstring --cells,$(ARGS)),setup,setup-run)
 
 BREAKING_IMAGE := protos/image.binpb
 CACHE := .cache/test
@@ -37,13 +37,14 @@ PARALLEL = $(if $(filter-out 1,$(WORKERS)),-n $(WORKERS) --dist loadfile --no-lo
 NPM_RUN = PATH="$$PATH:$(CURDIR)/.cache/node/bin" npm --prefix js run --silent
 NO_JS_TOOLS = [ ! -d js/node_modules ]
 ALL_TESTS = -m pytest --all $(PARALLEL)
+ON_NGHTTP2 := tests/services tests/transport tests/e2e tests/client tests/server tests/compat/test_upgrade.py tests/web
 
 export PIP_DISABLE_PIP_VERSION_CHECK := 1
 # gRPC's C core prints a line for each broken connection. Tests break many on purpose.
 export GRPC_VERBOSITY ?= NONE
 
 .PHONY: help setup setup-run setup-quick js-tools js proto proto-check proto-image reference demo up \
-        test check format suite gates race coverage long bench sim chaos fuzz mutants fit \
+        test check format suite gates race coverage long transports bench sim chaos fuzz mutants fit \
         fit-grader evaluate evaluation-tools report screenshots llama clean
 
 help: ## show this list
@@ -156,6 +157,11 @@ race: setup ## run the tests in Python's debug mode, with very frequent thread s
 long: setup ## run the long versions of tests, which do not fit into CI
 	@GAIA_LONG=1 $(PY) $(ALL_TESTS) $$(grep -rlE --include='test_*.py' --exclude-dir=services 'GAIA_LONG|mark\.long' tests | sort) \
 	  tests/services $(ARGS)
+	@$(if $(ARGS),,$(MAKE) transports)
+
+transports: setup js-tools ## run all tests of ports, real peers and the SDK on nghttp2, and chaos on each transport
+	@GAIA_TRANSPORT=nghttp2 $(PY) $(ALL_TESTS) -m "not long" $(ON_NGHTTP2) $(ARGS)
+	@$(if $(ARGS),,for name in grpcio nghttp2 mixed; do $(MAKE) chaos ARGS="--transport $$name"; done)
 
 sim: setup ## simulate clusters in memory with random faults (SEEDS=how many, SEED=n for one)
 	@$(PY) -m tests.sim $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(ARGS)
@@ -164,9 +170,9 @@ chaos: setup ## run real peers with random faults and check all answers (MINUTES
 	@$(PY) -m tests.chaos --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) $(ARGS)
 	@$(if $(SEED)$(ARGS),,GAIA_LONG=1 $(PY) -m pytest -q -rP tests/e2e/test_workers.py -k killed)
 
-fuzz: setup ## search for input that breaks a reader of files or a door (MINUTES=n)
+fuzz: setup ## search for input that breaks a reader of files, a door or the transport (MINUTES=n, ONLY=http2)
 	@$(PY) -c 'import atheris' 2>/dev/null || $(PY) -m pip install --quiet atheris
-	@MALLOC_ARENA_MAX=1 nice $(PY) -m tests.limits --minutes $(MINUTES)
+	@MALLOC_ARENA_MAX=1 nice $(PY) -m tests.limits --minutes $(MINUTES) $(if $(ONLY),--only $(ONLY))
 
 mutants: setup ## put known bugs into the code, one at a time, and check that a test fails (ONLY=B4)
 	@$(PY) -m tests.mutants $(if $(ONLY),--only "$(ONLY)") $(ARGS)

@@ -28,6 +28,7 @@ pytest_plugins = [
     "tests.support.quick_run",
     "tests.support.forked_peers",
     "tests.support.skips",
+    "tests.support.transports",
 ]
 
 # Examples have no deadline, because a slow machine is no failure. Each run draws the same ones;

@@ -24,7 +24,7 @@ from tests.support.patient_clusters import _shared_clusters
 
 __all__ = ["_shared_clusters"]
 
-pytestmark = [pytest.mark.e2e, pytest.mark.uncounted]
+pytestmark = [pytest.mark.e2e, pytest.mark.uncounted, pytest.mark.both_transports]
 
 APPS = ("math", "reading", "typing")
 START_MS = 1_790_000_000_000

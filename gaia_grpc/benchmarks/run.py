@@ -41,6 +41,7 @@ from gaia_grpc.benchmarks.others.lines import lines
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
 from gaia_grpc.benchmarks.web import browsers, capacity, pages, passes
 from gaia_grpc.errors import ConfigError, GaiaError
+from gaia_grpc.http2.choice import choose_transport
 from gaia_grpc.testing.cluster import Cluster
 
 Case = Callable[[Bed], Awaitable[list[Figure]]]
@@ -217,8 +218,8 @@ def measure_sync(rounds: int) -> list[float]:
 def _describe_machine() -> str:
     return (
         f"{os.cpu_count()} cores ({platform.machine()}), {platform.system()} "
-        f"{platform.release()}, Python {platform.python_version()}, grpcio {version('grpcio')}; "
-        f"load average before the run {os.getloadavg()[0]:.1f}"
+        f"{platform.release()}, Python {platform.python_version()}, grpcio {version('grpcio')}, "
+        f"transport {choose_transport()}; load average before the run {os.getloadavg()[0]:.1f}"
     )
 
 

@@ -8,11 +8,12 @@ from typing import Annotated
 
 import typer
 
-from gaia_grpc.cli.options import JsonOption, run_async
+from gaia_grpc.cli.options import JsonOption, TransportOption, run_async, use_transport
 from gaia_grpc.cli.secure.credentials import use_none
 
 
 def bench(
+    context: typer.Context,
     only: Annotated[
         list[str] | None, typer.Option("--only", help="Run only this case; may be repeated.")
     ] = None,
@@ -23,6 +24,7 @@ def bench(
         bool, typer.Option("--quick", help="Only test the cases; the figures mean nothing.")
     ] = False,
     json_output: JsonOption = False,
+    transport: TransportOption = None,
 ) -> int:
     """Measure speed and memory, and write a report.
 
@@ -35,6 +37,7 @@ def bench(
         print(f"measuring {name} ...", file=sys.stderr, flush=True)
 
     use_none()
+    use_transport(context, transport)
     report = run_async(run_benchmarks(only or [], quick=quick, tell=tell))
     page, data = write_report(report, out)
     if json_output:

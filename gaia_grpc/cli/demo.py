@@ -9,7 +9,14 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from gaia_grpc.cli.options import JsonOption, OwnClusterOption, parse_cluster, run_async
+from gaia_grpc.cli.options import (
+    JsonOption,
+    OwnClusterOption,
+    TransportOption,
+    parse_cluster,
+    run_async,
+    use_transport,
+)
 from gaia_grpc.cli.output import console, print_peers, print_plain_json
 from gaia_grpc.cli.secure.credentials import use_none
 from gaia_grpc.errors import ConfigError
@@ -22,6 +29,7 @@ KILL_ADVICE = "try `kill -9` with one of the pids during class: no number may be
 
 
 def demo(
+    context: typer.Context,
     students: Annotated[int, typer.Option("--students", min=1, help="Students in class.")] = 30,
     minutes: Annotated[int, typer.Option("--minutes", min=1, help="Length of class.")] = 5,
     speed: Annotated[
@@ -39,6 +47,7 @@ def demo(
     ] = False,
     cluster: OwnClusterOption = "",
     json_output: JsonOption = False,
+    transport: TransportOption = None,
 ) -> int:
     """Simulate a class on three real peers, then check every number.
 
@@ -56,6 +65,7 @@ def demo(
             )
     if cells and secure:
         raise ConfigError("--cells and --secure exclude each other")
+    use_transport(context, transport)
     if cluster:
         require_cluster(cluster, quiet=json_output)
     if web:

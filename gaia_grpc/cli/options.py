@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Coroutine, Iterable
+from functools import partial
 from pathlib import Path
 from typing import Annotated, Any, TypeVar
 
@@ -10,6 +12,8 @@ import typer
 
 from gaia_grpc.common.addresses import parse_targets
 from gaia_grpc.errors import ConfigError
+from gaia_grpc.http2.choice import VARIABLE as TRANSPORT
+from gaia_grpc.http2.choice import choose_transport
 
 Result = TypeVar("Result")
 
@@ -39,10 +43,36 @@ CellsOption = Annotated[
         "--cells", metavar="FILE", help="A cells file that names your credentials for each."
     ),
 ]
+TransportOption = Annotated[
+    str | None,
+    typer.Option(
+        "--transport",
+        metavar="NAME",
+        help="Implementation of gRPC: grpcio, or nghttp2 with the extra of that name.",
+    ),
+]
 JsonOption = Annotated[bool, typer.Option("--json", help="Print JSON instead of a table.")]
 TimeoutOption = Annotated[float, typer.Option("--timeout", min=0.1, help="Seconds to wait.")]
 LimitOption = Annotated[int, typer.Option("--limit", min=1, help="Print at most this many.")]
 CountOption = Annotated[int | None, typer.Option("--count", min=1, help="Stop after this many.")]
+
+
+def use_transport(context: typer.Context, name: str | None) -> None:
+    """Chooses the transport of this command's clients, and of all processes that it starts.
+
+    Raises `ConfigError`, also if GAIA_TRANSPORT names one that can't be used.
+    """
+    chosen = choose_transport(name and name.lower(), "--transport")
+    if name is not None:
+        before = os.environ.get(TRANSPORT)
+        os.environ[TRANSPORT] = chosen
+        context.call_on_close(partial(_restore_transport, before))
+
+
+def _restore_transport(before: str | None) -> None:
+    del os.environ[TRANSPORT]
+    if before is not None:
+        os.environ[TRANSPORT] = before
 
 
 def add_beside_cluster(command: Any, pattern: Callable[..., None]) -> None:

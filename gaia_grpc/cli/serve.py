@@ -8,7 +8,7 @@ from typing import Annotated
 
 import typer
 
-from gaia_grpc.cli.options import parse_pairs, run_async
+from gaia_grpc.cli.options import TransportOption, parse_pairs, run_async
 from gaia_grpc.errors import ConfigError
 
 FILE = "FILE"
@@ -123,6 +123,7 @@ def serve(
     config_file: ConfigFile = None,
     log_level: LogLevel = None,
     log_format: LogFormat = None,
+    transport: TransportOption = None,
 ) -> int:
     """Run one peer in this process until SIGTERM or Ctrl-C."""
     flags = {
@@ -149,6 +150,7 @@ def serve(
         "settings": parse_pairs("--set", settings) if settings else None,
         "log_level": log_level,
         "log_format": log_format,
+        "transport": transport,
     }
     return _run_peer(flags, config_file)
 
@@ -164,7 +166,7 @@ def _run_peer(flags: Mapping[str, object], config_file: Path | None) -> int:
         from gaia_grpc.cli.secure.joining import join as join_cluster
 
         return run(run_async(join_cluster(flags, config_file)))
-    if given.keys() <= {"data_dir"}:  # how a secure peer restarts, but its saved options are gone
+    if given.keys() <= {"data_dir", "transport"}:  # a restart, but the saved options are gone
         raise ConfigError(
             f"--node-id (or GAIA_NODE_ID) is missing, and {given.get('data_dir', DATA_DIR)} has no "
             "saved options. If a secure peer has lost its data, run the line of `gaia peers "

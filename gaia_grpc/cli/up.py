@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
-from gaia_grpc.cli.options import parse_pairs
+from gaia_grpc.cli.options import TransportOption, parse_pairs, use_transport
 from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.secure.credentials import use_none
 
@@ -49,6 +49,7 @@ RESTART_HINT = "to start it again, stop with Ctrl-C and run `gaia up` (or `gaia 
 
 
 def up(
+    context: typer.Context,
     peers: Peers = 3,
     data_dir: DataDir = Path(".gaia"),
     base_port: Annotated[
@@ -64,6 +65,7 @@ def up(
     restart: Restart = False,
     secure: Secure = False,
     engine: Engine = None,
+    transport: TransportOption = None,
 ) -> int:
     """Run a cluster on this machine until Ctrl-C. Its data stays for the next run."""
     from gaia_grpc.cli.local_cluster import plan_cluster
@@ -73,6 +75,7 @@ def up(
     given = settings or []
     parse_pairs("--set", given)
     use_none()
+    use_transport(context, transport)
     cluster = plan_cluster(data_dir, peers, base_port, given, secure=secure, engine=engine or "")
     cluster.metrics_port = metrics_port
     pages = None if no_web else LocalPages(data_dir, cluster.addresses, web_port)

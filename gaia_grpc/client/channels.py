@@ -21,6 +21,7 @@ from gaia_grpc.client.peer import Peer as Peer
 from gaia_grpc.client.rpc_errors import UNREACHABLE
 from gaia_grpc.common.credentials import Credentials
 from gaia_grpc.errors import UnavailableError
+from gaia_grpc.http2.choice import GRPCIO
 
 Status = cluster_pb2.GetStatusResponse
 
@@ -41,9 +42,15 @@ class PeerSet:
     """A leader whose address failed the check is not checked for this long, as others forward."""
     SPREAD_AGAIN_S = 60.0
 
-    def __init__(self, addresses: Iterable[str], credentials: Credentials | None = None) -> None:
+    def __init__(
+        self,
+        addresses: Iterable[str],
+        credentials: Credentials | None = None,
+        transport: str = GRPCIO,
+    ) -> None:
+        self._transport = transport
         self._credentials = credentials
-        self._peers = {address: Peer(address, credentials) for address in addresses}
+        self._peers = {address: Peer(address, credentials, transport) for address in addresses}
         self._given = tuple(self._peers.values())
         self._preferred = self._given[0].address
         self._cluster_ids: set[str] = set()
@@ -67,7 +74,7 @@ class PeerSet:
         """Returns the peer at `address`; adds it if it is new."""
         peer = self._peers.get(address)
         if peer is None:
-            peer = self._peers[address] = Peer(address, self._credentials)
+            peer = self._peers[address] = Peer(address, self._credentials, self._transport)
         return peer
 
     def hand_out(self, address: str) -> Peer:

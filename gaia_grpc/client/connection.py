@@ -11,6 +11,7 @@ from __future__ import annotations
 import asyncio
 import copy
 import random
+import sys
 import uuid
 from collections.abc import Callable, Coroutine, Iterable
 from typing import Any, Generic, TypeVar
@@ -20,7 +21,7 @@ from gaia.cluster.v1 import cluster_pb2
 from google.protobuf.message import Message
 
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
-from gaia_grpc.client.calls._carrier import Carrier, may_wait, send
+from gaia_grpc.client.calls._carrier import TRACING, Carrier, may_wait, send
 from gaia_grpc.client.calls._series import OWN_ID
 from gaia_grpc.client.calls._stream import CallStream
 from gaia_grpc.client.channels import PeerSet
@@ -38,6 +39,7 @@ from gaia_grpc.client.silence import SilenceWatch
 from gaia_grpc.common.addresses import parse_targets
 from gaia_grpc.common.credentials import HEADER, Credentials
 from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
+from gaia_grpc.http2.choice import GRPCIO, choose_transport
 
 Request = TypeVar("Request", bound=Message)
 Response = TypeVar("Response", bound=Message)
@@ -83,6 +85,7 @@ class Connection:
         attempt_timeout: Seconds = DEFAULT_ATTEMPT_TIMEOUT_S,
         draw: Callable[[], float] = random.random,
         credentials: Credentials | None = None,
+        transport: str | None = None,
     ) -> None:
         """Does no I/O; channels connect on first use. Times are in seconds."""
         self.client_id = client_id or f"client-{uuid.uuid4().hex}"
@@ -90,6 +93,9 @@ class Connection:
         self.attempt_timeout = to_seconds(attempt_timeout)
         self.draw = draw
         self.seeds = parse_targets(targets)
+        # OpenTelemetry sees only grpcio's calls, and the variable may be meant for other programs.
+        is_traced = transport is None and TRACING in sys.modules
+        self.transport = GRPCIO if is_traced else choose_transport(transport)
         self._credentials = credentials
         self.metadata: tuple[tuple[str, str], ...] = ((CLIENT_KEY, self.client_id),)
         self._peers: PeerSet | None = None
@@ -108,7 +114,7 @@ class Connection:
         """The known peers. The first use opens their channels, which bind to the running loop."""
         self.require_open()
         if self._peers is None:
-            self._peers = PeerSet(self.seeds, self._credentials)
+            self._peers = PeerSet(self.seeds, self._credentials, self.transport)
         return self._peers
 
     def with_token(self, token: str) -> Connection:

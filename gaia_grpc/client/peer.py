@@ -21,6 +21,8 @@ from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 from gaia_grpc.client.calls.groups import CallGroups
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.common.credentials import Credentials
+from gaia_grpc.http2.choice import GRPCIO, open_channel
+from gaia_grpc.http2.tls import ClientTls
 
 if TYPE_CHECKING:  # the asyncio views of the stubs exist only as types
     from gaia.access.v1.access_pb2_grpc import AccessServiceAsyncStub
@@ -48,7 +50,9 @@ CHANNEL_OPTIONS: tuple[tuple[str, int], ...] = (
 class Peer:
     """One peer: its address, its channel and the raw stubs."""
 
-    def __init__(self, address: str, credentials: Credentials | None = None) -> None:
+    def __init__(
+        self, address: str, credentials: Credentials | None = None, transport: str = GRPCIO
+    ) -> None:
         """With `credentials` every call uses TLS, and those of the stubs have the token."""
         self.address = address
         self.failed_at = float("-inf")
@@ -57,10 +61,10 @@ class Peer:
         """The cluster that the peer named on its present connection; empty if it was not asked."""
         calls: grpc.aio.Channel
         if credentials is None:
-            self.channel = calls = grpc.aio.insecure_channel(address, options=CHANNEL_OPTIONS)
+            self.channel = calls = open_channel(transport, address, CHANNEL_OPTIONS)
         else:
-            tls, options = credentials.secure(CHANNEL_OPTIONS)
-            self.channel = grpc.aio.secure_channel(address, tls, options=options)
+            tls = ClientTls(credentials.ca, credentials.server_name)
+            self.channel = open_channel(transport, address, CHANNEL_OPTIONS, tls)
             calls = credentials.sign(self.channel)
         self.access: AccessServiceAsyncStub = AccessServiceStub(calls)
         self.alerts: AlertServiceAsyncStub = AlertServiceStub(calls)

@@ -51,14 +51,19 @@ class Credentials:
     path: Path | None = field(default=None, compare=False)
     """The file, in which somebody may replace the token while a program runs."""
 
-    def secure(self, options: Options) -> tuple[grpc.ChannelCredentials, Options]:
-        """Returns the arguments of a secure channel.
+    @property
+    def server_name(self) -> str:
+        """The name in a peer's certificate; empty for the host of its address.
 
         The CA of a cluster gives each peer the same name, whatever its address is.
         """
+        return CLUSTER if self.ca else ""
+
+    def secure(self, options: Options) -> tuple[grpc.ChannelCredentials, Options]:
+        """Returns the arguments of a secure channel of grpcio."""
         import grpc
 
-        name = [("grpc.ssl_target_name_override", CLUSTER)] if self.ca else []
+        name = [("grpc.ssl_target_name_override", self.server_name)] if self.server_name else []
         return grpc.ssl_channel_credentials(self.ca or None), [*options, *name]
 
     def sign(self, channel: Any) -> Any:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from gaia_grpc.common.addresses import is_wildcard, split_address
 from gaia_grpc.config.limits import ConsensusConfig, LimitsConfig, StorageConfig, StreamConfig
 from gaia_grpc.errors import ConfigError
+from gaia_grpc.http2.choice import GRPCIO, choose_transport
 
 LOG_LEVELS = ("debug", "info", "warning", "error")
 LOG_FORMATS = ("text", "json")
@@ -40,6 +41,8 @@ class PeerConfig:
     do that themselves."""
     engine_credentials: str = ""
     """File with the credential for these servers."""
+    transport: str = GRPCIO
+    """The implementation of gRPC for both ports and the calls to other peers."""
     traces: bool = False
     """Whether calls are traced by OpenTelemetry."""
     tls_cert: str = ""
@@ -108,6 +111,7 @@ def check(config: PeerConfig) -> None:
         raise ConfigError("--tls-cert and --tls-key belong together")
     if config.bootstrap and config.join:
         raise ConfigError("--bootstrap and --join exclude each other")
+    choose_transport(config.transport, "--transport (or GAIA_TRANSPORT)")
     if config.log_level not in LOG_LEVELS:
         raise ConfigError(f"--log-level must be one of {', '.join(LOG_LEVELS)}")
     if config.log_format not in LOG_FORMATS:

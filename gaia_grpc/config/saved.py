@@ -23,7 +23,7 @@ PEER_PORT = 50_151
 _KEPT = (
     "secure", "node_id", "host", "listen", "advertise", "peer_listen", "metrics_listen", "traces",
     "tls_cert", "tls_key", "cell", "cells", "engine", "engine_credentials", "bootstrap", "join",
-    "peers", "settings",
+    "transport", "peers", "settings",
 )  # fmt: skip
 
 

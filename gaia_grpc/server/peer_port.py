@@ -9,6 +9,7 @@ from gaia.raft.v1 import raft_pb2, raft_pb2_grpc
 from grpc_health.v1 import health_pb2_grpc
 
 from gaia_grpc.config import PeerConfig
+from gaia_grpc.http2.choice import NGHTTP2, create_nghttp2_server
 from gaia_grpc.node.driver import NodeDriver
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.services.access.recovery import RecoveryService
@@ -27,6 +28,8 @@ if TYPE_CHECKING:
     from gaia_grpc.tls.ports import PeerCredentials
 
 PEER_PORT_GRACE_S = 0.2
+WINDOW_BYTES = 4 << 20
+"""Appends and snapshots may have so much under way, also between distant sites."""
 RAFT_NAME = raft_pb2.DESCRIPTOR.services_by_name["RaftService"].full_name
 
 
@@ -38,7 +41,7 @@ class PeerPort:
         config: PeerConfig,
         tls: PeerCredentials | None = None,
     ) -> None:
-        self._credentials = tls.of_peer_port() if tls else None
+        self._credentials = tls.of_peer_port(config.transport) if tls else None
         self.health = HealthService(driver, (RAFT_NAME, HEALTH_NAME))
         self._drain = Drain()
         self._config = config
@@ -50,9 +53,7 @@ class PeerPort:
         )
         # Raft's servicer has its own errors and deadlines, and every microsecond counts.
         interceptor = CallInterceptor(calls, bypass_prefix=f"/{RAFT_NAME}/")
-        self._server = grpc.aio.server(
-            interceptors=(interceptor,), options=server_arguments(transport_options(config))
-        )
+        self._server = create_peer_server(transport_options(config), interceptor)
         transport.add_to_server(self._server)
         if tls is not None:
             recovery = RecoveryService(driver, tls.folder.peer_uuid, config.data_dir)
@@ -75,9 +76,20 @@ class PeerPort:
         await self._server.stop(PEER_PORT_GRACE_S)
 
 
+def create_peer_server(
+    options: TransportOptions, interceptor: grpc.aio.ServerInterceptor | None = None
+) -> grpc.aio.Server:
+    """Returns the server of the peer port, on the transport of the options."""
+    arguments = server_arguments(options)
+    if options.transport == NGHTTP2:
+        return create_nghttp2_server(interceptor, arguments, window_bytes=WINDOW_BYTES)
+    return grpc.aio.server(interceptors=[interceptor] if interceptor else [], options=arguments)
+
+
 def transport_options(config: PeerConfig) -> TransportOptions:
     """Returns the transport's options from the configuration."""
     return TransportOptions(
+        transport=config.transport,
         vote_timeout_ms=config.consensus.election_timeout_min_ms,
         max_message_size_bytes=config.limits.peer_max_message_size_bytes,
         max_queue_frames=config.limits.peer_queue_frames,

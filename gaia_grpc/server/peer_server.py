@@ -86,7 +86,9 @@ class PeerServer:
             hosted = await host(config, self._clock, stack, self._on_state_loaded)
             self.hosted = hosted
             replicated, tls, peer_port = hosted.log, hosted.tls, hosted.peer_port
-            security = ClientSecurity(tls.of_client_port(), tls.authority) if tls else None
+            security = None
+            if tls is not None:
+                security = ClientSecurity(tls.of_client_port(config.transport), tls.authority)
             client_port = ClientPort(
                 replicated, config, hosted.control, security, hosted.traces, replicated
             )
@@ -150,6 +152,7 @@ class PeerServer:
             cluster=status.cluster_id,
             applied_index=status.applied_index,
             version=__version__,
+            transport=self.config.transport,
         )
         if self._owns_process:
             # No collection first: this peer takes part already. Over a large state it would take

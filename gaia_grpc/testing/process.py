@@ -15,6 +15,7 @@ import gaia.common.v1.common_pb2
 
 import gaia_grpc
 from gaia_grpc.errors import ConfigError
+from gaia_grpc.http2.choice import VARIABLE as TRANSPORT
 from gaia_grpc.testing.guard import GUARD
 
 PORT_RANGE = (20_000, 32_000)
@@ -44,8 +45,15 @@ def free_ports(count: int) -> list[int]:
 
 
 def peer_environment(extra: Mapping[str, str] | None = None) -> dict[str, str]:
-    """Returns this process's environment without GAIA_* variables, with the same packages."""
-    environment = {key: value for key, value in os.environ.items() if not key.startswith("GAIA_")}
+    """Returns this process's environment with the same packages.
+
+    Of the GAIA_* variables only GAIA_TRANSPORT stays.
+    """
+    environment = {
+        key: value
+        for key, value in os.environ.items()
+        if key == TRANSPORT or not key.startswith("GAIA_")
+    }
     stubs = Path(gaia.common.v1.common_pb2.__file__).resolve().parents[3]
     package = Path(gaia_grpc.__file__).resolve().parents[1]
     paths = [str(package), str(stubs), environment.get("PYTHONPATH", "")]

@@ -6,17 +6,19 @@ certificate needs a new channel.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from functools import lru_cache
+from typing import cast
 
 import grpc
 
 from gaia_grpc.common.tls_look import shown_certificate
+from gaia_grpc.http2.choice import GRPCIO
+from gaia_grpc.http2.tls import ClientTls, Identity, ServerCertificates, ServerTls
+from gaia_grpc.tls.certificates import Pair, load, names_of
 from gaia_grpc.tls.doubts import explain_certificate
-from gaia_grpc.tls.folder import Certificates, TlsFolder
+from gaia_grpc.tls.folder import TlsFolder
 
 LOOK_TIMEOUT_S = 5.0
-
-Configuration = grpc.ServerCertificateConfiguration
 
 
 class PeerCredentials:
@@ -25,35 +27,33 @@ class PeerCredentials:
     def __init__(self, folder: TlsFolder) -> None:
         self.folder = folder
 
-    def of_client_port(self) -> grpc.ServerCredentials:
+    def of_client_port(self, transport: str = GRPCIO) -> grpc.ServerCredentials:
         """Returns credentials that ask clients for no certificate."""
 
-        def configure(shown: Certificates) -> Configuration:
-            # gRPC takes the first one with the name that the client asks for, or else the first.
+        def current() -> ServerCertificates:
+            shown = self.folder.current
             pairs = [pair for pair in (shown.for_clients, shown.own) if pair is not None]
-            return grpc.ssl_server_certificate_configuration(
-                [(pair.key, pair.certificate) for pair in pairs]
-            )
+            return ServerCertificates(tuple(map(_identity, pairs)))
 
-        return self._renewing(configure, mutual=False)
+        return _for_server(transport, ServerTls(current))
 
-    def of_peer_port(self) -> grpc.ServerCredentials:
+    def of_peer_port(self, transport: str = GRPCIO) -> grpc.ServerCredentials:
         """Returns credentials that let in whoever has a certificate of the cluster's CA."""
 
-        def configure(shown: Certificates) -> Configuration:
-            pair = (shown.own.key, shown.own.certificate)
-            return grpc.ssl_server_certificate_configuration([pair], shown.ca)
+        def current() -> ServerCertificates:
+            shown = self.folder.current
+            return ServerCertificates((_identity(shown.own),), shown.ca)
 
-        return self._renewing(configure, mutual=True)
+        return _for_server(transport, ServerTls(current))
 
     def authority(self) -> tuple[bytes, bytes] | None:
         """Returns the certificate and key of the CA; None if only the school has the key."""
         return self.folder.authority()
 
-    def to_peers(self) -> grpc.ChannelCredentials:
-        """Returns credentials for a new channel to another peer."""
+    def to_peers(self, name: str = "") -> ClientTls:
+        """Returns the certificates for a new channel to the peer with this name."""
         shown = self.folder.current
-        return grpc.ssl_channel_credentials(shown.ca, shown.own.key, shown.own.certificate)
+        return ClientTls(shown.ca, name, _identity(shown.own))
 
     async def explain(self, address: str, peer_uuid: str) -> str:
         """Returns why the peer at an address can't be reached; empty if certificates are fine."""
@@ -66,21 +66,12 @@ class PeerCredentials:
         issuers = b"\n".join([self.folder.current.ca, self.folder.current.own.certificate])
         return explain_certificate(certificate, issuers, peer_uuid, self.folder.now())
 
-    def _renewing(
-        self, configure: Callable[[Certificates], Configuration], *, mutual: bool
-    ) -> grpc.ServerCredentials:
-        shown = self.folder.current
 
-        def newest() -> Configuration | None:
-            """Returns None while nothing has changed. gRPC asks at each new connection."""
-            nonlocal shown
-            if self.folder.current is shown:
-                return None
-            shown = self.folder.current
-            return configure(shown)
+@lru_cache(maxsize=8)
+def _identity(pair: Pair) -> Identity:
+    return Identity(pair.certificate, pair.key, names_of(load(pair.certificate)[0]))
 
-        return grpc.dynamic_ssl_server_credentials(
-            configure(shown),
-            newest,  # type: ignore[arg-type]  # None is allowed too
-            mutual,
-        )
+
+def _for_server(transport: str, tls: ServerTls) -> grpc.ServerCredentials:
+    """Returns what `add_secure_port` of that transport's server takes."""
+    return tls.for_grpcio() if transport == GRPCIO else cast("grpc.ServerCredentials", tls)

@@ -9,6 +9,8 @@ import grpc
 import structlog
 
 from gaia_grpc.common.peer_names import name_of_peer
+from gaia_grpc.http2.choice import open_channel
+from gaia_grpc.http2.tls import ClientTls
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.transport.options import TransportOptions, channel_arguments
 
@@ -23,8 +25,8 @@ log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.transpor
 class PeerSecurity(Protocol):
     """The certificates of a secure peer, as the transport needs them."""
 
-    def to_peers(self) -> grpc.ChannelCredentials:
-        """Returns credentials for a new channel, with this peer's present certificate."""
+    def to_peers(self, name: str) -> ClientTls:
+        """Returns the present certificates, for a new channel to the peer with this name."""
         ...
 
     async def explain(self, address: str, peer_uuid: str) -> str:
@@ -36,6 +38,7 @@ class PeerChannels:
     """Opens channels. Without `security` they are plain, as in an open cluster."""
 
     def __init__(self, options: TransportOptions, security: PeerSecurity | None) -> None:
+        self._transport = options.transport
         self._arguments = channel_arguments(options)
         self._security = security
 
@@ -45,11 +48,8 @@ class PeerChannels:
 
     def open(self, address: str, peer_uuid: str = "") -> grpc.aio.Channel:
         """Opens a channel to the peer with that data directory; without a uuid, to any peer."""
-        if self._security is None:
-            return grpc.aio.insecure_channel(address, options=self._arguments)
-        name = ("grpc.ssl_target_name_override", name_of_peer(peer_uuid))
-        credentials = self._security.to_peers()
-        return grpc.aio.secure_channel(address, credentials, options=[*self._arguments, name])
+        tls = None if self._security is None else self._security.to_peers(name_of_peer(peer_uuid))
+        return open_channel(self._transport, address, self._arguments, tls)
 
     async def watch(
         self, channel: grpc.aio.Channel, peer: NodeId, address: str, peer_uuid: str

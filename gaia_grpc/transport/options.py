@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from gaia_grpc.common.channels import CONNECT_OPTIONS
+from gaia_grpc.http2.choice import GRPCIO
 
 ChannelArguments = list[tuple[str, int | str]]
 
@@ -13,6 +14,8 @@ ChannelArguments = list[tuple[str, int | str]]
 class TransportOptions:
     """`gaia_grpc.server` fills these from the configuration."""
 
+    transport: str = GRPCIO
+    """The implementation of gRPC."""
     vote_timeout_ms: int = 300
     """Deadline of RequestVote and TimeoutNow: one election timeout, after which none counts."""
     connect_timeout_ms: int = 500

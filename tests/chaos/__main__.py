@@ -16,10 +16,11 @@ import time
 import traceback
 from pathlib import Path
 
+from gaia_grpc.http2.choice import TRANSPORTS
 from gaia_grpc.testing.process import PROGRAM
 from tests.chaos.nemesis import possible_faults
 from tests.chaos.report import Total, describe
-from tests.chaos.run import BUGS, Run, broken_program
+from tests.chaos.run import BUGS, MIXED, Run, broken_program
 from tests.chaos.stream_faults import STREAM_FAULTS
 
 RUN_SECONDS = 60.0
@@ -42,6 +43,9 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--results", type=Path, default=RESULTS, help="what failed runs leave")
     parser.add_argument("--bug", choices=sorted(BUGS), help="peers with a bug: runs must fail")
     parser.add_argument("--engine", choices=("raft", "jetstream"), default="raft", help="the log")
+    parser.add_argument(
+        "--transport", choices=(*TRANSPORTS, MIXED), help="of the peers; by default GAIA_TRANSPORT"
+    )
     chosen = parser.parse_args(arguments)
     possible, skipped = possible_faults() if chosen.engine == "raft" else (STREAM_FAULTS, [])
     for line in skipped:
@@ -75,6 +79,7 @@ def _one(seed: int, chosen: argparse.Namespace, total: Total) -> None:
             program=program,
             snapshots=chosen.snapshots,
             engine=chosen.engine,
+            transport=chosen.transport,
         )
         outcome = asyncio.run(run.execute(directory))
     except Exception as error:

@@ -18,6 +18,7 @@ from pathlib import Path
 
 from gaia.cluster.v1 import cluster_pb2
 
+from gaia_grpc.http2.choice import TRANSPORTS, VARIABLE
 from gaia_grpc.testing.injured import InjuredCluster
 from gaia_grpc.testing.process import PROGRAM
 from tests.chaos.caller import SETTING, Caller, Channels
@@ -70,6 +71,7 @@ SLOW_ELECTIONS = {
     "GAIA_CONSENSUS_ELECTION_TIMEOUT_MIN_MS": "1500",
     "GAIA_CONSENSUS_ELECTION_TIMEOUT_MAX_MS": "2500",
 }
+MIXED = "mixed"
 MAX_STREAM_GAP_S = 30.0
 """JetStream waits 4 to 9 s before each round of an election."""
 SMALL_DISK_BYTES = 48 << 20
@@ -121,6 +123,11 @@ class Outcome:
         return not self.errors and all(check.passed for check in self.checks)
 
 
+def _transport_of(chosen: str | None, place: int) -> dict[str, str]:
+    name = TRANSPORTS[place % len(TRANSPORTS)] if chosen == MIXED else chosen
+    return {VARIABLE: name} if name else {}
+
+
 class Run:
     """One seed. It decides the schedule and the clients' choices, but not the timing."""
 
@@ -134,6 +141,7 @@ class Run:
         snapshots: bool | None = None,
         judges_time: bool = True,
         engine: str = "raft",
+        transport: str | None = None,
     ) -> None:
         """Starts nothing.
 
@@ -149,6 +157,7 @@ class Run:
             judges_time: whether a long outage is a violation, or makes the run void. If not,
                 elections time out later too, so that a busy machine is no fault of its own.
             engine: with `jetstream`, the log is on three NATS servers, and most faults hit these.
+            transport: of the peers; with `mixed` they take turns. None means GAIA_TRANSPORT.
         """
         streamed = engine == "jetstream"
         possible = STREAM_FAULTS if streamed else possible_faults()[0]
@@ -171,6 +180,7 @@ class Run:
             settings=SETTINGS,
             environment_of={
                 node_id: self._environment(seed * 10 + number, keeps_all=number == seed % 3)
+                | _transport_of(transport, seed + number)
                 for number, node_id in enumerate(nodes)
             },
             program=program,

@@ -35,6 +35,7 @@ async def refuse(
 ) -> Never:
     """Ends the call as the services do: a code, and google.rpc details if there is a reason."""
     number: int = code.value[0]
+    message = message.strip()
     status = status_pb2.Status(code=number, message=message)
     if reason:
         info = error_details_pb2.ErrorInfo(reason=reason, domain="gaia", metadata=metadata or {})

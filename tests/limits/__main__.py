@@ -1,4 +1,5 @@
-"""`make fuzz`: lets atheris look for input on which a reader or a door raises a foreign error.
+"""`make fuzz`: lets atheris look for input on which a reader, a door or the transport nghttp2
+raises a foreign error.
 
 It goes on after a finding, and saves the first input for each place in the code. The inputs that
 reached new code stay in .cache/fuzz, so the next run begins where this one has ended.
@@ -25,6 +26,7 @@ with atheris.instrument_imports(
     include=["gaia_grpc"],
     exclude=["gaia_grpc.state", "gaia_grpc.testing", "gaia_grpc.client", "gaia_grpc.raft"],
 ):
+    from tests.http2.fuzzing import transport_targets
     from tests.limits.doors import door_targets
     from tests.limits.mutation import changed
     from tests.limits.readers import Target, reader_targets, try_input
@@ -32,6 +34,7 @@ with atheris.instrument_imports(
 FOLDER = Path(".cache/fuzz")
 MEMORY_BYTES = 3 << 30
 SLOW_S = 5.0
+GROUPS = {"readers": reader_targets, "doors": door_targets, "http2": lambda _: transport_targets()}
 
 
 class Run:
@@ -57,7 +60,7 @@ class Run:
         if not data:
             return
         name, target = self._targets[data[0] % len(self._targets)]
-        if self._spent_s[name] > 5 + self._spent_s.total() / 10:
+        if self._spent_s[name] > 5 + self._spent_s.total() / min(10, len(self._targets)):
             return  # a slow target must leave time to the others
         begin_s = time.monotonic()
         try:
@@ -99,17 +102,19 @@ def mutate(data: bytes, most: int, seed: int) -> bytes:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--minutes", type=float, default=15)
-    minutes = parser.parse_args().minutes
+    parser.add_argument("--only", choices=GROUPS, help="one group of targets")
+    chosen = parser.parse_args()
     stack = ExitStack()
     folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gaia-fuzz-")))
-    targets = stack.enter_context(reader_targets(folder)) | stack.enter_context(
-        door_targets(folder)
-    )
+    targets: dict[str, Target] = {}
+    for name in [chosen.only] if chosen.only else GROUPS:
+        targets |= stack.enter_context(GROUPS[name](folder))
+    corpus = FOLDER / (f"corpus-{chosen.only}" if chosen.only else "corpus")
     resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES, MEMORY_BYTES))
-    run = Run(targets, minutes, stack)
-    run.write_seeds(FOLDER / "corpus")
+    run = Run(targets, chosen.minutes, stack)
+    run.write_seeds(corpus)
     options = ["-max_len=16384", "-timeout=120", "-verbosity=0", f"-artifact_prefix={FOLDER}/"]
-    atheris.Setup([sys.argv[0], *options, str(FOLDER / "corpus")], run.one, custom_mutator=mutate)
+    atheris.Setup([sys.argv[0], *options, str(corpus)], run.one, custom_mutator=mutate)
     atheris.Fuzz()
 
 

@@ -33,6 +33,7 @@ from gaia_grpc.errors import (
     StorageDamagedError,
     StorageFailedError,
 )
+from gaia_grpc.http2.choice import choose_transport
 from gaia_grpc.node.clock import Clock
 from gaia_grpc.node.driver import NodeDriver
 from gaia_grpc.server import process
@@ -57,6 +58,7 @@ def make_configs(root: Path, count: int = 1) -> list[PeerConfig]:
             peers=peers,
             data_dir=str(root / node_id),
             bootstrap=True,
+            transport=choose_transport(),
             consensus=CONSENSUS,
             limits=LIMITS,
         )

@@ -164,7 +164,7 @@ async def test_only_a_peers_own_certificate_appoints_an_operator_there(
 ) -> None:
     first, second = secure(authority, tmp_path, 2)
     async with running(first, second, operator=authority.operator):
-        tls = authority.credentials("another-peer").to_peers()
+        tls = authority.credentials("another-peer").to_peers().for_grpcio()
         options = [("grpc.ssl_target_name_override", ANY_PEER)]
         async with grpc.aio.secure_channel(first.peer_listen, tls, options=options) as channel:
             request = raft_pb2.AppointOperatorRequest(principal_id="pat", token_sha256=bytes(32))

@@ -10,14 +10,18 @@ import grpc
 import pytest
 
 from gaia_grpc.errors import StartupError
+from gaia_grpc.http2.choice import NGHTTP2, create_nghttp2_server
 from gaia_grpc.services.port import binding
 from gaia_grpc.services.port.binding import bind
 from gaia_grpc.testing import free_ports
 
 
 @pytest.fixture
-async def server() -> AsyncIterator[grpc.aio.Server]:
-    server = grpc.aio.server(options=(("grpc.so_reuseport", 0),))
+async def server(transport: str) -> AsyncIterator[grpc.aio.Server]:
+    if transport == NGHTTP2:
+        server = create_nghttp2_server(None, ())
+    else:
+        server = grpc.aio.server(options=(("grpc.so_reuseport", 0),))
     yield server
     await server.stop(None)
 

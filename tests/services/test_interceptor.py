@@ -18,6 +18,7 @@ from structlog.testing import capture_logs
 
 from gaia_grpc import errors
 from gaia_grpc.config import ConsensusConfig, LimitsConfig
+from gaia_grpc.http2.choice import NGHTTP2, choose_transport, create_nghttp2_server
 from gaia_grpc.services.port.calls import Calls
 from gaia_grpc.services.port.drain import Drain
 from gaia_grpc.services.port.error_table import find_row, refusal_error, row_of
@@ -127,7 +128,10 @@ async def serve(
         consensus=ConsensusConfig(),
     )
     interceptor = CallInterceptor(calls, bypass_prefix)
-    server = grpc.aio.server(interceptors=(interceptor,))
+    if choose_transport() == NGHTTP2:
+        server = create_nghttp2_server(interceptor, ())
+    else:
+        server = grpc.aio.server(interceptors=(interceptor,))
     probe.add_to(server)
     port = server.add_insecure_port("127.0.0.1:0")
     await server.start()

@@ -9,6 +9,7 @@ from collections.abc import Callable
 
 import pytest
 
+from gaia_grpc.http2.choice import choose_transport
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.support.patience import PATIENCE_S
@@ -22,12 +23,13 @@ NOBODY_IS_LOST = {"alert.peer_lost_after": "1d"}
 
 @pytest.fixture(scope="module")
 def _shared_clusters(gaia_module_cluster: MakeCluster) -> Callable[[int], Cluster]:
-    made: dict[int, Cluster] = {}
+    made: dict[tuple[int, str], Cluster] = {}
 
     def get(peers: int) -> Cluster:
-        if peers not in made:
-            made[peers] = gaia_module_cluster(peers, settings={**PATIENT, **NOBODY_IS_LOST})
-        made[peers].heal(PATIENCE_S)
-        return made[peers]
+        key = peers, choose_transport()
+        if key not in made:
+            made[key] = gaia_module_cluster(peers, settings={**PATIENT, **NOBODY_IS_LOST})
+        made[key].heal(PATIENCE_S)
+        return made[key]
 
     return get

@@ -15,9 +15,9 @@ SLOW = frozenset(
     TESTS / name
     for name in (
         "benchmarks", "chaos", "classroom", "cli", "client", "compat", "deploy", "e2e",
-        "evaluation", "grading", "limits", "mutants", "node", "report", "rosters", "server",
-        "services/streams", "services/two_worlds", "sim", "state/detector", "systemd", "testing",
-        "web", "year", "services/test_batches.py", "storage/test_sealed_file.py",
+        "evaluation", "grading", "http2", "limits", "mutants", "node", "report", "rosters",
+        "server", "services/streams", "services/two_worlds", "sim", "state/detector", "systemd",
+        "testing", "web", "year", "services/test_batches.py", "storage/test_sealed_file.py",
         "test_recovery.py",
         # These read the whole source or manual, or need more than the extra `test`.
         "contract/test_architecture.py", "contract/test_code_map.py",

@@ -23,6 +23,7 @@ from google.rpc import error_details_pb2, status_pb2
 from grpc_health.v1 import health_pb2_grpc
 
 from gaia_grpc.config import LimitsConfig, PeerConfig
+from gaia_grpc.http2.choice import choose_transport
 from gaia_grpc.services.client_port import ClientPort, ClientSecurity
 from tests.support.fake_node import FakeControl, FakeNode
 from tests.support.handled_log import HandledLog
@@ -44,6 +45,7 @@ def peer_config(
         data_dir=data_dir,
         cell=cell,
         cells=cells,
+        transport=choose_transport(),
         limits=replace(LimitsConfig(), **limits),
     )
 

@@ -83,7 +83,8 @@ async def test_a_peer_starts_and_says_why_others_will_refuse_it(name, tmp_path):
     await server.start()
     try:
         options = [("grpc.ssl_target_name_override", NAMES[2]), ("grpc.enable_http_proxy", 0)]
-        async with grpc.aio.secure_channel(address, credentials.to_peers(), options) as channel:
+        tls = credentials.to_peers().for_grpcio()
+        async with grpc.aio.secure_channel(address, tls, options) as channel:
             call = channel.unary_unary("/a/b")(b"", timeout=PATIENCE_S)
             have_met = await call.code() is grpc.StatusCode.UNIMPLEMENTED
     finally:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import grpc
 
+from gaia_grpc.http2.choice import choose_transport
 from gaia_grpc.raft.messages import (
     AppendRequest,
     AppendResponse,
@@ -18,6 +19,7 @@ from gaia_grpc.raft.messages import (
     VoteResponse,
 )
 from gaia_grpc.raft.types import Entry, EntryKind, Index, NodeId, Term
+from gaia_grpc.server.peer_port import create_peer_server
 from gaia_grpc.tls.ports import PeerCredentials
 from gaia_grpc.transport.api import (
     AppliedCommand,
@@ -30,7 +32,7 @@ from gaia_grpc.transport.api import (
     ReadIndexGrant,
 )
 from gaia_grpc.transport.grpc_transport import GrpcTransport
-from gaia_grpc.transport.options import TransportOptions, server_arguments
+from gaia_grpc.transport.options import TransportOptions
 from tests.support.patience import PATIENCE_S
 from tests.transport.snapshots import Snapshots
 
@@ -146,7 +148,7 @@ class Peer:
     ) -> None:
         self.tls = tls
         self.node_id = NodeId(node_id)
-        self.options = options
+        self.options = replace(options, transport=choose_transport())
         self.recorder = Recorder(node_id=self.node_id, peer_uuid=f"uuid-{node_id}")
         self.address = ""
         self.addresses: dict[NodeId, str] = {}
@@ -155,12 +157,14 @@ class Peer:
 
     def bind(self) -> None:
         """Takes a port (the same one again after a stop)."""
-        self.server = grpc.aio.server(options=server_arguments(self.options))
+        self.server = create_peer_server(self.options)
         address = self.address or "127.0.0.1:0"
         if self.tls is None:
             port = self.server.add_insecure_port(address)
         else:
-            port = self.server.add_secure_port(address, self.tls.of_peer_port())
+            port = self.server.add_secure_port(
+                address, self.tls.of_peer_port(self.options.transport)
+            )
         self.address = f"127.0.0.1:{port}"
 
     async def start(self) -> None:

@@ -15,6 +15,7 @@ import structlog
 from gaia.raft.v1 import raft_pb2 as pb
 from gaia.raft.v1 import raft_pb2_grpc
 
+from gaia_grpc.http2.tls import ClientTls
 from gaia_grpc.raft.messages import AppendResponse
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.tls.doubts import explain_certificate
@@ -87,7 +88,7 @@ async def test_32_a_certificate_is_good_for_its_own_data_directory_only(
     cluster: Cluster, authority: Authority
 ) -> None:
     _, b = await cluster(2, tls=authority.credentials)
-    credentials = authority.credentials("uuid-c").to_peers()
+    credentials = authority.credentials("uuid-c").to_peers().for_grpcio()
     for uuid in ("uuid-a", ""):
         refusal = await vote(b, credentials, uuid)
         assert refusal.code() is grpc.StatusCode.FAILED_PRECONDITION
@@ -117,9 +118,9 @@ async def test_a_new_certificate_means_new_connections_and_no_election(
     shown: list[str] = []
     to_peers = PeerCredentials.to_peers
 
-    def noted(credentials: PeerCredentials) -> grpc.ChannelCredentials:
+    def noted(credentials: PeerCredentials, name: str) -> ClientTls:
         shown.append("certificate")
-        return to_peers(credentials)
+        return to_peers(credentials, name)
 
     monkeypatch.setattr(PeerCredentials, "to_peers", noted)
     a, b, c = await cluster(3, tls=authority.credentials)

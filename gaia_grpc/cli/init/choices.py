@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 from gaia_grpc.errors import ConfigError
+from gaia_grpc.http2.choice import choose_transport
 
 LOCAL_BACKUPS: Final = "/var/lib/gaia-backup"
 
@@ -30,6 +31,8 @@ class Settings:
     signin_domain: str = ""
     signin_claim: str = ""
     ids: str = ""
+    transport: str = ""
+    """The peer's implementation of gRPC; empty for the default."""
 
     @property
     def has_pages(self) -> bool:
@@ -81,6 +84,8 @@ class Choices:
             raise ConfigError("give either --tls-cert or --behind-proxy")
         if self.passphrase_file and self.given.get("encrypt") is False:
             raise ConfigError("give either --passphrase-file or --no-encrypt")
+        if "transport" in self.given:
+            choose_transport(self.given["transport"], "--transport")
         for name in self.apps:
             if not is_plain_id(name):
                 raise ConfigError(f"--app: the name {name!r} {PLAIN_RULE}")

@@ -97,6 +97,7 @@ class SchoolConnection(Connection):
             timeout=given.timeout,
             attempt_timeout=given.attempt_timeout,
             draw=given.draw,
+            transport=given.transport,
         )
         self._school_id = school_id
         self._secure = secure

@@ -119,6 +119,7 @@ class Route:
                 client_id=given.client_id,
                 attempt_timeout=given.attempt_timeout,
                 draw=given.draw,
+                transport=given.transport,
             )
             with suppress(UnavailableError):  # the file of cells may name only some of the peers
                 await connection.discover(ASK_S)

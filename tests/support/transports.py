@@ -1,0 +1,81 @@
+"""Runs the tests of ports a second time, on the transport nghttp2.
+
+The fixture `transport` sets GAIA_TRANSPORT, which the helpers of tests, real peers and the SDK
+follow. If that variable is set for the whole run, each test runs once, on that transport.
+"""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from gaia_grpc.http2.choice import GRPCIO, NGHTTP2, VARIABLE, choose_transport
+from tests.support.quick_run import TESTS
+
+FOLDERS = (TESTS / "services", TESTS / "transport")
+FIXTURES = {"log_name", "cluster"}
+HELPERS = {"serve_peer", "serve_school", "ClientPort", "create_nghttp2_server"}
+"""In these folders, a test opens a port if it has such a fixture or its module such a helper."""
+SECOND_RUN = pytest.param(NGHTTP2, marks=[pytest.mark.slow, pytest.mark.uncounted])
+"""The lines of the transport are counted in tests/http2, and all others in the first run."""
+NOT_IN_CI = {"test_alerts.py", "test_answer_size.py", "test_rates.py", "test_true_times.py"}
+"""These make many calls of kinds that the others have too. `make transports` runs them."""
+EMPTY_TOKEN = {
+    "test_11_without_a_credential_only_the_health_is_told": {},
+    "test_9_only_an_invited_machine_is_let_in": {"token": ""},
+}
+"""Tests that send `Bearer ` without a token, with the parameters for which they do."""
+
+
+def opens_port(metafunc):
+    is_near = any(folder in metafunc.definition.path.parents for folder in FOLDERS)
+    return is_near and bool(
+        FIXTURES & {*metafunc.fixturenames} or HELPERS & {*vars(metafunc.module)}
+    )
+
+
+def both_transports():
+    """Returns the parameters of a fixture. The ids of the first run stay as they are."""
+    if os.environ.get(VARIABLE):
+        return [pytest.param(choose_transport(), id=pytest.HIDDEN_PARAM)]
+    return [pytest.param(GRPCIO, id=pytest.HIDDEN_PARAM), SECOND_RUN]
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_generate_tests(metafunc):
+    if opens_port(metafunc) or metafunc.definition.get_closest_marker("both_transports"):
+        metafunc.parametrize("transport", both_transports(), indirect=True)
+
+
+def parameters(item):
+    return item.callspec.params if hasattr(item, "callspec") else {}
+
+
+def is_needed(item):
+    """Returns False for a second run over another log, which the transport does not know."""
+    given = parameters(item)
+    if os.environ.get(VARIABLE) or given.get("transport") != NGHTTP2:
+        return True
+    return given.get("log_name", "twin") == "twin" and item.path.name not in NOT_IN_CI
+
+
+def pytest_collection_modifyitems(items):
+    items[:] = filter(is_needed, items)
+    for item in items:
+        wanted = EMPTY_TOKEN.get(getattr(item, "originalname", ""))
+        if (
+            wanted is not None
+            and {**wanted, "transport": NGHTTP2}.items() <= parameters(item).items()
+        ):
+            reason = "nghttp2 resets a call whose header ends with a space"
+            item.add_marker(pytest.mark.xfail(reason=reason, raises=AssertionError))
+
+
+@pytest.fixture(autouse=True)
+def transport(request):
+    """The name of the transport of this test."""
+    with pytest.MonkeyPatch.context() as patch:
+        if hasattr(request, "param"):
+            patch.setenv(VARIABLE, request.param)
+        yield os.environ.get(VARIABLE) or GRPCIO
