@@ -152,7 +152,7 @@ async def test_a_page_in_a_lesson_neither_waits_nor_takes_the_slow_lane(door):
 
 @pytest.mark.parametrize(
     ("calls", "count", "size", "most_s"),
-    [(6, 18, 100, 1), (17, 200, 3, 1), (50, 200, 1, 80)],
+    [(6, 18, 100, 1), (17, 200, 3, 1), (50, 200, 1, 90)],
     ids=["10,000 metrics at once", "55 minutes of typing", "10,000 errors"],
 )
 async def test_a_full_outbox_is_never_refused(door, calls, count, size, most_s):

@@ -20,7 +20,7 @@ from gaia_grpc.state.base.snapshot import Part, list_section
 if TYPE_CHECKING:
     from gaia_grpc.state.base.timers import Timers
 
-ENTRY_US: Final = 20_000
+ENTRY_US: Final = 25_000
 FRESH_US: Final = 3_000
 """An entry that has done less takes a step of any cost, so that every step is taken at last."""
 AT_ONCE_MS: Final = 1
