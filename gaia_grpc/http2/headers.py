@@ -16,7 +16,7 @@ Header = tuple[bytes, bytes]
 Metadata = tuple[tuple[str, Any], ...]
 
 FIELD_BYTES: Final = 32
-"""What HTTP/2 adds for each field to the size of headers."""
+"""Bytes that HTTP/2 adds to the size of headers for each field."""
 
 _RESERVED: Final = frozenset(
     b":method :scheme :path :authority :status te content-type grpc-timeout grpc-encoding "

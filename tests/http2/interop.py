@@ -34,7 +34,7 @@ class Service:
         self.address = ""
         self.server = None
         self.contexts = []
-        """Of the calls of `Hang`."""
+        """These belong to the calls of `Hang`."""
         self.cancelled = 0
         self.release = asyncio.Event()
 

@@ -1,4 +1,4 @@
-"""What a pass may use and how much, without a cluster."""
+"""The fields and limits of a pass, without a cluster."""
 
 import asyncio
 import json

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import asyncio
 import gzip
 import time
 from dataclasses import replace
@@ -222,5 +223,6 @@ async def test_a_pass_writes_no_lesson_of_the_past_and_is_told_which_metrics(doo
 async def test_a_packed_body_that_is_refused_counts_for_its_holder(doors):
     ana = await doors.get_pass(doors.app, "ana", "5b", "packed")
     bomb, packed = gzip.compress(b" " * (2 << 20)), {"Content-Encoding": "gzip"}
-    found = [(await fetch(doors.web, PUBLISH, bomb, ana, headers=packed)).status for _ in range(3)]
-    assert found == [413, 413, 429]
+    # The holder's burst has room for about ten. Those after it would wait too long.
+    sent = [fetch(doors.web, PUBLISH, bomb, ana, headers=packed) for _ in range(16)]
+    assert {each.status for each in await asyncio.gather(*sent)} == {413, 429}

@@ -72,7 +72,7 @@ class Submission:
     future: asyncio.Future[Published]
     origin: Origin
     max_sources: int = 0
-    """Of the caller's principal; 0 is no limit."""
+    """The most sources that the caller's principal may have; 0 is no limit."""
     results: dict[int, metrics_pb2.BatchResult] = field(default_factory=dict)
     """By the batch's position, since a later command may be answered first."""
     term: int = 0

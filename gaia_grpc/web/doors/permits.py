@@ -127,7 +127,7 @@ CALLS: Final = {
     ),
 }
 MAX_AGE_MS: Final = 55 * 60_000
-"""Of a metric, an omission or a statement. The cluster recognises a repetition for an hour."""
+"""The age of a metric, omission or statement. The cluster recognises a repetition for an hour."""
 AGE_GRACE_MS: Final = 5_000
 """The JavaScript SDK goes by the age of a batch, whose first metric is a second older."""
 IGNORED_HEADERS: Final = ("gaia-school", "gaia-client")
