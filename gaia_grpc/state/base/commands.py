@@ -16,7 +16,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvalidArgumentError
 
 FIRST_LEVEL = 1
-FEATURE_LEVEL = 20
+FEATURE_LEVEL = 21
 """The highest level that this version understands. What each one brings:
 
     2  locks
@@ -40,6 +40,7 @@ FEATURE_LEVEL = 20
    18  limits, pauses, budgets and lines of tasks; questions, answers and marks
    19  long skips of log time erase nothing at first, and can be taken back (catching_up.py)
    20  bounds on what one caller can cost the others, and schools whose people stay apart
+   21  records that follow hand-ins and marks, and budgets that tell reserved from spent money
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -94,6 +95,10 @@ PROBATION_LEVEL: Final = 19
 """Long skips are on probation, and operators confirm them or take them back."""
 SHARES_LEVEL: Final = 20
 """Windows and a principal's sources have bounds, and a call stays within its school."""
+RECORDS_LEVEL: Final = 21
+"""A hand-in is work, a record follows its marks, and lone work starts no lesson."""
+MONEY_LEVEL: Final = 21
+"""Tasks wait while money is only reserved, and an operator can correct the sum."""
 
 # A command gets the next level when it is first implemented. Below that level, apply must answer as
 # older versions did: UNIMPLEMENTED if the contract had the command at level 1 already.
