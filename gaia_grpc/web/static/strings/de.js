@@ -605,6 +605,7 @@ export const answers = {
   ownHint: "Ihr Tipp zu dieser Antwort",
   noProposal: "Kein Vorschlag",
   proposal: (verdict) => `Vorschlag: ${verdict}`,
+  unsureProposal: (verdict) => `Unsicherer Vorschlag: ${verdict}`,
   modelProposes: (verdict, model) => `Vorschlag: ${verdict} (von einem Modell bewertet, ${model})`,
   byTeacher: (name) => `Bewertet von ${name}`,
   byModel: (model) => `Automatisch (von einem Modell bewertet, ${model})`,

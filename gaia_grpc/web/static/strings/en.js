@@ -620,6 +620,7 @@ export const answers = {
   ownHint: "Your hint for this answer",
   noProposal: "No proposal",
   proposal: (verdict) => `Proposal: ${verdict}`,
+  unsureProposal: (verdict) => `Unsure proposal: ${verdict}`,
   modelProposes: (verdict, model) => `Proposal: ${verdict} (model-labelled, ${model})`,
   byTeacher: (name) => `Marked by ${name}`,
   byModel: (model) => `Marked automatically (model-labelled, ${model})`,

@@ -606,6 +606,7 @@ export const answers = {
   ownHint: "Tu pista para esta respuesta",
   noProposal: "Sin propuesta",
   proposal: (verdict) => `Propuesta: ${verdict}`,
+  unsureProposal: (verdict) => `Propuesta dudosa: ${verdict}`,
   modelProposes: (verdict, model) => `Propuesta: ${verdict} (etiquetada por un modelo, ${model})`,
   byTeacher: (name) => `Corregida por ${name}`,
   byModel: (model) => `Automática (etiquetada por un modelo, ${model})`,
