@@ -128,6 +128,7 @@ async def _copy_questions(old: Client, new: Client, classroom_ids: Sequence[str]
                 rubric=each.rubric,
                 hint=each.hint,
                 teacher_marks_all=each.teacher_marks_all,
+                spelling_counts=each.spelling_counts,
             )
 
 

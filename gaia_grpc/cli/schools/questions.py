@@ -38,6 +38,9 @@ def put_question(
     teacher_marks_all: Annotated[
         bool, typer.Option("--teacher-marks-all", help="A worker's marks are only proposals.")
     ] = False,
+    spelling_counts: Annotated[
+        bool, typer.Option("--spelling-counts", help="Case, a final stop and spaces count.")
+    ] = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
@@ -55,6 +58,7 @@ def put_question(
         rubric=rubric,
         hint=hint,
         teacher_marks_all=teacher_marks_all,
+        spelling_counts=spelling_counts,
     )
     answer = ask(cluster, lambda peer: peer.answers.PutQuestion, request)
     if json_output:

@@ -30,6 +30,7 @@ class QuestionsApi:
         rubric: Sequence[str] = (),
         hint: str = "",
         teacher_marks_all: bool = False,
+        spelling_counts: bool = False,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> bool:
@@ -44,6 +45,7 @@ class QuestionsApi:
             rubric: up to 8 points that a right answer makes, for language models.
             hint: what a student sees with a wrong answer.
             teacher_marks_all: no mark of a worker counts without the teacher.
+            spelling_counts: case, a final stop and spaces count when a grader compares texts.
             request_id: makes a retry safe; by default a new one.
             timeout: seconds for the call.
         """
@@ -56,6 +58,7 @@ class QuestionsApi:
             rubric=rubric,
             hint=hint,
             teacher_marks_all=teacher_marks_all,
+            spelling_counts=spelling_counts,
             request_id=request_id,
         )
         stored = await self._connection.call(

@@ -168,6 +168,7 @@ class AnswerQueries:
             references=question.content.references,
             rubric=question.content.rubric,
             hint=question.content.hint,
+            spelling_counts=question.content.spelling_counts,
         )
         for answer in answers:
             work.answers.add(answer_id=answer.answer_id, text=answer.text)

@@ -78,6 +78,7 @@ async def put_question(client: Client, visitor: Visitor, request: Request) -> di
         rubric=request.texts("rubric", longest=MAX_TEXT),
         hint=request.text("hint", longest=MAX_TEXT),
         teacher_marks_all=request.flag("teacher_marks_all"),
+        spelling_counts=request.flag("spelling_counts"),
         request_id=request.text("request_id"),
     )
     return {"created": created}

@@ -261,3 +261,10 @@ def test_an_older_cluster_refuses_and_stores_nothing(quiz):
     assert "removed_answers" not in str(deleted)
     own = [part for part in log.machine.parts if part.name.startswith(("answer", "question"))]
     assert [list(part.freeze()) for part in own] == [[], [], []]
+
+
+@pytest.mark.parametrize("spelling_counts", [False, True])
+def test_a_grader_learns_whether_spelling_counts(quiz, spelling_counts):
+    quiz.put(spelling_counts=spelling_counts)
+    quiz.submit()
+    assert quiz.work(quiz.take()).spelling_counts == spelling_counts

@@ -36,6 +36,7 @@ export function QuestionForm({ socket, classroomId, question, questions, onDone,
     act({
       do: "put_question", question_id: id, text: answers ? question.text : read("text"), references: filled(data.getAll("reference")),
       hint: read("hint"), rubric: filled(read("rubric").split("\n")), app_name: read("app"), teacher_marks_all: data.has("all"),
+      spelling_counts: data.has("spelling"),
     }, id);
   };
   const remove = () => confirm(words.reallyDelete(answers)) && act({ do: "delete_question", question_id: question.questionId }, "");
@@ -48,6 +49,7 @@ export function QuestionForm({ socket, classroomId, question, questions, onDone,
       <textarea name="reference" rows="2" maxlength="2000" required=${!at} dir="auto" defaultValue=${question?.references[at]} /></label>`)}
     ${count < MOST_REFERENCES && html`<button type="button" class="bare" onClick=${() => setCount(count + 1)}>+ ${words.anotherReference}</button>`}
     <label>${label(words.hint, words.hintHelp)}<input name="hint" maxlength="300" autocomplete="off" dir="auto" defaultValue=${question?.hint} /></label>
+    <label class="check"><input type="checkbox" name="spelling" defaultChecked=${question?.spellingCounts} /> ${words.spellingCounts}</label>
     <label class="check"><input type="checkbox" name="all" defaultChecked=${question?.teacherMarksAll} /> ${words.marksAll}</label>
     <details>
       <summary>${words.forApps}</summary>

@@ -117,6 +117,7 @@ class Question(_message.Message):
     TEACHER_MARKS_ALL_FIELD_NUMBER: _builtins.int
     UPDATE_MS_FIELD_NUMBER: _builtins.int
     COUNTS_FIELD_NUMBER: _builtins.int
+    SPELLING_COUNTS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     question_id: _builtins.str
@@ -131,6 +132,8 @@ class Question(_message.Message):
     """A worker's marks are only proposals."""
     update_ms: _builtins.int
     """Time of the last PutQuestion."""
+    spelling_counts: _builtins.bool
+    """Case, a final stop and spaces count when a grader compares texts."""
     @_builtins.property
     def references(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Right answers."""
@@ -156,10 +159,11 @@ class Question(_message.Message):
         teacher_marks_all: _builtins.bool = ...,
         update_ms: _builtins.int = ...,
         counts: Global___AnswerCounts | None = ...,
+        spelling_counts: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["counts", b"counts"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "counts", b"counts", "hint", b"hint", "question_id", b"question_id", "references", b"references", "rubric", b"rubric", "teacher_marks_all", b"teacher_marks_all", "text", b"text", "update_ms", b"update_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "counts", b"counts", "hint", b"hint", "question_id", b"question_id", "references", b"references", "rubric", b"rubric", "spelling_counts", b"spelling_counts", "teacher_marks_all", b"teacher_marks_all", "text", b"text", "update_ms", b"update_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -380,6 +384,7 @@ class PutQuestionRequest(_message.Message):
     HINT_FIELD_NUMBER: _builtins.int
     TEACHER_MARKS_ALL_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    SPELLING_COUNTS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     question_id: _builtins.str
@@ -394,6 +399,8 @@ class PutQuestionRequest(_message.Message):
     """A worker's marks are only proposals from now on."""
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    spelling_counts: _builtins.bool
+    """Case, a final stop and spaces count when a grader compares texts."""
     @_builtins.property
     def references(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """1 to 20 right answers, each of at most 2,000 characters."""
@@ -414,10 +421,11 @@ class PutQuestionRequest(_message.Message):
         hint: _builtins.str = ...,
         teacher_marks_all: _builtins.bool = ...,
         request_id: _builtins.str = ...,
+        spelling_counts: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "hint", b"hint", "question_id", b"question_id", "references", b"references", "request_id", b"request_id", "rubric", b"rubric", "teacher_marks_all", b"teacher_marks_all", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "hint", b"hint", "question_id", b"question_id", "references", b"references", "request_id", b"request_id", "rubric", b"rubric", "spelling_counts", b"spelling_counts", "teacher_marks_all", b"teacher_marks_all", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -875,10 +883,13 @@ class GetGradingWorkResponse(_message.Message):
     HINT_FIELD_NUMBER: _builtins.int
     ANSWERS_FIELD_NUMBER: _builtins.int
     EXAMPLES_FIELD_NUMBER: _builtins.int
+    SPELLING_COUNTS_FIELD_NUMBER: _builtins.int
     question: _builtins.str
     """Text of the question."""
     hint: _builtins.str
     """The teacher's hint."""
+    spelling_counts: _builtins.bool
+    """Case, a final stop and spaces count when texts are compared."""
     @_builtins.property
     def references(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Its right answers."""
@@ -906,10 +917,11 @@ class GetGradingWorkResponse(_message.Message):
         hint: _builtins.str = ...,
         answers: _abc.Iterable[Global___AnswerText] | None = ...,
         examples: _abc.Iterable[Global___MarkedText] | None = ...,
+        spelling_counts: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "examples", b"examples", "hint", b"hint", "question", b"question", "references", b"references", "rubric", b"rubric"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "examples", b"examples", "hint", b"hint", "question", b"question", "references", b"references", "rubric", b"rubric", "spelling_counts", b"spelling_counts"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

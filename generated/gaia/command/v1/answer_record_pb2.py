@@ -26,7 +26,7 @@ from gaia.answer.v1 import answer_pb2 as gaia_dot_answer_dot_v1_dot_answer__pb2
 from gaia.common.v1 import common_pb2 as gaia_dot_common_dot_v1_dot_common__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#gaia/command/v1/answer_record.proto\x12\x0fgaia.command.v1\x1a\x1bgaia/answer/v1/answer.proto\x1a\x1bgaia/common/v1/common.proto\"\xa5\x01\n\x0bPutQuestion\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x13\n\x0bquestion_id\x18\x02 \x01(\t\x12\x10\n\x08\x61pp_name\x18\x03 \x01(\t\x12\x0c\n\x04text\x18\x04 \x01(\t\x12\x12\n\nreferences\x18\x05 \x03(\t\x12\x0e\n\x06rubric\x18\x06 \x03(\t\x12\x0c\n\x04hint\x18\x07 \x01(\t\x12\x19\n\x11teacher_marks_all\x18\x08 \x01(\x08\";\n\x0e\x44\x65leteQuestion\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x13\n\x0bquestion_id\x18\x02 \x01(\t\"\x96\x01\n\x0cSubmitAnswer\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nstudent_id\x18\x02 \x01(\t\x12\x10\n\x08\x61pp_name\x18\x03 \x01(\t\x12\x12\n\nanswer_key\x18\x04 \x01(\t\x12\x13\n\x0bquestion_id\x18\x05 \x01(\t\x12\x0c\n\x04text\x18\x06 \x01(\t\x12\x13\n\x0b\x64\x65\x61\x64line_ms\x18\x07 \x01(\x03\"\x9a\x01\n\x0bReportMarks\x12\x0f\n\x07task_id\x18\x01 \x01(\t\x12\x13\n\x0b\x63laim_token\x18\x02 \x01(\x03\x12\x12\n\nsession_id\x18\x03 \x01(\t\x12+\n\x05marks\x18\x04 \x03(\x0b\x32\x1c.gaia.answer.v1.ProposedMark\x12$\n\x05usage\x18\x05 \x01(\x0b\x32\x15.gaia.common.v1.Usage\"\x91\x01\n\x0bMarkAnswers\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nanswer_ids\x18\x02 \x03(\t\x12(\n\x07verdict\x18\x03 \x01(\x0e\x32\x17.gaia.answer.v1.Verdict\x12\x0c\n\x04hint\x18\x04 \x01(\t\x12\x0c\n\x04undo\x18\x05 \x01(\x08\x12\x12\n\nteacher_id\x18\x06 \x01(\t\"O\n\x0e\x41nswerCounters\x12\x15\n\rlast_question\x18\x01 \x01(\x03\x12\x13\n\x0blast_answer\x18\x02 \x01(\x03\x12\x11\n\tlast_mark\x18\x03 \x01(\x03\"Y\n\x0eQuestionRecord\x12\x0e\n\x06number\x18\x01 \x01(\x03\x12\x0f\n\x07\x63ontent\x18\x02 \x01(\x0c\x12\x11\n\tupdate_ms\x18\x03 \x01(\x03\x12\x13\n\x0bregrade_ids\x18\x04 \x03(\t\"\xd3\x02\n\x0c\x41nswerRecord\x12\x0e\n\x06number\x18\x01 \x01(\x03\x12\x10\n\x08question\x18\x02 \x01(\x03\x12\x12\n\nstudent_id\x18\x03 \x01(\t\x12\x10\n\x08\x61pp_name\x18\x04 \x01(\t\x12\x12\n\nanswer_key\x18\x05 \x01(\t\x12\x0c\n\x04text\x18\x06 \x01(\t\x12\x11\n\tsubmit_ms\x18\x07 \x01(\x03\x12\x0f\n\x07task_id\x18\x08 \x01(\t\x12\x0f\n\x07waiting\x18\t \x01(\x08\x12\x10\n\x08recorded\x18\n \x01(\x08\x12*\n\x08proposal\x18\x0b \x01(\x0b\x32\x18.gaia.answer.v1.Proposal\x12\x13\n\x0bproposal_ms\x18\x0c \x01(\x03\x12\x17\n\x0fproposal_counts\x18\r \x01(\x08\x12\x38\n\x0cteacher_mark\x18\x0e \x01(\x0b\x32\".gaia.command.v1.TeacherMarkRecord\"\x80\x01\n\x11TeacherMarkRecord\x12\x0e\n\x06number\x18\x01 \x01(\x03\x12(\n\x07verdict\x18\x02 \x01(\x0e\x32\x17.gaia.answer.v1.Verdict\x12\x0c\n\x04hint\x18\x03 \x01(\t\x12\x12\n\nteacher_id\x18\x04 \x01(\t\x12\x0f\n\x07mark_ms\x18\x05 \x01(\x03\x42\x1bZ\x19gaia/command/v1;commandv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#gaia/command/v1/answer_record.proto\x12\x0fgaia.command.v1\x1a\x1bgaia/answer/v1/answer.proto\x1a\x1bgaia/common/v1/common.proto\"\xbe\x01\n\x0bPutQuestion\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x13\n\x0bquestion_id\x18\x02 \x01(\t\x12\x10\n\x08\x61pp_name\x18\x03 \x01(\t\x12\x0c\n\x04text\x18\x04 \x01(\t\x12\x12\n\nreferences\x18\x05 \x03(\t\x12\x0e\n\x06rubric\x18\x06 \x03(\t\x12\x0c\n\x04hint\x18\x07 \x01(\t\x12\x19\n\x11teacher_marks_all\x18\x08 \x01(\x08\x12\x17\n\x0fspelling_counts\x18\t \x01(\x08\";\n\x0e\x44\x65leteQuestion\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x13\n\x0bquestion_id\x18\x02 \x01(\t\"\x96\x01\n\x0cSubmitAnswer\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nstudent_id\x18\x02 \x01(\t\x12\x10\n\x08\x61pp_name\x18\x03 \x01(\t\x12\x12\n\nanswer_key\x18\x04 \x01(\t\x12\x13\n\x0bquestion_id\x18\x05 \x01(\t\x12\x0c\n\x04text\x18\x06 \x01(\t\x12\x13\n\x0b\x64\x65\x61\x64line_ms\x18\x07 \x01(\x03\"\x9a\x01\n\x0bReportMarks\x12\x0f\n\x07task_id\x18\x01 \x01(\t\x12\x13\n\x0b\x63laim_token\x18\x02 \x01(\x03\x12\x12\n\nsession_id\x18\x03 \x01(\t\x12+\n\x05marks\x18\x04 \x03(\x0b\x32\x1c.gaia.answer.v1.ProposedMark\x12$\n\x05usage\x18\x05 \x01(\x0b\x32\x15.gaia.common.v1.Usage\"\x91\x01\n\x0bMarkAnswers\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nanswer_ids\x18\x02 \x03(\t\x12(\n\x07verdict\x18\x03 \x01(\x0e\x32\x17.gaia.answer.v1.Verdict\x12\x0c\n\x04hint\x18\x04 \x01(\t\x12\x0c\n\x04undo\x18\x05 \x01(\x08\x12\x12\n\nteacher_id\x18\x06 \x01(\t\"O\n\x0e\x41nswerCounters\x12\x15\n\rlast_question\x18\x01 \x01(\x03\x12\x13\n\x0blast_answer\x18\x02 \x01(\x03\x12\x11\n\tlast_mark\x18\x03 \x01(\x03\"Y\n\x0eQuestionRecord\x12\x0e\n\x06number\x18\x01 \x01(\x03\x12\x0f\n\x07\x63ontent\x18\x02 \x01(\x0c\x12\x11\n\tupdate_ms\x18\x03 \x01(\x03\x12\x13\n\x0bregrade_ids\x18\x04 \x03(\t\"\xd3\x02\n\x0c\x41nswerRecord\x12\x0e\n\x06number\x18\x01 \x01(\x03\x12\x10\n\x08question\x18\x02 \x01(\x03\x12\x12\n\nstudent_id\x18\x03 \x01(\t\x12\x10\n\x08\x61pp_name\x18\x04 \x01(\t\x12\x12\n\nanswer_key\x18\x05 \x01(\t\x12\x0c\n\x04text\x18\x06 \x01(\t\x12\x11\n\tsubmit_ms\x18\x07 \x01(\x03\x12\x0f\n\x07task_id\x18\x08 \x01(\t\x12\x0f\n\x07waiting\x18\t \x01(\x08\x12\x10\n\x08recorded\x18\n \x01(\x08\x12*\n\x08proposal\x18\x0b \x01(\x0b\x32\x18.gaia.answer.v1.Proposal\x12\x13\n\x0bproposal_ms\x18\x0c \x01(\x03\x12\x17\n\x0fproposal_counts\x18\r \x01(\x08\x12\x38\n\x0cteacher_mark\x18\x0e \x01(\x0b\x32\".gaia.command.v1.TeacherMarkRecord\"\x80\x01\n\x11TeacherMarkRecord\x12\x0e\n\x06number\x18\x01 \x01(\x03\x12(\n\x07verdict\x18\x02 \x01(\x0e\x32\x17.gaia.answer.v1.Verdict\x12\x0c\n\x04hint\x18\x03 \x01(\t\x12\x12\n\nteacher_id\x18\x04 \x01(\t\x12\x0f\n\x07mark_ms\x18\x05 \x01(\x03\x42\x1bZ\x19gaia/command/v1;commandv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -35,21 +35,21 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['DESCRIPTOR']._loaded_options = None
   _globals['DESCRIPTOR']._serialized_options = b'Z\031gaia/command/v1;commandv1'
   _globals['_PUTQUESTION']._serialized_start=115
-  _globals['_PUTQUESTION']._serialized_end=280
-  _globals['_DELETEQUESTION']._serialized_start=282
-  _globals['_DELETEQUESTION']._serialized_end=341
-  _globals['_SUBMITANSWER']._serialized_start=344
-  _globals['_SUBMITANSWER']._serialized_end=494
-  _globals['_REPORTMARKS']._serialized_start=497
-  _globals['_REPORTMARKS']._serialized_end=651
-  _globals['_MARKANSWERS']._serialized_start=654
-  _globals['_MARKANSWERS']._serialized_end=799
-  _globals['_ANSWERCOUNTERS']._serialized_start=801
-  _globals['_ANSWERCOUNTERS']._serialized_end=880
-  _globals['_QUESTIONRECORD']._serialized_start=882
-  _globals['_QUESTIONRECORD']._serialized_end=971
-  _globals['_ANSWERRECORD']._serialized_start=974
-  _globals['_ANSWERRECORD']._serialized_end=1313
-  _globals['_TEACHERMARKRECORD']._serialized_start=1316
-  _globals['_TEACHERMARKRECORD']._serialized_end=1444
+  _globals['_PUTQUESTION']._serialized_end=305
+  _globals['_DELETEQUESTION']._serialized_start=307
+  _globals['_DELETEQUESTION']._serialized_end=366
+  _globals['_SUBMITANSWER']._serialized_start=369
+  _globals['_SUBMITANSWER']._serialized_end=519
+  _globals['_REPORTMARKS']._serialized_start=522
+  _globals['_REPORTMARKS']._serialized_end=676
+  _globals['_MARKANSWERS']._serialized_start=679
+  _globals['_MARKANSWERS']._serialized_end=824
+  _globals['_ANSWERCOUNTERS']._serialized_start=826
+  _globals['_ANSWERCOUNTERS']._serialized_end=905
+  _globals['_QUESTIONRECORD']._serialized_start=907
+  _globals['_QUESTIONRECORD']._serialized_end=996
+  _globals['_ANSWERRECORD']._serialized_start=999
+  _globals['_ANSWERRECORD']._serialized_end=1338
+  _globals['_TEACHERMARKRECORD']._serialized_start=1341
+  _globals['_TEACHERMARKRECORD']._serialized_end=1469
 # @@protoc_insertion_point(module_scope)

@@ -34,6 +34,7 @@ class PutQuestion(_message.Message):
     RUBRIC_FIELD_NUMBER: _builtins.int
     HINT_FIELD_NUMBER: _builtins.int
     TEACHER_MARKS_ALL_FIELD_NUMBER: _builtins.int
+    SPELLING_COUNTS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     question_id: _builtins.str
@@ -46,6 +47,8 @@ class PutQuestion(_message.Message):
     """What a student sees with a wrong answer."""
     teacher_marks_all: _builtins.bool
     """A worker's marks are only proposals."""
+    spelling_counts: _builtins.bool
+    """Case, a final stop and spaces count when a grader compares texts."""
     @_builtins.property
     def references(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Right answers."""
@@ -65,10 +68,11 @@ class PutQuestion(_message.Message):
         rubric: _abc.Iterable[_builtins.str] | None = ...,
         hint: _builtins.str = ...,
         teacher_marks_all: _builtins.bool = ...,
+        spelling_counts: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "hint", b"hint", "question_id", b"question_id", "references", b"references", "rubric", b"rubric", "teacher_marks_all", b"teacher_marks_all", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "hint", b"hint", "question_id", b"question_id", "references", b"references", "rubric", b"rubric", "spelling_counts", b"spelling_counts", "teacher_marks_all", b"teacher_marks_all", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
