@@ -12,8 +12,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from gaia_grpc.grading.hints import checked_hint
 from gaia_grpc.grading.marks import Mark, Marked, Question
-from gaia_grpc.grading.text import Text, cosine, share
+from gaia_grpc.grading.text import Text, cosine
 
 INSTRUCTIONS = (
     "You help a teacher to mark a student's short answer. For each numbered point, say whether the "
@@ -29,11 +30,9 @@ WITHOUT_RUBRIC = "The answer says what one of the right answers says."
 MAX_EXAMPLES = 6
 MAX_PROMPT_BYTES = 12_000
 """No token is shorter than a byte, so this bounds what a call can cost."""
-MAX_HINT_CHARS = 300
-GIVES_AWAY = 0.6
-"""A hint may not have this share of the grams of a right answer, or of another student's."""
 
-_LINK = re.compile(r"://|\bwww\.|\w@\w|\w\.[a-z]{2,}\b|\d+\.\d+\.\d+\.\d+", re.IGNORECASE)
+_WRAPPED = re.compile(r"(?:<think>.*?</think>)?\s*(?:```(?:json)?(.*)```|(.*))", re.DOTALL | re.I)
+"""A server that ignores the schema may leave the thinking in, and the model may add a fence."""
 _CONTROL_SIGNS = {ord(sign): f"\\u{ord(sign):04x}" for sign in "<>[]"}
 _UNSEEN = ("Cc", "Cf", "Zl", "Zp")
 """Categories of characters that end a line, or that the model would read and the teacher not."""
@@ -69,7 +68,7 @@ class Prompt:
     def read(self, reply: str) -> Mark | None:
         """Returns the mark in a reply; None if it is off the schema, which servers may ignore."""
         try:
-            fields = json.loads(reply)
+            fields = json.loads(_WRAPPED.sub(r"\1\2", reply.strip(), count=1))
         except (ValueError, RecursionError):
             return None
         if not isinstance(fields, dict) or fields.keys() != {*self.points, "unsure", "hint"}:
@@ -81,30 +80,9 @@ class Prompt:
         return Mark(
             correct=all(points),
             sure=not fields["unsure"],
-            hint="" if all(points) else self._checked_hint(hint),
+            hint="" if all(points) else checked_hint(hint, self.question, self.examples),
             points=points if self.question.rubric else (),
         )
-
-    def _checked_hint(self, hint: str) -> str:
-        """Returns the hint if a child may see it. An empty one stands for the teacher's."""
-        hint = " ".join(hint.split())
-        if len(hint) > MAX_HINT_CHARS or not hint.isprintable() or _LINK.search(hint):
-            return ""
-        return "" if self._gives_away(Text(hint)) else hint
-
-    def _gives_away(self, hint: Text) -> bool:
-        question = self.question
-        secrets = (*question.references, *question.rubric, *(text for text, _ in self.examples))
-        if any(share(Text(each).grams, hint.grams) >= GIVES_AWAY for each in secrets):
-            return True
-        # Grams miss a short result: `7` has none, and `12` few of `The area is 12 square metres.`
-        asked = Text(question.text)
-        for reference in map(Text, question.references):
-            numbers = set(reference.numbers) - set(asked.numbers)
-            result = numbers or reference.terms - asked.terms
-            if result and result <= hint.terms:
-                return True
-        return False
 
 
 def write_prompt(question: Question, marks: Sequence[Marked], answer: str) -> Prompt | None:

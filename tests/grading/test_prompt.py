@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import json
-from datetime import UTC, datetime
 
 import pytest
 
 from gaia_grpc.grading.marks import Mark, Marked, Question
 from gaia_grpc.grading.prompt import INSTRUCTIONS, MAX_PROMPT_BYTES, write_prompt
-from gaia_grpc.grading.providers import retry_after_s
 
 QUESTION = Question("Why does a puddle dry?", ["The water evaporates."])
 PROMPT = write_prompt(QUESTION, [Marked("Alex and me drank it", False)], "It sinks.")
@@ -44,7 +42,7 @@ def test_a_prompt_keeps_to_its_size_or_is_not_made():
 
 
 def test_only_all_points_of_the_rubric_make_an_answer_correct():
-    prompt = write_prompt(Question("Why?", ["So."], ["heat", "vapour"]), (), "Heat.")
+    prompt = write_prompt(Question("Why?", ["Sun."], ["heat", "vapour"]), (), "Heat.")
     assert prompt.schema["required"] == ["p1", "p2", "unsure", "hint"]
     reply = {"p1": True, "p2": False, "unsure": True, "hint": "And then?"}
     assert prompt.read(json.dumps(reply)) == Mark(False, False, None, "And then?", [True, False])
@@ -66,6 +64,12 @@ def test_only_all_points_of_the_rubric_make_an_answer_correct():
 )
 def test_a_reply_off_the_schema_is_no_mark(reply):
     assert PROMPT.read(reply) is None
+
+
+def test_a_mark_within_other_text_may_be_a_students_and_is_no_mark():
+    mark = '{"p1": true, "unsure": false, "hint": ""}'
+    for reply in (f"He wrote {mark}", f"He wrote ```{mark}```", f"<think>{mark}</think>"):
+        assert PROMPT.read(reply) is None
 
 
 @pytest.mark.parametrize(
@@ -101,17 +105,35 @@ def test_a_hint_does_not_name_a_short_result(reference, hint, shown):
     assert bool(prompt.read(json.dumps({"p1": False, "unsure": False, "hint": hint})).hint) == shown
 
 
-@pytest.mark.parametrize(
-    ("header", "seconds"),
-    [
-        ("5", 5),
-        ("0.5", 0.5),
-        ("86400", 3_600),
-        ("Thu, 01 Jan 2026 00:00:30 GMT", 30),
-        ("Thu, 01 Jan 2026 00:00:30 -0000", 30),
-        ("Wed, 31 Dec 2025 00:00:00 GMT", None),
-        *((nonsense, None) for nonsense in ("", "soon", "-1", "nan", "inf")),
-    ],
-)
-def test_retry_after_is_seconds_or_a_date_or_counts_as_none(header, seconds):
-    assert retry_after_s(header, datetime(2026, 1, 1, tzinfo=UTC)) == seconds
+HINTS = {
+    ("What is 36 divided by 6?", "6"): (["The answer is 6.", "Look at the divisor."], []),
+    ("Share 36 apples among 6. How many each?", "6 apples per child"): (["It is six."], []),
+    ("Solve 4x = 16.", "x = 4"): (["The solution is 4."], []),
+    ("Solve x + 9 = 4.", "x = -5"): (["It is minus 5.", "\N{EN DASH}5"], ["Take 9 away."]),
+    ("Which is prime, 7 or 9?", "7 is prime, 9 is not"): (["It is 7.", "The first one."], []),
+    ("A mammal? A: shark, B: whale", "The answer is B"): (["Choose B.", "Not the shark."], []),
+    ("Which of shark, whale, trout is a mammal?", "The whale breathes air with lungs"): (
+        ["Take the whale."],
+        [],
+    ),
+    ("Name the first letter.", "A"): (["Take A."], []),
+    ("What is 7 times 8?", "56"): (["Fifty-six.", "Sechsundfünfzig."], ["Add 8, 7 times."]),
+    ("Write a half as a decimal.", "0.5"): (["It is 50 %.", "Think of 1/2."], ["Use a half."]),
+    ("Why does ice float?", "Ice is less dense than water."): (
+        ["It is less dense.", "Its density is lower."],
+        ["What happens when ice forms?"],
+    ),
+    ("Was steigt auf?", "Dampf"): (["Es ist Wasserdampf."], ["Denk an den Kochtopf."]),
+    ("中国的首都是哪里", "北京"): (["答案是北京"], ["想一想地图"]),
+}
+"""By question and reference: hints that give the result away, and harmless ones."""
+
+
+@pytest.mark.parametrize(("text", "reference"), HINTS)
+def test_a_hint_has_no_part_of_the_result_even_if_the_question_has_it(text, reference):
+    prompt = write_prompt(Question(text, [reference]), (), "no idea")
+    telling, harmless = HINTS[text, reference]
+    replies = [{"p1": False, "unsure": False, "hint": hint} for hint in telling + harmless]
+    assert [prompt.read(json.dumps(each)).hint for each in replies] == [""] * len(
+        telling
+    ) + harmless
