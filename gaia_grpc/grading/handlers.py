@@ -9,12 +9,11 @@ from dataclasses import dataclass
 
 from gaia.answer.v1 import answer_pb2
 
-from gaia_grpc.client import Client, Fail, Job, Pause, Retry, Usage
+from gaia_grpc.client import Client, Fail, Job, Pause, Retry
 from gaia_grpc.errors import DomainError, GaiaError, StaleClaimError
 from gaia_grpc.grading.embedded import EmbeddedGrader
 from gaia_grpc.grading.marks import Mark, Marked, Question
-from gaia_grpc.grading.model import Graded, ModelGrader
-from gaia_grpc.grading.providers import ModelError, Trouble
+from gaia_grpc.grading.model import ModelGrader, Remedy
 
 GRADE, REGRADE = "gaia.grade", "gaia.regrade"
 EMBEDDED = "embedded"
@@ -51,28 +50,31 @@ class ModelHandler:
         """The handler."""
         work = await _fetch(self.client, job)
         proposals = {}
-        usage = Usage()
-        for answer in work.answers:  # one, or none if the teacher was quicker
-            graded = await self._ask(work, answer.text)
-            usage += graded.usage
-            if graded.mark is None:
-                LOG.warning("task %s is left to the teacher: %s", job.task_id, graded.why_not)
-                continue
-            proposal = _proposal(graded.mark, answer_pb2.MARKER_MODEL, self.grader.name)
-            proposal.sure &= self.trust
-            proposals[answer.answer_id] = proposal
-        job.use(input_tokens=usage.input_tokens, output_tokens=usage.output_tokens, cost=usage.cost)
+        if not work.answers:  # the teacher was quicker
+            job.use()
+        for answer in work.answers:  # at most one
+            mark = await self._ask(job, work, answer.text)
+            if mark is not None:
+                proposal = _proposal(mark, answer_pb2.MARKER_MODEL, self.grader.name)
+                proposal.sure &= self.trust
+                proposals[answer.answer_id] = proposal
         await _report(self.client, job, proposals)
 
-    async def _ask(self, work: answer_pb2.GetGradingWorkResponse, text: str) -> Graded:
-        try:
-            return await self.grader.grade(_question(work), _marks(work), text)
-        except ModelError as error:
-            LOG.warning("a call to %s failed: %s", self.grader.name, error)
-            if error.trouble is not Trouble.BROKEN:
-                raise Pause(str(error), after=error.after_s) from None
-            # The attempt counts, so one bad answer can't pause all. Its estimate stays booked.
-            raise Retry(str(error), error_type="ModelError") from None
+    async def _ask(
+        self, job: Job, work: answer_pb2.GetGradingWorkResponse, text: str
+    ) -> Mark | None:
+        graded = await self.grader.grade(_question(work), _marks(work), text)
+        usage, why = graded.usage, graded.why_not
+        job.use(input_tokens=usage.input_tokens, output_tokens=usage.output_tokens, cost=usage.cost)
+        if graded.remedy is Remedy.PAUSE:
+            LOG.warning("all calls to %s fail: %s", self.grader.name, why)
+            raise Pause(why, after=graded.after_s)
+        if graded.remedy is Remedy.RETRY:
+            LOG.warning("a call to %s failed: %s", self.grader.name, why)
+            raise Retry(why, after=graded.after_s, error_type="ModelError")
+        if graded.mark is None:
+            LOG.warning("task %s is left to the teacher: %s", job.task_id, why)
+        return graded.mark
 
 
 async def _fetch(client: Client, job: Job) -> answer_pb2.GetGradingWorkResponse:

@@ -3,25 +3,32 @@
 from __future__ import annotations
 
 import asyncio
+import enum
 import random
-from collections.abc import Sequence
+from collections.abc import Awaitable, Sequence
 from dataclasses import dataclass, field
+from typing import cast
 
 from gaia_grpc.client import Usage
 from gaia_grpc.errors import ConfigError, GaiaError, StartupError
 from gaia_grpc.grading.corpus import Exercise
+from gaia_grpc.grading.failures import COSTLY_PAUSE_S, ModelError, Trouble
 from gaia_grpc.grading.lessons import Tally
 from gaia_grpc.grading.marks import Mark, Marked, Question
-from gaia_grpc.grading.prompt import MAX_PROMPT_BYTES, write_prompt
-from gaia_grpc.grading.providers import MAX_OUTPUT_TOKENS, ModelError, Provider, Trouble
+from gaia_grpc.grading.prompt import MAX_PROMPT_BYTES, Prompt, write_prompt
+from gaia_grpc.grading.providers import Provider, Reply
 
 TYPICAL_TOKENS = (600, 60)
 FRAME_TOKENS = 1_000
 """Allows for what a provider adds to a prompt: its chat template, and the schema."""
 EXAMPLE = Question("Why does ice melt in your hand?", ["The hand is warmer than the ice."])
 EXAMPLE_ANSWER = "My hand warms it up."
-FORBIDDEN = 403
+START_TIMEOUT_S = 300.0
+"""A local server loads the model at the first call, and stops loading if the caller gives up."""
+TOO_LONG = "question and answer are too long for a prompt"
+CUT_OFF = "the model refused, or its reply was cut off"
 TRIAL_MARKS = 5
+ABOUT_A_TEXT = (400, 403, 413, 422)
 TRIAL_WAITS_S = (1.0, 2.0, 4.0, 8.0, 16.0, 30.0)
 MAX_TRIAL_WAIT_S = 60.0
 
@@ -39,14 +46,43 @@ class Price:
         return Usage(input_tokens, output_tokens, cost)
 
 
+class Remedy(enum.Enum):
+    """What may still bring a mark."""
+
+    NONE = enum.auto()
+    RETRY = enum.auto()
+    """Only this call failed."""
+    PAUSE = enum.auto()
+    """All calls fail."""
+
+
 @dataclass(frozen=True, slots=True)
 class Graded:
-    """The end of one answer's grading."""
+    """The end of one attempt to grade an answer."""
 
     mark: Mark | None
     usage: Usage
     why_not: str = ""
     """Why there is no mark."""
+    remedy: Remedy = Remedy.NONE
+    after_s: float | None = None
+    """The wait before the remedy; None is a backoff."""
+
+
+@dataclass(frozen=True, slots=True)
+class Call:
+    """The end of one call."""
+
+    mark: Mark | None
+    usage: Usage | None
+    """None if nobody knows what was billed."""
+    why_not: str = ""
+    error: ModelError | None = None
+
+    @property
+    def trouble(self) -> Trouble:
+        """A reply without a mark is as final as a refusal."""
+        return Trouble.REJECTED if self.error is None else self.error.trouble
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,48 +100,77 @@ class ModelGrader:
     @property
     def estimate(self) -> Usage:
         """The typical tokens of a call, for limits, and the most that it can cost, for budgets."""
-        most = self.price.usage(MAX_PROMPT_BYTES + FRAME_TOKENS, MAX_OUTPUT_TOKENS)
+        most = self.price.usage(MAX_PROMPT_BYTES + FRAME_TOKENS, self.provider.endpoint.max_tokens)
         return Usage(*TYPICAL_TOKENS, most.cost)
 
     async def grade(self, question: Question, marks: Sequence[Marked], answer: str) -> Graded:
-        """Raises `ModelError` if a later call may do better."""
+        """Asks the model. After a failure it asks about the example too.
+
+        No status tells whether one text fails or all do. A filter answers 403 to one child, who
+        must not pause all classes, and a spent account answers 400 to everybody.
+        """
+        call = await self.ask(question, marks, answer)
+        if call.mark is not None or call.why_not == TOO_LONG:
+            return Graded(call.mark, self.booked(call), call.why_not)
+        if call.trouble is Trouble.UNREACHABLE:
+            return Graded(None, Usage(), call.why_not, Remedy.PAUSE)
+        # Two whole timeouts would outlast the answer's deadline, and nobody would report a pause.
+        example = await self._ask_example(self.provider.endpoint.timeout_s / 2)
+        usage = self.booked(call, example)
+        if example.mark is None:
+            pause_s = COSTLY_PAUSE_S if example.error is None else example.error.pause_s
+            return Graded(None, usage, example.why_not, Remedy.PAUSE, pause_s)
+        if call.error is None:
+            return Graded(None, usage, call.why_not)
+        if call.trouble is Trouble.REJECTED:
+            return Graded(None, usage, f"the provider refuses this text (HTTP {call.error.status})")
+        return Graded(None, usage, call.why_not, Remedy.RETRY, call.error.after_s)
+
+    async def ask(self, question: Question, marks: Sequence[Marked], answer: str) -> Call:
+        """Calls the model at most once."""
         prompt = write_prompt(question, marks, answer)
         if prompt is None:
-            return Graded(None, Usage(), "question and answer are too long for a prompt")
-        try:
-            reply = await self.provider.ask(prompt)
-        except ModelError as error:
-            if error.status == FORBIDDEN and question is not EXAMPLE:
-                # A filter may refuse just this text, and one child must not pause all classes.
-                example = await self.grade(EXAMPLE, (), EXAMPLE_ANSWER)
-                return Graded(None, example.usage, "the provider refuses this text (HTTP 403)")
-            if error.trouble is not Trouble.REJECTED:
-                raise
-            return Graded(None, Usage(), str(error))
-        usage = self.estimate if reply.tokens is None else self.price.usage(*reply.tokens)
-        if not reply.text:
-            return Graded(None, usage, "the model refused, or its reply was cut off")
-        mark = prompt.read(reply.text)
-        return Graded(mark, usage, "" if mark else "the model's reply is not the JSON asked for")
+            return Call(None, Usage(), TOO_LONG)
+        return await self._read(prompt, self.provider.ask(prompt, self.provider.endpoint.timeout_s))
 
     async def check(self) -> None:
-        """Grades an example. Raises `StartupError`, or `ConfigError` if no retry would help."""
-        try:
-            failure = (await self.grade(EXAMPLE, (), EXAMPLE_ANSWER)).why_not
-        except ModelError as error:
-            raise self.explain(error) from None
-        if failure:
-            raise ConfigError(self._failed(failure))
+        """Grades the example. Raises `StartupError`, or `ConfigError` if no retry would help."""
+        example = await self._ask_example(max(START_TIMEOUT_S, self.provider.endpoint.timeout_s))
+        if example.mark is None:
+            raise self.failure(example)
 
-    def explain(self, error: ModelError) -> GaiaError:
+    def failure(self, call: Call) -> GaiaError:
         """Returns the error with which a command ends."""
-        if error.trouble is not Trouble.BLOCKED:
-            return StartupError(self._failed(str(error)))
-        advice = f"; it comes from {self.provider.key_variable} or --key-file"
-        return ConfigError(self._failed(f"{error}{advice if error.status == 401 else ''}"))
+        why, error = call.why_not, call.error
+        if error is not None and error.status == 401:
+            why += f"; it comes from {self.provider.key_variable} or --key-file"
+        elif error is not None and error.is_unexplained and self.provider.endpoint.reasoning:
+            why += "; try it without --reasoning"
+        elif why == CUT_OFF:
+            why += "; a model that thinks may need --max-tokens, or --reasoning none"
+        text = f"{self.name} at {self.provider.endpoint.base_url} can't grade: {why}"
+        return ConfigError(text) if call.trouble is Trouble.REJECTED else StartupError(text)
 
-    def _failed(self, why: str) -> str:
-        return f"{self.name} at {self.provider.endpoint.base_url} can't grade: {why}"
+    async def _ask_example(self, timeout_s: float) -> Call:
+        prompt = cast("Prompt", write_prompt(EXAMPLE, (), EXAMPLE_ANSWER))
+        return await self._read(prompt, self.provider.ask_example(prompt, timeout_s))
+
+    async def _read(self, prompt: Prompt, asking: Awaitable[Reply]) -> Call:
+        try:
+            reply = await asking
+        except ModelError as error:
+            is_unknown = error.trouble is Trouble.UNKNOWN
+            return Call(None, None if is_unknown else Usage(), str(error), error)
+        usage = None if reply.tokens is None else self.price.usage(*reply.tokens)
+        if not reply.text:
+            return Call(None, usage, CUT_OFF)
+        mark = prompt.read(reply.text)
+        return Call(mark, usage, "" if mark else "the model's reply is not the JSON asked for")
+
+    def booked(self, *calls: Call) -> Usage:
+        """Calls with an unknown end share one estimate, since the budget has reserved only one."""
+        known = [call.usage for call in calls if call.usage is not None]
+        return sum(known, Usage()) if len(known) == len(calls) else self.estimate
 
 
 @dataclass(slots=True)
@@ -153,12 +218,17 @@ async def hold_trial(
 async def _grade_with_retries(
     grader: ModelGrader, question: Question, marks: Sequence[Marked], answer: str
 ) -> Graded:
+    """A trial has no limit to pause. So it waits by itself, and ends if that does not help."""
     waits = iter(TRIAL_WAITS_S)
     while True:
-        try:
-            return await grader.grade(question, marks, answer)
-        except ModelError as error:
-            wait_s = next(waits, None)
+        call = await grader.ask(question, marks, answer)
+        error = call.error
+        if error is not None and error.status in ABOUT_A_TEXT:
+            await grader.check()
+        elif error is not None:
+            wait_s = None if error.trouble is Trouble.REJECTED else next(waits, None)
             if wait_s is None or (error.after_s or 0) > MAX_TRIAL_WAIT_S:
-                raise grader.explain(error) from None
+                raise grader.failure(call)
             await asyncio.sleep(error.after_s or wait_s)
+            continue
+        return Graded(call.mark, grader.booked(call), call.why_not)

@@ -1,25 +1,22 @@
-"""One call to a language model, by the official SDK of its API, and what its failures mean.
+"""One call to a language model, by the official SDK of its API.
 
-The SDKs are extras, and are loaded on demand. Their errors quote the server's reply, which may
-quote an answer or the key. So only a kind and a status leave this module.
+The SDKs are extras, and are loaded on demand. Their errors quote the server's reply, so none of
+them leaves this module.
 """
 
 from __future__ import annotations
 
 import asyncio
-import enum
 import logging
-import math
 from abc import ABC, abstractmethod
-from contextlib import suppress
+from collections.abc import Awaitable
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
-from email.utils import parsedate_to_datetime
 from importlib import import_module
 from types import ModuleType
-from typing import Any, ClassVar
+from typing import Any, ClassVar, NamedTuple
 
 from gaia_grpc.errors import ConfigError
+from gaia_grpc.grading.failures import ModelError, Trouble, status_error
 from gaia_grpc.grading.prompt import INSTRUCTIONS, Prompt
 
 TIMEOUT_S = 60.0
@@ -27,42 +24,6 @@ CONNECT_TIMEOUT_S = 10.0
 MAX_OUTPUT_TOKENS = 2_048
 """A model's thinking counts toward it."""
 MAX_BELIEVED_TOKENS = 10_000_000
-BLOCKED_PAUSE_S = 300.0
-MAX_PAUSE_S = 3_600.0
-BLOCKED = {
-    401: "refuses the key",
-    402: "asks for payment",
-    403: "does not allow this key to use the model",
-    404: "does not know the model, or the base URL is wrong",
-}
-BUSY = {429: "limits the rate", 503: "is unavailable", 529: "is overloaded"}
-SPEND_LIMIT = "enforced_spend_limit_reached"
-
-
-class Trouble(enum.Enum):
-    """The kinds of failures, by what helps."""
-
-    BUSY = enum.auto()
-    """All calls would fail for a while."""
-    BLOCKED = enum.auto()
-    """All calls fail until an operator acts."""
-    BROKEN = enum.auto()
-    """This call failed, perhaps because of what it asked, and may have been billed."""
-    REJECTED = enum.auto()
-    """This call would fail again."""
-
-
-class ModelError(Exception):
-    """A failed call. Its text has nothing that the server sent but the status."""
-
-    def __init__(
-        self, trouble: Trouble, text: str, status: int = 0, after_s: float | None = None
-    ) -> None:
-        super().__init__(f"the provider {text}" + (f" (HTTP {status})" if status else ""))
-        self.trouble = trouble
-        self.status = status
-        self.after_s = after_s
-        """How long to wait, if that is known."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,6 +35,11 @@ class Endpoint:
     key: str = field(repr=False)
     proxy: str | None = field(default=None, repr=False)
     timeout_s: float = TIMEOUT_S
+    max_tokens: int = MAX_OUTPUT_TOKENS
+    reasoning: str = ""
+    """The `reasoning_effort` of OpenAI's API; empty leaves it to the server."""
+    api_version: str = ""
+    """The query of an address at Azure."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +75,7 @@ class Provider(ABC):
             base_url=endpoint.base_url,
             api_key=endpoint.key,
             max_retries=0,  # the queue must see each call
-            timeout=self._http.Timeout(endpoint.timeout_s, connect=CONNECT_TIMEOUT_S),
+            timeout=self._http.Timeout(None, connect=CONNECT_TIMEOUT_S),  # `ask` has the rest
             # Neither HTTPS_PROXY nor a redirect may send an answer elsewhere.
             http_client=self._http.AsyncClient(
                 transport=self._http.AsyncHTTPTransport(proxy=endpoint.proxy),
@@ -118,20 +84,28 @@ class Provider(ABC):
             ),
         )
 
-    async def ask(self, prompt: Prompt) -> Reply:
+    async def ask(self, prompt: Prompt, timeout_s: float) -> Reply:
         """Calls the model once. Raises `ModelError`."""
+        return await self._call(self._ask(prompt), timeout_s)
+
+    async def ask_example(self, prompt: Prompt, timeout_s: float) -> Reply:
+        """Like `ask`, for a prompt that every server takes: a refusal is not about its text."""
+        return await self.ask(prompt, timeout_s)
+
+    async def _call(self, call: Awaitable[Reply], timeout_s: float) -> Reply:
         try:
-            async with asyncio.timeout(self.endpoint.timeout_s):  # also ends a reply that trickles
-                return await self._ask(prompt)
+            async with asyncio.timeout(timeout_s):  # also ends a reply that trickles
+                return await call
         except self._sdk.APIStatusError as error:
-            failure = _status_error(error.response)
+            response = error.response
+            failure = status_error(response.status_code, response.headers, response.text)
         except self._sdk.APIConnectionError as error:
             failure = self._connection_error(error.__cause__)
         except TimeoutError:
-            failure = self._connection_error(self._http.ReadTimeout(""))
+            failure = ModelError(Trouble.UNKNOWN, f"did not reply in {timeout_s:g} s")
         except (self._sdk.APIError, AttributeError, LookupError, TypeError, ValueError):
             # The SDKs return whatever came with status 200, such as the page of a proxy.
-            failure = ModelError(Trouble.BROKEN, "sent something that is no reply of its API")
+            failure = ModelError(Trouble.UNKNOWN, "sent something that is no reply of its API")
         raise failure  # outside `except`, so that no traceback has the SDK's error
 
     async def aclose(self) -> None:
@@ -143,10 +117,8 @@ class Provider(ABC):
         if isinstance(cause, http.ConnectError | http.ConnectTimeout | http.ProxyError):
             untrusted = "CERTIFICATE_VERIFY_FAILED" in str(cause)
             text = "has no trusted certificate" if untrusted else "can't be reached"
-            return ModelError(Trouble.BUSY, text)
-        if isinstance(cause, http.TimeoutException):
-            return ModelError(Trouble.BROKEN, f"did not reply in {self.endpoint.timeout_s:g} s")
-        return ModelError(Trouble.BROKEN, "broke the connection")
+            return ModelError(Trouble.UNREACHABLE, text)
+        return ModelError(Trouble.UNKNOWN, "broke the connection")
 
     @abstractmethod
     def _connect(self, sdk: ModuleType, **options: object) -> Any: ...
@@ -167,7 +139,7 @@ class Anthropic(Provider):
     async def _ask(self, prompt: Prompt) -> Reply:
         message = await self._client.messages.create(
             model=self.endpoint.model,
-            max_tokens=MAX_OUTPUT_TOKENS,
+            max_tokens=self.endpoint.max_tokens,
             system=INSTRUCTIONS,
             messages=[{"role": "user", "content": prompt.text}],
             output_config={"format": {"type": "json_schema", "schema": prompt.schema}},
@@ -180,29 +152,62 @@ class Anthropic(Provider):
         return Reply(text if message.stop_reason == "end_turn" else "", tokens)
 
 
+class Dialect(NamedTuple):
+    """The fields of a request on which servers with OpenAI's API disagree."""
+
+    has_store: bool
+    """Without `store: false` OpenAI may keep the answers. Gemini and Mistral refuse the field."""
+    is_classic: bool
+    """Local servers know only `max_tokens`. Reasoning models refuse it, or a `temperature`."""
+
+
+DIALECTS = tuple(Dialect(store, classic) for store in (True, False) for classic in (True, False))
+
+
 class OpenAI(Provider):
     """Any server with OpenAI's API for chat completions."""
 
     package = "openai"
     key_variable = "OPENAI_API_KEY"
-    _takes_classic_fields = True
-    """Local servers know only `max_tokens`. OpenAI's reasoning models refuse it."""
+    _dialect = DIALECTS[0]
 
     def _connect(self, sdk: ModuleType, **options: object) -> Any:
+        if self.endpoint.api_version:
+            options["default_query"] = {"api-version": self.endpoint.api_version}
+            options["default_headers"] = {"api-key": self.endpoint.key}
         return sdk.AsyncOpenAI(**options)
 
-    async def _ask(self, prompt: Prompt) -> Reply:
-        if self._takes_classic_fields:
+    async def ask_example(self, prompt: Prompt, timeout_s: float) -> Reply:
+        """Also finds the server's dialect, by trying: each server words its refusal differently."""
+        refusals = []
+        for dialect in dict.fromkeys((self._dialect, *DIALECTS)):
             try:
-                return await self._complete(prompt, max_tokens=MAX_OUTPUT_TOKENS, temperature=0)
-            except self._sdk.BadRequestError as error:
-                if error.param not in ("max_tokens", "temperature"):
+                reply = await self._call(self._complete(prompt, dialect), timeout_s)
+            except ModelError as error:
+                if not error.is_unexplained:
                     raise
-        reply = await self._complete(prompt, max_completion_tokens=MAX_OUTPUT_TOKENS)
-        self._takes_classic_fields = False
-        return reply
+                refusals.append(error)
+            else:
+                self._dialect = dialect
+                return reply
+        raise refusals[0]
 
-    async def _complete(self, prompt: Prompt, **fields: int) -> Reply:
+    async def _ask(self, prompt: Prompt) -> Reply:
+        return await self._complete(prompt, self._dialect)
+
+    def _fields(self, dialect: Dialect) -> dict[str, object]:
+        endpoint = self.endpoint
+        bound = "max_tokens" if dialect.is_classic else "max_completion_tokens"
+        fields: dict[str, object] = {bound: endpoint.max_tokens}
+        if dialect.has_store:
+            fields["store"] = False
+        if endpoint.reasoning:
+            fields["reasoning_effort"] = endpoint.reasoning
+        if dialect.is_classic and endpoint.reasoning in ("", "none"):
+            fields["temperature"] = 0
+        return fields
+
+    async def _complete(self, prompt: Prompt, dialect: Dialect) -> Reply:
         completion = await self._client.chat.completions.create(
             model=self.endpoint.model,
             messages=[
@@ -213,12 +218,13 @@ class OpenAI(Provider):
                 "type": "json_schema",
                 "json_schema": {"name": "mark", "strict": True, "schema": prompt.schema},
             },
-            **fields,
+            **self._fields(dialect),
         )
-        choice, usage = completion.choices[0], completion.usage
-        text = choice.message.content if choice.finish_reason == "stop" else None
-        tokens = None if usage is None else _believed(usage.prompt_tokens, usage.completion_tokens)
-        return Reply(text if isinstance(text, str) else "", tokens)
+        if getattr(completion, "error", None) and not completion.choices:
+            raise ModelError(Trouble.TRANSIENT, "has failed")  # a gateway's error with status 200
+        choice = completion.choices[0]
+        text = _text_of(choice.message.content) if choice.finish_reason == "stop" else ""
+        return Reply(text, None if completion.usage is None else _billed(completion.usage))
 
 
 PROVIDERS: dict[str, type[Anthropic | OpenAI]] = {"anthropic": Anthropic, "openai": OpenAI}
@@ -230,31 +236,22 @@ def _believed(tokens_in: int, tokens_out: int) -> tuple[int, int] | None:
     return counts if sound else None
 
 
-def _status_error(response: Any) -> ModelError:
-    """Goes by the status: the two SDKs have different classes for 402 and 529."""
-    status: int = response.status_code
-    blocked = BLOCKED.get(status)
-    if status == 429 and SPEND_LIMIT in response.text:
-        blocked = "has reached the account's spending limit"
-    elif 300 <= status < 400:
-        blocked = "redirects the call, so the base URL is wrong"
-    if blocked:
-        return ModelError(Trouble.BLOCKED, blocked, status, BLOCKED_PAUSE_S)
-    if status in BUSY:
-        after_s = retry_after_s(response.headers.get("retry-after", ""), datetime.now(UTC))
-        return ModelError(Trouble.BUSY, BUSY[status], status, after_s)
-    if status < 500:
-        return ModelError(Trouble.REJECTED, "rejects the request", status)
-    return ModelError(Trouble.BROKEN, "has failed", status)
+def _billed(usage: Any) -> tuple[int, int] | None:
+    """Some servers bill thinking, but count it only in the total or in the details."""
+    tokens = _believed(usage.prompt_tokens, usage.completion_tokens)
+    if tokens is None:
+        return None
+    tokens_in, tokens_out = tokens
+    thinking = getattr(usage.completion_tokens_details, "reasoning_tokens", None)
+    if type(thinking) is int and thinking > tokens_out:  # so it is no part of them
+        tokens_out += thinking
+    if type(usage.total_tokens) is int:
+        tokens_out = max(tokens_out, usage.total_tokens - tokens_in)
+    return _believed(tokens_in, tokens_out)
 
 
-def retry_after_s(header: str, now: datetime) -> float | None:
-    """Returns the seconds of a Retry-After, which may be a date; None for nonsense or the past."""
-    seconds = math.nan
-    try:
-        seconds = float(header)
-    except ValueError:
-        with suppress(ValueError, OverflowError):
-            moment = parsedate_to_datetime(header)
-            seconds = (moment.replace(tzinfo=moment.tzinfo or UTC) - now).total_seconds()
-    return min(seconds, MAX_PAUSE_S) if 0 < seconds < math.inf else None
+def _text_of(content: object) -> str:
+    """Mistral's reasoning models send a list of parts, with the thinking first."""
+    if isinstance(content, list):
+        return "".join(part["text"] for part in content if part["type"] == "text")
+    return content if isinstance(content, str) else ""

@@ -98,6 +98,10 @@ async def test_a_signal_ends_a_worker_that_waits_for_its_name(cluster1):
         ("--model openai:m", "needs --base-url"),
         ("--model openai:m --base-url 127.0.0.1:1", "--base-url is no address"),
         (f"--model openai:m --base-url http://me:{KEY}@127.0.0.1:1", "no password"),
+        (f"--model openai:m {LOOPBACK}?api-version=1&key={KEY}", "no query but"),
+        (f"--model openai:m {LOOPBACK} --call-timeout 0s", "must be longer than 0"),
+        (f"--model anthropic:m {LOOPBACK} --price 1,5 --reasoning low", "only for openai:"),
+        ("--max-tokens 9", "--max-tokens needs --model"),
         (f"--model openai:m {LOOPBACK} --key-file two-keys", "must hold the key and nothing else"),
         (f"--model anthropic:m {LOOPBACK}", "needs --price"),
         (f"--model anthropic:m {LOOPBACK} --price 0,10,0,50", "is not like 1.00,5.00"),
@@ -126,14 +130,40 @@ def test_a_missing_key_is_named(refusal, stand_in, monkeypatch):
 @pytest.mark.e2e
 @pytest.mark.parametrize("api", APIS)
 def test_a_model_that_fails_the_example_does_not_start(refusal, cluster1, stand_in, api):
-    stand_in.script = [Says(status=401), Says("Correct!"), Says(status=529)]
+    stand_in.script = [Says(status=401), Says("Correct!"), Says(end="cut"), Says(status=529)]
     for code, cause in (
         (2, f"refuses the key (HTTP 401); it comes from {api.upper()}_API_KEY or --key-file"),
         (2, "not the JSON asked for"),
+        (2, "may need --max-tokens, or --reasoning none"),
         (1, "is overloaded (HTTP 529)"),
     ):
         found = refusal(*stand_in.options(api), cluster=cluster1.addresses)
         assert (found[0], found[1].endswith(cause)) == (code, True), found
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize(
+    ("options", "note"),
+    [
+        ("", "without --price all calls count as free"),
+        ("--price 0,0", ""),
+        ("--price 1,5", "no budget caps this model's cost"),
+        ("--price 1,5 --estimate 600,60,0", "--estimate has no cost"),
+        ("--price 1,5 --estimate 600,60,0.001", "a call can cost 0.02324, more than --estimate"),
+    ],
+)
+def test_a_budget_that_can_not_apply_is_named_at_the_start(
+    cluster1, stand_in, monkeypatch, capsys, options, note
+):
+    async def start_only(cluster, hire):
+        async with cluster1.client(timeout=PATIENCE_S) as client:
+            await hire(client)
+
+    monkeypatch.setattr(running, "configure_logs", lambda *_: None)
+    monkeypatch.setattr(running, "_serve", start_only)
+    assert main(["worker", *stand_in.options("openai")[:4], *options.split()]) == 0
+    notes = [line for line in capsys.readouterr().err.splitlines() if "budget" in line]
+    assert [note in line for line in notes] == [True] * bool(note)
 
 
 @pytest.mark.parametrize("api", APIS)

@@ -52,8 +52,8 @@ async def test_the_provider_bills_at_most_the_cap(engine, stand_in):
             stand_in.script = [Says(), *[replace(DEAREST, gate=threading.Event())] * 2]
             async with worker_process(cluster, *options):
                 await until(lambda calls=calls: billed() == calls)
-        stand_in.script = [Says(), Says(status=429, headers={"retry-after": "2"})]
-        async with worker_process(cluster, *options):
+        stand_in.script = [Says(), *[Says(status=429, headers={"retry-after": "2"})] * 2]
+        async with worker_process(cluster, *options, "--concurrency", "1"):
             await graded(client)
         answers = [each async for each in client.answers.list("5b")]
         [budget] = [each.status async for each in client.budgets.list()]

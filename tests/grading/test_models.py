@@ -15,12 +15,11 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.cli.workers.running import Session, hire_graders
 from gaia_grpc.client import Usage, attempts
 from gaia_grpc.grading.handlers import GRADE, ModelHandler
-from gaia_grpc.grading.model import EXAMPLE, EXAMPLE_ANSWER
-from gaia_grpc.grading.providers import ModelError, Trouble
+from gaia_grpc.grading.model import EXAMPLE_ANSWER
 from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
-from tests.support.ports import free_port
-from tests.support.stand_in import APIS, CORRECT, KEY, WRONG, Says
+from tests.support.replies import FAILURES
+from tests.support.stand_in import APIS, KEY, WRONG, Says
 from tests.support.worker_process import graded, worker_process
 
 pytestmark = [pytest.mark.slow, pytest.mark.e2e]
@@ -89,12 +88,6 @@ async def desk(cluster1, caplog, monkeypatch):
         assert KEY not in told
 
 
-def rows(**by_name):
-    return [
-        pytest.param(api, *row, id=f"{api}-{name}") for api in APIS for name, row in by_name.items()
-    ]
-
-
 @pytest.mark.parametrize("api", APIS)
 @pytest.mark.parametrize(
     ("trust", "unsure", "counts"), [(False, False, False), (True, True, False), (True, False, True)]
@@ -133,136 +126,44 @@ async def test_a_request_names_nobody_and_a_bad_hint_becomes_the_teachers(desk, 
     assert not call.body.keys() & {"user", "metadata", "tools"}
 
 
-SPENT = {"details": {"error_code": "enforced_spend_limit_reached"}}
-LATER = {"retry-after": "600"}
-
-
-@pytest.mark.parametrize(
-    ("api", "says", "seconds", "reason"),
-    rows(
-        rate=(Says(status=429, headers=LATER), 600, "limits the rate (HTTP 429)"),
-        unavailable=(Says(status=503, headers=LATER), 600, "is unavailable (HTTP 503)"),
-        overloaded=(Says(status=529, headers=LATER), 600, "is overloaded (HTTP 529)"),
-        key=(Says(status=401), 300, "refuses the key (HTTP 401)"),
-        money=(Says(status=402), 300, "asks for payment (HTTP 402)"),
-        forbidden=(Says(status=403), 300, "(HTTP 403)"),
-        unknown=(Says(status=404), 300, "(HTTP 404)"),
-        spent=(Says(status=429, error=SPENT), 300, "spending limit (HTTP 429)"),
-        redirect=(Says(status=307, headers={"location": "/elsewhere"}), 300, "(HTTP 307)"),
-    ),
-)
-async def test_these_replies_pause_all_and_count_no_attempt(
-    desk, stand_in, api, says, seconds, reason
-):
-    stand_in.usual, calls = says, 2 if says.status == 403 else 1  # the second has the example
-    async with desk.grading(stand_in.grader(api)):
+@pytest.mark.parametrize("name", ["rate", "spending limit", "gateway timeout", "cut"])
+async def test_a_failure_of_all_calls_pauses_the_limit_and_counts_no_attempt(desk, stand_in, name):
+    failure, grader = FAILURES[name], stand_in.grader("anthropic")
+    stand_in.usual = failure.says
+    async with desk.grading(grader):
         await desk.hand_in()
         await until(lambda: stand_in.calls)
     [answer], limit = await desk.answers(), await desk.limit()
     task = (await desk.client.tasks.get(answer.task_id)).task
-    assert (task.state, task.retry_count, task.usage) == (task_pb2.TASK_STATE_PENDING, 0, NOTHING)
-    assert (len(stand_in.calls), limit.state) == (calls, task_pb2.LIMIT_STATE_PAUSED)
-    assert limit.pause_reason.endswith(reason)
-    assert limit.pause_end_time.seconds - task.history[-1].time.seconds == seconds
+    assert (task.state, task.retry_count) == (task_pb2.TASK_STATE_PENDING, 0)
+    assert task.usage == failure.booked(grader, example_fails=True).message()
+    assert (len(stand_in.calls), limit.state) == (2, task_pb2.LIMIT_STATE_PAUSED)
+    assert limit.pause_reason.endswith(failure.reason)
+    assert limit.pause_end_time.seconds - task.history[-1].time.seconds == failure.pause_s
 
 
-@pytest.mark.parametrize(
-    ("api", "says"),
-    rows(
-        failed=(Says(status=500),),
-        gateway=(Says(status=502, body="<html>"),),
-        dropped=(Says(end="drop"),),
-        page=(Says(body="<html>Pixies</html>", headers={"content-type": "text/html"}),),
-        no_json=(Says(body="Pixies"),),
-        empty=(Says(body="{}"),),
-    ),
-)
-async def test_these_replies_are_retried_without_a_pause(desk, stand_in, api, says):
-    stand_in.script = [says]
-    grader = stand_in.grader(api)
+@pytest.mark.parametrize("name", ["bad gateway", "dropped"])
+async def test_a_failure_of_one_call_is_retried_without_a_pause(desk, stand_in, name):
+    stand_in.script, grader = [FAILURES[name].says], stand_in.grader("openai")
     async with desk.grading(grader):
         await desk.hand_in()
         answer, task = await desk.end()
-    assert (task.retry_count, len(stand_in.calls), (await desk.limit()).pauses_total) == (1, 2, 0)
+    assert (task.retry_count, len(stand_in.calls), (await desk.limit()).pauses_total) == (1, 3, 0)
     assert answer.proposal.marker == answer_pb2.MARKER_MODEL
-    # The first call may have been billed.
-    assert task.usage.cost_micros == grader.estimate.message().cost_micros + CALL.cost_micros
+    first = FAILURES[name].booked(grader, example_fails=False).message()
+    assert task.usage.cost_micros == first.cost_micros + CALL.cost_micros
 
 
-@pytest.mark.parametrize(
-    ("api", "says", "usage"),
-    rows(
-        rejected=(Says(status=400), NOTHING),
-        too_large=(Says(status=413), NOTHING),
-        refusal=(Says(end="refusal"), CALL),
-        cut=(Says(CORRECT, end="cut"), CALL),
-        invalid=(Says(TEXT), CALL),
-    ),
-)
-async def test_these_replies_leave_the_answer_to_the_teacher(desk, stand_in, api, says, usage):
-    stand_in.script = [says]
-    async with desk.grading(stand_in.grader(api), trust=True):
+@pytest.mark.parametrize("name", ["forbidden", "invalid"])
+async def test_a_refusal_of_one_text_leaves_it_to_the_teacher(desk, stand_in, name):
+    stand_in.script, grader = [FAILURES[name].says], stand_in.grader("openai")
+    async with desk.grading(grader, trust=True):
         await desk.hand_in()
         answer, task = await desk.end()
-    assert (task.state, task.usage, len(stand_in.calls)) == (
-        task_pb2.TASK_STATE_COMPLETED,
-        usage,
-        1,
-    )
+    assert (task.state, (await desk.limit()).pauses_total) == (task_pb2.TASK_STATE_COMPLETED, 0)
+    assert task.usage == FAILURES[name].booked(grader, example_fails=False).message()
+    assert [EXAMPLE_ANSWER in call.prompt for call in stand_in.calls] == [False, True]
     assert answer.mark.state == answer_pb2.ANSWER_STATE_OPEN
-    assert answer.proposal.marker == answer_pb2.MARKER_EMBEDDED  # by the second session
-
-
-async def test_a_text_that_a_filter_refuses_pauses_nobody(desk, stand_in):
-    stand_in.script = [Says(status=403)]
-    async with desk.grading(stand_in.grader("openai"), trust=True):
-        await desk.hand_in()
-        await until(lambda: stand_in.calls)
-    [answer], limit = await desk.answers(), await desk.limit()
-    assert (limit.pauses_total, limit.usage_total) == (0, CALL)
-    assert answer.mark.state == answer_pb2.ANSWER_STATE_OPEN
-    assert EXAMPLE_ANSWER in stand_in.calls[1].prompt
-
-
-@pytest.mark.parametrize("api", APIS)
-async def test_no_connection_pauses_and_a_timeout_is_retried(stand_in, api):
-    async def trouble(grader):
-        async with aclosing(grader.provider):
-            with pytest.raises(ModelError) as raised:
-                await grader.grade(EXAMPLE, (), EXAMPLE_ANSWER)
-        assert raised.value.__context__ is None
-        return raised.value.trouble, raised.value.after_s, str(raised.value)
-
-    stand_in.usual = Says(gate=threading.Event())
-    late = await trouble(stand_in.grader(api, timeout_s=0.1))
-    assert late == (Trouble.BROKEN, None, "the provider did not reply in 0.1 s")
-    stand_in.usual.gate.set()
-    stand_in.url = f"http://127.0.0.1:{free_port()}"
-    assert await trouble(stand_in.grader(api)) == (
-        Trouble.BUSY,
-        None,
-        "the provider can't be reached",
-    )
-
-
-@pytest.mark.parametrize("api", APIS)
-@pytest.mark.parametrize("tokens", [None, (-1, 5), (10**15, 5)])
-async def test_a_reply_without_sound_usage_is_booked_at_the_estimate(stand_in, api, tokens):
-    stand_in.usual, grader = Says(tokens=tokens), stand_in.grader(api)
-    async with aclosing(grader.provider):
-        found = await grader.grade(EXAMPLE, (), EXAMPLE_ANSWER)
-    assert (found.mark.correct, found.usage) == (False, grader.estimate)
-
-
-async def test_a_model_that_refuses_max_tokens_gets_the_newer_field(stand_in):
-    stand_in.script, grader = (
-        [Says(status=400, error={"param": "max_tokens"})],
-        stand_in.grader("openai"),
-    )
-    async with aclosing(grader.provider):
-        await grader.check()
-        await grader.check()
-    assert ["max_completion_tokens" in call.body for call in stand_in.calls] == [False, True, True]
 
 
 async def test_an_overloaded_provider_is_asked_seldom_and_makes_no_dead_letter(desk, stand_in):
@@ -270,14 +171,14 @@ async def test_an_overloaded_provider_is_asked_seldom_and_makes_no_dead_letter(d
     for number in range(12):
         await desk.hand_in(f"s{number}")
     async with desk.grading(stand_in.grader("anthropic")):
-        await until(lambda: len(stand_in.calls) >= 5)  # four in flight, and one after the pause
+        await until(lambda: len(stand_in.calls) >= 10)  # four in flight, and one after the pause
         stand_in.usual = Says()
         await graded(desk.client)
     answers = await desk.answers()
     tasks = [(await desk.client.tasks.get(each.task_id)).task for each in answers]
     assert [(task.retry_count, task.usage) for task in tasks] == [(0, CALL)] * 12
     assert {each.proposal.marker for each in answers} == {answer_pb2.MARKER_MODEL}
-    assert len(stand_in.calls) - 12 <= 4 + 3
+    assert len(stand_in.calls) - 12 <= 2 * (4 + 3)  # each with the example
 
 
 async def test_a_teachers_mark_during_the_call_stays(desk, stand_in):

@@ -35,6 +35,10 @@ class Says:
     end: str = "done"
     """Or `cut`, `refusal`, and `drop`, which closes the connection instead."""
     tokens: tuple | None = (500, 50)
+    usage: dict = field(default_factory=dict)
+    """More fields of the usage."""
+    in_parts: bool = False
+    """Whether the content of OpenAI's API is a list."""
     gate: threading.Event | None = None
     """The reply waits for it."""
 
@@ -52,10 +56,14 @@ class Call:
 
 
 class StandIn:
-    """Answers each call by the next of `script`, and by `usual` when that is empty."""
+    """Answers each call by the next of `script`, and by `usual` when that is empty.
+
+    Before that it refuses a request with a field of `unknown`, by that field's reply.
+    """
 
     def __init__(self):
         self.script, self.usual, self.calls = [], Says(), []
+        self.unknown = {}
         self._server = ThreadingHTTPServer(("127.0.0.1", 0), _Handler)
         self._server.stand_in = self
         self.url = f"http://127.0.0.1:{self._server.server_port}"
@@ -97,7 +105,8 @@ class _Handler(BaseHTTPRequestHandler):
     def do_POST(self):
         owner = self.server.stand_in
         request = self.rfile.read(int(self.headers["content-length"])).decode()
-        says = owner.script.pop(0) if owner.script else owner.usual
+        says = next((owner.unknown[at] for at in json.loads(request) if at in owner.unknown), None)
+        says = says or (owner.script.pop(0) if owner.script else owner.usual)
         headers = {name.lower(): value for name, value in self.headers.items()}
         owner.calls.append(Call(self.path, headers, json.loads(request), says))
         if says.gate:
@@ -138,9 +147,12 @@ def _message(says):
 
 
 def _completion(says):
-    said = (
-        {"content": None, "refusal": "No."} if says.end == "refusal" else {"content": _text(says)}
-    )
+    said = {"content": _text(says)}
+    if says.end == "refusal":
+        said = {"content": None, "refusal": "No."}
+    elif says.in_parts:
+        thinking = {"type": "thinking", "thinking": [{"type": "text", "text": "Let me see."}]}
+        said = {"content": [thinking, {"type": "text", "text": _text(says)}]}
     choice = {"message": said, "finish_reason": "length" if says.end == "cut" else "stop"}
     usage = says.tokens and {"prompt_tokens": says.tokens[0], "completion_tokens": says.tokens[1]}
-    return {"object": "chat.completion", "choices": [choice], "usage": usage}
+    return {"object": "chat.completion", "choices": [choice], "usage": usage and usage | says.usage}

@@ -5,12 +5,13 @@ from __future__ import annotations
 import math
 import os
 from pathlib import Path
-from urllib.parse import urlsplit
+from urllib.parse import parse_qsl, urlsplit
 
+from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.client import Usage
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.grading.model import ModelGrader, Price
-from gaia_grpc.grading.providers import PROVIDERS, Endpoint
+from gaia_grpc.grading.providers import MAX_OUTPUT_TOKENS, PROVIDERS, TIMEOUT_S, Endpoint
 
 ANTHROPIC_URL = "https://api.anthropic.com"
 NO_KEY = "none"
@@ -21,7 +22,15 @@ MAX_AMOUNT = 1_000_000
 
 
 def model(
-    model: str, price: str | None, base_url: str | None, key_file: Path | None, proxy: str | None
+    model: str,
+    price: str | None,
+    base_url: str | None,
+    key_file: Path | None,
+    proxy: str | None,
+    *,
+    call_timeout: str | None = None,
+    max_tokens: int | None = None,
+    reasoning: str | None = None,
 ) -> ModelGrader:
     """Returns the grader of `--model`, without any call. Raises `ConfigError` and OSError."""
     api, _, name = model.partition(":")
@@ -39,14 +48,32 @@ def model(
         raise ConfigError(
             "Claude needs --price, the money for a million tokens in and out, such as 1.00,5.00"
         )
-    url = _url("--base-url", ANTHROPIC_URL if base_url is None else base_url)
-    if "@" in url or "?" in url:  # it is printed
-        raise ConfigError("--base-url may have no password and no query; the key has --key-file")
+    if reasoning is not None and is_claude:
+        raise ConfigError("--reasoning is only for openai:")
+    url, _, query = _url("--base-url", ANTHROPIC_URL if base_url is None else base_url).partition(
+        "?"
+    )
+    asked = dict(parse_qsl(query, keep_blank_values=True))
+    api_version = "" if is_claude else asked.pop("api-version", "")
+    if "@" in url or asked:  # it is printed, and other users see a command's options
+        raise ConfigError(
+            "--base-url may have no password, and no query but Azure's api-version; the key has "
+            "--key-file"
+        )
     key = _key(kind.key_variable, key_file)
     if not key and is_claude:
         raise ConfigError(f"Claude needs a key: set {kind.key_variable}, or use --key-file")
     cost = Price() if price is None else Price(*_amounts("--price", price, "1.00,5.00"))
-    endpoint = Endpoint(name, url, key or NO_KEY, None if proxy is None else _url("--proxy", proxy))
+    endpoint = Endpoint(
+        name,
+        url,
+        key or NO_KEY,
+        None if proxy is None else _url("--proxy", proxy),
+        _timeout_s(call_timeout),
+        max_tokens or MAX_OUTPUT_TOKENS,
+        reasoning or "",
+        api_version,
+    )
     return ModelGrader(kind(endpoint), cost)
 
 
@@ -56,6 +83,31 @@ def estimate(text: str | None) -> Usage | None:
         return None
     tokens_in, tokens_out, cost = _amounts("--estimate", text, "800,200,0.01")
     return Usage(round(tokens_in), round(tokens_out), cost)
+
+
+def budget_note(grader: ModelGrader, price: str | None, estimate: Usage | None) -> str:
+    """Returns why a budget would not hold with these options; else nothing."""
+    if price is None:
+        return (
+            "without --price all calls count as free, so no budget stops this worker; "
+            "--price 0,0 says that they are"
+        )
+    if estimate is None or estimate.cost >= grader.estimate.cost:
+        return ""
+    if not estimate.cost:
+        return "--estimate has no cost, so no budget stops this worker"
+    return (
+        f"a call can cost {grader.estimate.cost:g}, more than --estimate says, so a budget may be "
+        "exceeded"
+    )
+
+
+def _timeout_s(text: str | None) -> float:
+    duration = parse_duration("--call-timeout", text)
+    seconds = TIMEOUT_S if duration is None else duration.ToMilliseconds() / 1_000
+    if seconds <= 0:
+        raise ConfigError("--call-timeout must be longer than 0")
+    return seconds
 
 
 def _amounts(option: str, text: str, example: str) -> list[float]:

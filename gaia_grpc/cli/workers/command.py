@@ -11,7 +11,10 @@ from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, ru
 from gaia_grpc.errors import ConfigError
 
 EVALUATE = "evaluate"
-FOR_MODELS = ("price", "base_url", "key_file", "proxy", "trust", "answers")
+FOR_MODELS = (
+    "price", "base_url", "key_file", "proxy", "call_timeout", "max_tokens", "reasoning", "trust",
+    "answers",
+)  # fmt: skip
 FOR_SESSIONS = ("name", "specialty", "limit", "estimate", "trust")
 FOR_EVALUATE = ("answers", "json_output")
 
@@ -34,6 +37,17 @@ KeyFile = Annotated[
 ]
 Proxy = Annotated[
     str | None, typer.Option(metavar="URL", help="Proxy for the model; HTTPS_PROXY is not used.")
+]
+CallTimeout = Annotated[
+    str | None, typer.Option(metavar="DURATION", help="Longest call to the model; by default 60s.")
+]
+MaxTokens = Annotated[
+    int | None,
+    typer.Option(min=1, max=100_000, help="Longest reply with its thinking; by default 2048."),
+]
+Reasoning = Annotated[
+    str | None,
+    typer.Option(metavar="EFFORT", help="For openai: how much it thinks, such as none or low."),
 ]
 Trust = Annotated[bool, typer.Option("--trust", help="The model's marks count without a teacher.")]
 Name = Annotated[
@@ -65,6 +79,9 @@ def worker(
     base_url: BaseUrl = None,
     key_file: KeyFile = None,
     proxy: Proxy = None,
+    call_timeout: CallTimeout = None,
+    max_tokens: MaxTokens = None,
+    reasoning: Reasoning = None,
     trust: Trust = False,
     name: Name = None,
     concurrency: Concurrency = None,
@@ -86,7 +103,18 @@ def worker(
     from gaia_grpc.cli.workers import choices
 
     _refuse_misfits(context, target, folder)
-    chosen = None if model is None else choices.model(model, price, base_url, key_file, proxy)
+    chosen = None
+    if model is not None:
+        chosen = choices.model(
+            model,
+            price,
+            base_url,
+            key_file,
+            proxy,
+            call_timeout=call_timeout,
+            max_tokens=max_tokens,
+            reasoning=reasoning,
+        )
     if folder is not None:
         from gaia_grpc.cli.workers.evaluate import evaluate
 
@@ -95,7 +123,11 @@ def worker(
     from gaia_grpc.cli.workers.running import Session, run_grader, run_module
 
     session = Session(cluster, name, concurrency, specialty, limit, choices.estimate(estimate))
-    run_async(run_module(session, target) if target else run_grader(session, chosen, trust=trust))
+    if target:
+        run_async(run_module(session, target))
+        return
+    note = "" if chosen is None else choices.budget_note(chosen, price, session.estimate)
+    run_async(run_grader(session, chosen, trust=trust, budget_note=note))
 
 
 def _refuse_misfits(context: typer.Context, target: str | None, folder: Path | None) -> None:

@@ -79,7 +79,9 @@ async def run_module(session: Session, module: str) -> None:
     await _serve(session.cluster, hire)
 
 
-async def run_grader(session: Session, model: ModelGrader | None, *, trust: bool) -> None:
+async def run_grader(
+    session: Session, model: ModelGrader | None, *, trust: bool, budget_note: str = ""
+) -> None:
     """Runs a language model, or the embedded grader. The latter always does the regrading."""
     configure_logs("info", "text")
 
@@ -90,6 +92,10 @@ async def run_grader(session: Session, model: ModelGrader | None, *, trust: bool
             return workers
         await model.check()
         await _tell_of_embedded_graders(client)
+        if budget_note:
+            print_note(f"note: {budget_note}")
+        elif model.estimate.cost:
+            await _tell_of_missing_budgets(client)
         workers = hire_graders(client, session, ModelHandler(client, model, trust))
         print(f"{workers[0].name} sends answers to {model.provider.endpoint.base_url}")
         marks = "count unless it is unsure" if trust else "are proposals for the teacher"
@@ -167,6 +173,13 @@ def _find_setup(module: str) -> Callable[..., object]:
         place = getattr(loaded, "__file__", None) or module
         raise ConfigError(f"{place} has no function setup(worker), which adds its handlers")
     return setup
+
+
+async def _tell_of_missing_budgets(client: Client) -> None:
+    """Notes that nothing caps a paid model. In a secure cluster a worker may not look."""
+    with suppress(GaiaError):
+        if not [budget async for budget in client.budgets.list()]:
+            print_note("note: no budget caps this model's cost; see `gaia budgets set --help`")
 
 
 async def _tell_of_embedded_graders(client: Client) -> None:

@@ -1,0 +1,139 @@
+"""Each reply of the table of providers' replies, through both SDKs."""
+
+from __future__ import annotations
+
+import threading
+from contextlib import aclosing
+from datetime import UTC, datetime
+
+import pytest
+
+from gaia_grpc.cli.workers import choices
+from gaia_grpc.client import Usage
+from gaia_grpc.errors import ConfigError
+from gaia_grpc.grading.corpus import Exercise
+from gaia_grpc.grading.failures import retry_after_s
+from gaia_grpc.grading.marks import Marked, Question
+from gaia_grpc.grading.model import Graded, Remedy, hold_trial
+from tests.support.ports import free_port
+from tests.support.replies import DIALECTS, FAILURES, SUCCESSES
+from tests.support.stand_in import APIS, KEY, Says
+
+pytestmark = pytest.mark.slow
+
+QUESTION = Question("Why does a puddle dry?", ["It evaporates."])
+
+
+async def grade(grader):
+    return await grader.grade(QUESTION, (), "Pixies drink it")
+
+
+def rows(table, api):
+    return [(name, row) for name, row in table.items() if api in row.apis]
+
+
+@pytest.mark.parametrize("api", APIS)
+async def test_a_failure_of_all_calls_asks_for_a_pause_with_its_reason(stand_in, api):
+    grader = stand_in.grader(api)
+    async with aclosing(grader.provider):
+        for name, row in rows(FAILURES, api):
+            stand_in.usual = row.says
+            found = await grade(grader)
+            assert (found.remedy, found.after_s) == (Remedy.PAUSE, row.pause_s), name
+            assert found.why_not.endswith(row.reason), name
+            assert found.usage == row.booked(grader, example_fails=True), name
+
+
+@pytest.mark.parametrize("api", APIS)
+async def test_a_failure_of_one_text_pauses_nobody_whatever_the_status(stand_in, api):
+    grader = stand_in.grader(api)
+    async with aclosing(grader.provider):
+        for name, row in rows(FAILURES, api):
+            stand_in.script = [row.says]
+            found = await grade(grader)
+            remedy = Remedy.RETRY if row.retried else Remedy.NONE
+            assert (found.mark, found.remedy) == (None, remedy), name
+            assert found.usage == row.booked(grader, example_fails=False), name
+            assert not any(secret in found.why_not for secret in ("Pixies", KEY)), name
+
+
+@pytest.mark.parametrize("api", APIS)
+async def test_a_good_reply_is_a_mark_and_books_all_billed_tokens(stand_in, api):
+    grader = stand_in.grader(api)
+    async with aclosing(grader.provider):
+        for name, row in rows(SUCCESSES, api):
+            stand_in.script = [row.says]
+            found = await grade(grader)
+            assert found.mark is not None, name
+            assert (found.mark.correct, found.usage) == (False, row.booked(grader)), name
+    assert len(stand_in.calls) == len(rows(SUCCESSES, api))
+
+
+@pytest.mark.parametrize("api", APIS)
+async def test_silence_books_the_estimate_and_no_connection_nothing(stand_in, api):
+    stand_in.usual, grader = Says(gate=threading.Event()), stand_in.grader(api, timeout_s=0.1)
+    async with aclosing(grader.provider):
+        why = "the provider did not reply in 0.05 s"
+        assert await grade(grader) == Graded(None, grader.estimate, why, Remedy.PAUSE, 90)
+    stand_in.usual.gate.set()
+    stand_in.url = f"http://127.0.0.1:{free_port()}"
+    grader = stand_in.grader(api)
+    async with aclosing(grader.provider):
+        why = "the provider can't be reached"
+        assert await grade(grader) == Graded(None, Usage(), why, Remedy.PAUSE)
+
+
+@pytest.mark.parametrize("server", DIALECTS)
+async def test_the_example_finds_the_fields_that_a_server_takes(stand_in, server):
+    stand_in.unknown, fields = DIALECTS[server]
+    grader = stand_in.grader("openai")
+    async with aclosing(grader.provider):
+        await grader.check()
+        stand_in.script = [FAILURES["rejected"].says]  # a refused text changes nothing
+        await grade(grader)
+        stand_in.calls.clear()
+        assert (await grade(grader)).mark
+    [call] = stand_in.calls
+    assert call.body.keys() - {"model", "messages", "response_format"} == fields
+    assert call.body.get("store", False) is False
+
+
+async def test_the_options_for_azure_and_for_thinking_reach_the_server(stand_in):
+    url = f"{stand_in.url}/openai/deployments/m?api-version=2024-10-21"
+    options = {"call_timeout": "2m", "max_tokens": 8_000, "reasoning": "low"}
+    grader = choices.model("openai:m", "0,1", url, None, None, **options)
+    async with aclosing(grader.provider):
+        await grader.check()
+    [call] = stand_in.calls
+    assert call.path == "/openai/deployments/m/chat/completions?api-version=2024-10-21"
+    assert (call.headers["api-key"], "temperature" in call.body) == (KEY, False)
+    assert (call.body["max_tokens"], call.body["reasoning_effort"]) == (8_000, "low")
+    assert (grader.estimate.cost, grader.provider.endpoint.timeout_s) == (0.008, 120)
+
+
+async def test_a_trial_goes_on_after_a_refused_text_and_ends_if_all_are_refused(stand_in):
+    exercises = [Exercise(QUESTION, "c", "m", [Marked("Birds", False), Marked("Sun", True)])]
+    stand_in.script, grader = [FAILURES["rejected"].says], stand_in.grader("anthropic")
+    async with aclosing(grader.provider):
+        assert (await hold_trial(grader, exercises, 2, 1)).unmarked == 1
+        stand_in.usual = FAILURES["spending limit"].says
+        with pytest.raises(ExceptionGroup) as raised:
+            await hold_trial(grader, exercises, 2, 1)
+    assert raised.group_contains(ConfigError, match="spending limit")
+
+
+@pytest.mark.parametrize(
+    ("header", "seconds"),
+    [
+        ("5", 5),
+        ("0.5", 0.5),
+        ("86400", 3_600),
+        ("Thu, 01 Jan 2026 00:00:30 GMT", 30),
+        ("Thu, 01 Jan 2026 00:00:30 -0000", 30),
+        ("Wed, 31 Dec 2025 00:00:00 GMT", None),
+        *((nonsense, None) for nonsense in ("", "soon", "-1", "nan", "inf")),
+    ],
+)
+def test_retry_after_is_seconds_or_a_date_or_counts_as_none(header, seconds):
+    headers = {"retry-after": header, "retry-after-ms": "soon"}
+    assert retry_after_s(headers, datetime(2026, 1, 1, tzinfo=UTC)) == seconds
