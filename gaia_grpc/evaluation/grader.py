@@ -12,7 +12,7 @@ from sklearn.linear_model import LogisticRegression
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.grading.corpus import Exercise, read_exercises
 from gaia_grpc.grading.embedded import WEIGHTS_FILE, EmbeddedGrader, Weights
-from gaia_grpc.grading.lessons import Tally, draw_class, figures, hold_lessons
+from gaia_grpc.grading.lessons import Tally, draw_class, figures, hold_lessons, proposal_figures
 
 FOLDS = 5
 LESSONS = 5
@@ -98,10 +98,11 @@ def _logistic(rows: Sequence[tuple[list[float], bool]]) -> list[float]:
 
 def _print(name: str, results: Sequence[tuple[Exercise, Tally, int]]) -> None:
     tallies = [tally for _, tally, _ in results]
-    found = figures(tallies)
+    found, proposals = figures(tallies), proposal_figures(tallies)
     weak = sum(tally.agreed < 0.8 * tally.automatic for tally in tallies)
     print(
         f"{name}: {len(results)} questions; automatic {found.automatic_text}, "
         f"agreement {found.agreement_text}; {weak} questions below 80 %; "
+        f"unsure proposals {proposals.automatic_text}, confirmed {proposals.agreement_text}; "
         f"{sum(passed for _, _, passed in results)} shuffles pass, of {SHUFFLES} a question"
     )

@@ -4,7 +4,9 @@
     marks.py        a question, a marked answer, and a grader's mark
 
     embedded.py     the embedded grader; weights.json has its fitted weights
-    text.py         the words, negations and numbers of a text
+    text.py         what its models see of a text: stems, letters, negations and numbers
+    exact.py        a text without loss, and when two are the same answer
+    doubts.py       its rules: where it withholds a verdict
 
     model.py        a language model as a grader, its cost, and a trial of it
     prompt.py       what it is asked, and the check of its reply

@@ -5,8 +5,7 @@ It understands nothing. It works in three steps:
 1. A logistic model compares the answer with the references.
 2. Kernel ridge regression over the teacher's marks estimates how far step 1 is off for answers
    like this one. A second logistic model joins both with the likeness to right and wrong answers.
-3. Rules keep it from being sure where words mislead: negations, numbers, the order of words,
-   and one other word.
+3. The rules of `doubts.py` withhold the verdict where likeness misleads.
 
 It never learns from its own marks. `make fit-grader` fits the weights of both models.
 """
@@ -21,24 +20,23 @@ from functools import cache
 from operator import mul
 from pathlib import Path
 
+from gaia_grpc.grading.doubts import KnownTexts, Reading
 from gaia_grpc.grading.marks import Mark, Marked, Question
 from gaia_grpc.grading.text import Text, cosine, share
 
 WEIGHTS_FILE = Path(__file__).with_name("weights.json")
 
-SURE = 0.88
+SURE = 0.875
 """Smallest chance of a verdict that counts without the teacher."""
+SHOWN = 0.8
+"""Smallest chance of a verdict that a teacher is shown. Below it, under 80 % are confirmed."""
 MIN_MARKS = 5
 MIN_LIKENESS = 0.1
 """An answer with less likeness to every known text is something new."""
-DOUBT = 0.4
-"""Chance of a verdict that a rule speaks against."""
 KERNEL_WIDTH = 0.5
 OTHER_NEGATION = 0.7
 """Factor of the kernel if only one of two texts has a negation."""
 RIDGE = 0.5
-SAME_WORDS, MIN_KEPT_OF_SAME, MIN_KEPT, MIN_PAIRS = 0.9, 0.8, 0.3, 5
-"""For `_is_scrambled`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +58,7 @@ def fitted_weights() -> Weights:
 class _Answer:
     """A text, and the sums of its comparisons so far. A new mark adds one comparison."""
 
-    text: Text
+    reading: Reading
     own_words: frozenset[str]
     """Its words without those of the question."""
     reference_words: frozenset[str]
@@ -73,8 +71,10 @@ class _Answer:
     best_right_words: float = 0.0
     best_wrong_words: float = 0.0
     likeness: float = 0.0
-    nearest_right: tuple[float, int] = (-1.0, 0)
-    """Likeness and negations of the right text that is most like it."""
+
+    @property
+    def text(self) -> Text:
+        return self.reading.text
 
 
 class EmbeddedGrader:
@@ -85,12 +85,11 @@ class EmbeddedGrader:
     ) -> None:
         self._weights = weights or fitted_weights()
         self._asked = Text(question.text)
-        references = [Text(text) for text in question.references]
+        references = [Reading.of(text) for text in question.references]
         # With one word that all texts share, two texts that have none of the others are alike.
-        self._vocabulary = frozenset({""}).union(*(text.words for text in references))
-        self._references = [self._new_answer(text) for text in references]
-        self._right = list(references)
-        self._verdicts = dict.fromkeys((text.written for text in references), True)
+        self._vocabulary = frozenset({""}).union(*(each.text.words for each in references))
+        self._references = [self._new_answer(each) for each in references]
+        self._known = KnownTexts(question, references)
         self._answers: dict[str, _Answer] = {}
         self._marks: list[tuple[_Answer, bool]] = []
         self._factor: list[list[float]] = []
@@ -107,31 +106,24 @@ class EmbeddedGrader:
         self._misses.append((miss - _dot(row, self._misses)) / row[-1])
         self._factor.append(row)
         self._marks.append((answer, mark.correct))
-        self._verdicts[answer.text.written] = mark.correct
-        if mark.correct:
-            self._right.append(answer.text)
+        self._known.add(answer.reading, mark.correct)
 
     def grade(self, text: str) -> Mark:
         """Returns the proposal for an answer."""
         answer = self._compared(text)
-        if (known := self._verdicts.get(answer.text.written)) is not None:
+        if (known := self._known.verdict_of(answer.reading)) is not None:
             return Mark(known, sure=True, chance=float(known))
         chance = _sigmoid(_dot(self._weights.marks, self.mark_features(text)))
-        may_be_sure = len(self._marks) >= MIN_MARKS and answer.likeness >= MIN_LIKENESS
-        has_result = self._has_result(answer.text)
-        if has_result is False or (chance > DOUBT and _is_scrambled(answer.text, self._right)):
-            chance = min(chance, DOUBT)
-        elif has_result and answer.text.words <= self._vocabulary | self._asked.words:
-            chance = max(chance, 1 - DOUBT)  # `12` for `The area is 12 square metres.`
-        if chance >= SURE:
-            sure = (
-                answer.text.negations == answer.nearest_right[1]
-                and any(answer.text.numbers == right.numbers for right in self._right)
-                and not self._turns_on_a_new_word(answer.text)
-            )
-        else:
-            sure = chance <= 1 - SURE and not has_result
-        return Mark(chance >= 0.5, sure and may_be_sure, chance)
+        correct, firmness = chance >= 0.5, max(chance, 1 - chance)
+        has_learnt = len(self._marks) >= MIN_MARKS
+        if (
+            # Until it has seen the words that this teacher accepts, `wrong` is often a paraphrase.
+            firmness < (SHOWN if correct or has_learnt else SURE)
+            or answer.likeness < MIN_LIKENESS
+            or self._known.speaks_against(answer.reading, correct)
+        ):
+            return Mark(self._known.guess(answer.reading, correct), sure=False)
+        return Mark(correct, firmness >= SURE and has_learnt, chance)
 
     def reference_features(self, text: str) -> list[float]:
         """Returns the inputs of the first logistic model."""
@@ -140,28 +132,29 @@ class EmbeddedGrader:
     def mark_features(self, text: str) -> list[float]:
         """Returns the inputs of the second logistic model."""
         answer = self._compared(text)
-        right = len(self._right) - len(self._references)
+        right = sum(correct for _, correct in self._marks)
         wrong = len(self._marks) - right
         return [
             answer.logit,
             _dot(answer.solved, self._misses),
             answer.logit * _dot(answer.solved, answer.solved),  # the variance that marks explain
             math.log((right + 1) / (wrong + 1)),
-            answer.right_grams / len(self._right),
+            answer.right_grams / (right + len(self._references)),
             answer.wrong_grams / max(wrong, 1),
             answer.best_right_words,
             answer.best_wrong_words,
             1.0,
         ]
 
-    def _new_answer(self, text: Text) -> _Answer:
-        return _Answer(text, text.words - self._asked.words, (text.words | {""}) & self._vocabulary)
+    def _new_answer(self, reading: Reading) -> _Answer:
+        words = reading.text.words
+        return _Answer(reading, words - self._asked.words, (words | {""}) & self._vocabulary)
 
     def _compared(self, text: str) -> _Answer:
         """Returns the answer, compared with the references and all marks."""
         answer = self._answers.get(text)
         if answer is None:
-            answer = self._answers[text] = self._new_answer(Text(text))
+            answer = self._answers[text] = self._new_answer(Reading.of(text))
             answer.logit = _dot(self._weights.references, self._against_references(answer))
             for reference in self._references:
                 _compare(answer, reference, correct=True)
@@ -183,35 +176,6 @@ class EmbeddedGrader:
             1.0,
         ]
 
-    def _turns_on_a_new_word(self, text: Text) -> bool:
-        """Whether a word that no right answer has may decide, though all else is alike.
-
-        It stands for one word of a right answer, as `more` for `less`. Or one word is asked for:
-        then `Australia` and `Hungary or Austria` are very like `Austria`.
-        """
-        given = self._asked.terms
-        own = text.terms - given
-        if not own.difference(*(right.terms for right in self._right)):
-            return False
-        if any(len(each.text.terms - given) <= 1 for each in self._references):
-            return True
-        # For each right answer: how many of its words are missing, and how many are added.
-        differences = [(len(r.terms - text.terms), len(own - r.terms)) for r in self._right]
-        return min(differences) == (1, 1)
-
-    def _has_result(self, text: Text) -> bool | None:
-        """Whether the text has the numbers of a right answer; None if not all of them have any.
-
-        Numbers that the question gives are no result.
-        """
-        given = set(self._asked.numbers)
-        results = []
-        for right in self._right:
-            results.append(set(right.numbers) - given)
-            if not results[-1]:
-                return None
-        return set(text.numbers) - given in results
-
 
 def _compare(answer: _Answer, other: _Answer, correct: bool) -> float:
     """Adds a right or wrong text to the answer's sums, and returns the likeness of their grams."""
@@ -224,7 +188,6 @@ def _compare(answer: _Answer, other: _Answer, correct: bool) -> float:
         answer.right_grams += covered
         words = share(other.own_words, answer.own_words)
         answer.best_right_words = max(answer.best_right_words, words)
-        answer.nearest_right = max(answer.nearest_right, (likeness, other.text.negations))
     else:
         answer.wrong_grams += covered
         words = share(answer.own_words, other.own_words)
@@ -237,16 +200,6 @@ def _kernel(one: _Answer, other: _Answer, grams: float) -> float:
     likeness = (grams + words + cosine(one.reference_words, other.reference_words)) / 3
     same_sign = bool(one.text.negations) == bool(other.text.negations)
     return math.exp((likeness - 1) / KERNEL_WIDTH) * (1.0 if same_sign else OTHER_NEGATION)
-
-
-def _is_scrambled(text: Text, rights: Sequence[Text]) -> bool:
-    """Whether the text has the words of a right answer, but few of them beside their neighbours."""
-    right = max(rights, key=lambda r: (cosine(text.stems, r.stems), len(text.pairs & r.pairs)))
-    pairs = {pair for pair in text.pairs if right.stems.issuperset(pair)}
-    kept = share(pairs, right.pairs)
-    if pairs and cosine(text.stems, right.stems) >= SAME_WORDS:
-        return kept < MIN_KEPT_OF_SAME
-    return len(pairs) >= MIN_PAIRS and kept < MIN_KEPT
 
 
 def _dot(one: Iterable[float], other: Iterable[float]) -> float:

@@ -33,6 +33,10 @@ class Tally:
     """Automatic marks that the teacher would have given too."""
     repeats: float = 1.0
     """How often each answer was counted, on average."""
+    proposed: int = 0
+    """Answers that had an unsure proposal when the teacher marked them."""
+    confirmed: int = 0
+    """Those of them that got its verdict."""
 
     def add(self, mark: Mark | None, answer: Marked) -> bool:
         """Counts the mark if it is sure, and returns whether it is."""
@@ -81,7 +85,11 @@ def hold_lessons(
         waiting = draw_class(exercise, lesson)
         tally.answers += len(waiting)
         while waiting := [each for each in waiting if not tally.add(grader.grade(each.text), each)]:
-            grader.learn(waiting.pop(0))
+            oldest = waiting.pop(0)
+            if (mark := grader.grade(oldest.text)).chance is not None:
+                tally.proposed += 1
+                tally.confirmed += mark.correct == oldest.correct
+            grader.learn(oldest)
     tally.repeats = max(1.0, tally.answers / len(exercise.answers))
     return tally
 
@@ -93,6 +101,15 @@ def figures(tallies: Sequence[Tally]) -> Figures:
     if not any(each.automatic for each in tallies):
         return Figures(0.0, _interval(automatic), None, None)
     return Figures(_share(automatic), _interval(automatic), _share(agreed), _interval(agreed))
+
+
+def proposal_figures(tallies: Sequence[Tally]) -> Figures:
+    """Returns the same figures for the unsure proposals, among the answers left to the teacher."""
+    left = [
+        Tally(each.answers - each.automatic, each.proposed, each.confirmed, each.repeats)
+        for each in tallies
+    ]
+    return figures(left) if any(each.answers for each in left) else Figures(0, (0, 0), None, None)
 
 
 def _percent(share: float | None, interval: Interval | None) -> str:

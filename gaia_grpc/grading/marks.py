@@ -22,6 +22,8 @@ class Question:
     references: Sequence[str]
     rubric: Sequence[str] = ()
     """Points that a right answer makes; only language models use them."""
+    spelling_counts: bool = False
+    """Whether a text that differs in case, spaces or a final stop is another answer."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +34,10 @@ class Mark:
     sure: bool
     """Whether it may count without the teacher."""
     chance: float | None = None
-    """Chance that the answer is correct, if the grader knows one."""
+    """Chance that the answer is correct, if the grader knows one.
+
+    Without one, the embedded grader's verdict is a guess that no teacher is shown. It is reported
+    all the same, so that it replaces an earlier proposal.
+    """
     hint: str = ""
     points: Sequence[bool] = ()

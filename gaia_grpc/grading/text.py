@@ -1,7 +1,8 @@
 """What the embedded grader sees of a text: its words, letters, negations and numbers.
 
-Case, accents and the endings of words do not count. The lists of words are English, German and
-Spanish. A word that means something else in another of the three is left out: `die`, `war`, `once`.
+Case, accents, most signs and the endings of words are dropped; `exact.py` keeps them. The lists of
+words are English, German and Spanish. A word that means something else in another of the three is
+left out: `die`, `war`, `once`.
 """
 
 from __future__ import annotations
@@ -42,8 +43,14 @@ NUMBER_WORDS = {
     for value, word in enumerate(language.split())
 }
 
+LOOK_ALIKES = str.maketrans(
+    dict.fromkeys("\u2018\u2019\u00b4\u02bc`", "'")
+    | dict.fromkeys("\u2010\u2011\u2012\u2013\u2014\N{MINUS SIGN}", "-")
+    | {chr(0xFEE0 + code): chr(code) for code in range(0x21, 0x7F)}  # the full-width forms
+)
+"""What keyboards type for the same character."""
 _SIGNS = str.maketrans(
-    {"’": "'", "\N{MINUS SIGN}": "-", "\N{MULTIPLICATION SIGN}": "*", "≠": " not "}
+    {"\N{MULTIPLICATION SIGN}": "*", "≠": " not "}
     # Else the normal form would make 21/2 of 2½, and 102 of 10².
     | {sign: f" {sign}" for sign in "¼½¾⅓⅔⅛"}
     | {sign: f"^{sign}" for sign in "²³⁴⁵⁶⁷⁸⁹"}
@@ -51,7 +58,12 @@ _SIGNS = str.maketrans(
 _ACCENT = re.compile("[\u0300-\u036f]")
 _TOKEN = re.compile(
     r"(?P<number>(?:(?<![\w)])-)?(?:(?<![\w.])\.)?\d+(?:[.,/:\u2044]\d+)*)"
-    r"|(?P<sign>[<>≤≥+*÷^])|[^\W\d_]\w*"
+    r"|(?P<sign>[<>≤≥+*÷^])|[^\W\d_][\w{marks}]*".format(
+        # `\w` lacks the vowel signs of Indic scripts, Thai and others, and would cut their words.
+        marks="".join(
+            each for each in map(chr, range(0x400, 0x3100)) if unicodedata.category(each)[0] == "M"
+        )
+    )
 )
 _DECIMAL = re.compile(r"(-?)(\d*)[.,](\d+)")
 
@@ -59,21 +71,19 @@ _DECIMAL = re.compile(r"(-?)(\d*)[.,](\d+)")
 class Text:
     """A text, taken apart."""
 
-    __slots__ = ("grams", "negations", "numbers", "pairs", "stems", "terms", "words", "written")
+    __slots__ = ("grams", "negations", "numbers", "pairs", "stems", "terms", "words")
 
     def __init__(self, text: str) -> None:
         tokens: list[str] = []
         stems: list[str] = []
         numbers: list[str] = []
-        for found in _TOKEN.finditer(_plain(text)):
-            token = _number(found[0]) if found["number"] else NUMBER_WORDS.get(found[0], found[0])
+        for found in _TOKEN.finditer(plain(text)):
+            token = decimal(found[0]) if found["number"] else NUMBER_WORDS.get(found[0], found[0])
             tokens.append(token)
             stems.append(token[:STEM_LETTERS] if token[0].isalpha() else token)
             if not token[0].isalpha():
                 numbers.append(token)
         line = f" {' '.join(tokens)} "
-        self.written = " ".join(unicodedata.normalize("NFC", text).split()).removesuffix(".")
-        """The text with its case and accents; equal ones are the same answer."""
         self.stems = frozenset(stems)
         self.words = frozenset(s for s, t in zip(stems, tokens, strict=True) if t not in COMMON)
         """The stems that carry meaning."""
@@ -96,12 +106,13 @@ def cosine(one: Set[object], other: Set[object]) -> float:
     return len(one & other) / math.sqrt(len(one) * len(other)) if one and other else 0.0
 
 
-def _plain(text: str) -> str:
-    folded = unicodedata.normalize("NFKD", text.translate(_SIGNS)).casefold()
+def plain(text: str) -> str:
+    """Returns the text without case and accents."""
+    folded = unicodedata.normalize("NFKD", text.translate(LOOK_ALIKES).translate(_SIGNS)).casefold()
     return _ACCENT.sub("", folded).replace("n't", " not")
 
 
-def _number(written: str) -> str:
+def decimal(written: str) -> str:
     """Returns 0.5 for .5, 0,5 and 0.50. A fraction stays: reducing it may be the exercise."""
     found = _DECIMAL.fullmatch(written)
     if found is None:

@@ -20,11 +20,13 @@ MARKS = [
     Marked("it soaks into the ground", False),
     Marked("The sun heats it so the water evaporates", True),
 ]
-RIGHT = "The water evaporates into the air when the sun heats it"
+RIGHT = "Water evaporates into air because the sun heats it"
 
 
 def outcome(question, marks, answer):
     mark = EmbeddedGrader(question, marks).grade(answer)
+    if mark.chance is None:
+        return "open"
     return ("correct" if mark.correct else "wrong") + ("" if mark.sure else "?")
 
 
@@ -69,7 +71,7 @@ def test_the_words_of_a_reference_in_random_order_fail():
 
 
 def test_something_new_is_left_to_the_teacher():
-    assert outcome(PUDDLE, MARKS, "Verdunstung") == "wrong?"
+    assert outcome(PUDDLE, MARKS, "Verdunstung") == "open"
 
 
 @pytest.mark.parametrize(
@@ -133,7 +135,9 @@ AREA_MARKS = [
     ],
 )
 def test_the_number_decides_and_not_the_words_around_it(answer, expected):
-    assert outcome(AREA, AREA_MARKS, answer) == expected
+    mark = EmbeddedGrader(AREA, AREA_MARKS).grade(answer)
+    assert ("correct" if mark.correct else "wrong") + ("" if mark.sure else "?") == expected
+    assert mark.sure or mark.chance is None
 
 
 @pytest.mark.parametrize(
@@ -157,7 +161,7 @@ def test_case_and_accents_do_not_count():
     assert Text("La EVAPORACIÓN, Straße").grams == Text("la evaporacion strasse").grams
 
 
-def test_any_text_gets_a_chance():
+def test_any_text_gets_a_verdict():
     draws = random.Random(1)
     pieces = ["", " ", "?", "0", "0.", ".0", "-", "the", "not", "水", "٣", "\u0301", "²", "<", "🙂"]
     for _ in range(200):
@@ -166,4 +170,5 @@ def test_any_text_gets_a_chance():
         )
         marks = [Marked(text, draws.random() < 0.5) for text in marked * 3]
         grader = EmbeddedGrader(Question(question, [reference]), marks)
-        assert 0 <= grader.grade(answer).chance <= 1
+        mark = grader.grade(answer)
+        assert not mark.sure if mark.chance is None else 0 <= mark.chance <= 1

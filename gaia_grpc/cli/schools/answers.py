@@ -182,9 +182,18 @@ def mark_words(mark: Mark) -> tuple[str, str | None, str | None]:
 
 
 def proposal_text(answer: Answer) -> str | None:
-    """Returns the proposed verdict, with a question mark unless the grader was sure."""
-    verdict = _verdict(answer.proposal.verdict)
-    return verdict and verdict + ("" if answer.proposal.sure else "?")
+    """Returns the proposed verdict, with a question mark unless the grader was sure.
+
+    A verdict of the embedded grader without a chance is a mere guess, and no proposal.
+    """
+    from gaia.answer.v1 import answer_pb2
+
+    proposal = answer.proposal
+    has_grounds = proposal.sure or proposal.HasField("chance_micro")
+    if proposal.marker == answer_pb2.MARKER_EMBEDDED and not has_grounds:
+        return None
+    verdict = _verdict(proposal.verdict)
+    return verdict and verdict + ("" if proposal.sure else "?")
 
 
 def _row(answer: Answer) -> Cells:

@@ -164,6 +164,22 @@ async def test_only_equal_texts_share_a_key_and_a_mark_can_be_undone(school):
         await expect_marks(client, "5b")
 
 
+async def test_a_card_says_that_a_proposal_is_unsure_and_shows_no_guess(school):
+    await school.client.questions.put("5f", "ice", "Why?", ["Ice is less dense than water."])
+    sources = {
+        "because ice is less dense than water": "Unsure proposal: right",
+        "ice is more dense than water": "No proposal",
+        "ice has a lower density": "No proposal",
+    }
+    for student, text in enumerate(sources):
+        await school.client.answers.submit("5f", f"s{student}", "app", "ice", text)
+    await graded(school.client)
+    async with school.teach("/class/5f/answers") as kim:
+        for text, source in sources.items():
+            card = kim.page.locator(".answer", has_text=text)
+            await expect(card.locator(".source")).to_have_text(source)
+
+
 async def test_an_answer_of_many_lines_is_shown_whole_and_leaves_room_for_others(school):
     await school.client.questions.put("5d", "ice", "Why?", ["So."], teacher_marks_all=True)
     await school.client.answers.submit("5d", "ana", "app", "ice", "\u202e" + "x\n" * 999)

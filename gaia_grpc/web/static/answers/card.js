@@ -21,6 +21,9 @@ export function meantBy(card, byId) {
 
 export const kindOf = ({ mark }) => `${mark.marker} ${mark.verdict} ${mark.hint}`;
 
+// A verdict of the embedded grader without a chance is a mere guess, and no proposal.
+export const hasProposal = ({ proposal }) => Boolean(proposal) && (proposal.marker !== "MARKER_EMBEDDED" || proposal.sure || "chanceMicro" in proposal);
+
 // `list` names the list below that has the card, if one does.
 export function Card({ card, byId, list, isChosen, onChoose, onMark }) {
   const answers = meantBy(card, byId);
@@ -57,15 +60,16 @@ export function Card({ card, byId, list, isChosen, onChoose, onMark }) {
 function Source({ answers, list }) {
   const usualHint = useContext(UsualHint);
   const [{ mark, teacherId }] = answers;
-  const proposals = answers.map((each) => each.proposal).filter(Boolean);
+  const proposals = answers.filter(hasProposal).map((each) => each.proposal);
   const proposal = proposals.find((each) => each.marker === "MARKER_MODEL") ?? proposals[0];
   const model = proposal?.marker === "MARKER_MODEL" && (proposal.grader || "?");
   const proposed = proposal && words.verdicts[verdictOf(proposal)].toLowerCase();
+  const propose = proposal?.sure ? words.proposal : words.unsureProposal;
   const text = {
     MARKER_TEACHER: () => (!isMine(answers[0]) ? words.byTeacher(nameOf(teacherId)) : list === "byTeachers" ? "" : words.byYou),
     MARKER_MODEL: () => words.byModel(model),
     MARKER_EMBEDDED: () => (list === "automatic" ? "" : words.automatic),
-  }[mark.marker]?.() ?? (model ? words.modelProposes(proposed, model) : proposal ? words.proposal(proposed) : words.noProposal);
+  }[mark.marker]?.() ?? (model ? words.modelProposes(proposed, model) : proposal ? propose(proposed) : words.noProposal);
   const offered = proposals.filter((each) => each.marker === "MARKER_MODEL" && verdictOf(each) === "wrong").map((each) => each.hint);
   // The question's own hint would stand on every card.
   const hints = [...new Set(mark.marker ? [mark.hint] : offered)].filter((each) => each && each !== usualHint);
