@@ -185,6 +185,19 @@ class BudgetsApi:
             timeout=timeout,
         )
 
+    async def correct(
+        self, account: str, spent: Money, *, request_id: str = "", timeout: Seconds | None = None
+    ) -> task_pb2.CorrectBudgetResponse:
+        """Sets what an account has spent in this period. It must have a budget."""
+        request = task_pb2.CorrectBudgetRequest(
+            account=account,
+            spent_micros=micros_of("spent", spent, MOST_CAP_MICROS),
+            request_id=request_id,
+        )
+        return await self._connection.call(
+            lambda peer: peer.tasks.CorrectBudget, request, timeout=timeout
+        )
+
     async def delete(
         self, account: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> task_pb2.DeleteBudgetResponse:

@@ -3,6 +3,7 @@
 import json
 
 from gaia_grpc.cli.output import money_text
+from gaia_grpc.client import Usage, connect_blocking
 
 
 def test_a_limit_keeps_the_bounds_that_are_not_given(gaia):
@@ -32,6 +33,26 @@ def test_a_budget_keeps_its_period_unless_it_is_given(gaia):
         assert (code, "write it like 20 or 0.50" in error) == (2, True)
     assert "budget.period" in gaia("budgets", "set", "oak", "1", "--per", "0s")[2]
     assert gaia("budgets", "remove", "oak")[:2] == (0, "oak has no budget now\n")
+
+
+def test_a_new_budget_names_a_worker_that_it_can_not_stop(gaia, cluster3):
+    with connect_blocking(cluster3.addresses) as client:
+        for name, cost in (("paid", 0.1), ("unpriced", 0)):
+            session = client.sessions.register(name, limit="model", estimate=Usage(9, 9, cost))
+            note = gaia("budgets", "set", "ash", "1")[2]
+            client.sessions.deregister(session.session.session_id)
+            assert (f"no budget stops the worker {name}" in note) == (not cost)
+        client.limits.delete("model")
+        assert client.budgets.correct("ash", 0.25).budget.status.spent_micros == 250_000
+        client.budgets.delete("ash")
+
+
+def test_an_operator_corrects_what_was_spent(gaia):
+    gaia("budgets", "set", "elm", "20")
+    assert "elm 20.00 3.25 0.00" in " ".join(gaia("budgets", "correct", "elm", "3.25")[1].split())
+    assert "SPENT: '3,25' is no number" in gaia("budgets", "correct", "elm", "3,25")[2]
+    gaia("budgets", "remove", "elm")
+    assert "no budget 'elm'" in gaia("budgets", "correct", "elm", "0")[2]
 
 
 def test_money_has_two_decimals_or_as_many_as_it_needs():

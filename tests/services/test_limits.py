@@ -36,6 +36,7 @@ async def test_only_operators_set_bounds_and_no_app_names_an_account():
             (tasks.ListBudgets, task_pb2.ListBudgetsRequest(), "page"),
             (tasks.EnqueueTask, task_pb2.EnqueueTaskRequest(task_type="a", account="oak"), "w1"),
             (tasks.DeleteLimit, task_pb2.DeleteLimitRequest(name="key"), ""),
+            (tasks.CorrectBudget, task_pb2.CorrectBudgetRequest(account="oak"), ""),
             (tasks.DeleteBudget, task_pb2.DeleteBudgetRequest(account="oak"), ""),
         ):
             for caller in ("kim", "w1", "tablets", "page", "pat"):

@@ -135,6 +135,8 @@ class ModelWork:
         draw, log = self.draw, self.log
         if task.over_budget:
             self.counts["over_budget"] += 1
+            spent = log.ask(list_budgets={}).list_budgets.budgets[0].status.spent_micros
+            require(spent + ESTIMATE["cost_micros"] > self.cap, f"refused with {spent} spent")
             log.apply_fields(fail_task=log.held(task, permanent=True, error_type="BudgetSpent"))
             return
         claimed_ms = task.update_time.ToMilliseconds()

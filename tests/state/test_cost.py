@@ -211,6 +211,7 @@ BODIES = {
     "put_limit": lambda w: {"name": w.name(), "max_running": 1},
     "delete_limit": lambda w: w.made("put_limit", "name", max_running=1),
     "put_budget": lambda w: {"account": w.name(), "cap_micros": 1},
+    "correct_budget": lambda w: w.made("put_budget", "account", cap_micros=1),
     "delete_budget": lambda w: w.made("put_budget", "account", cap_micros=1),
     "publish_metrics": lambda w: w.metrics(random.Random(0), source_id="", event_id=w.name()),
     "acknowledge_alert": World.alert,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from decimal import Decimal, InvalidOperation
 from typing import TYPE_CHECKING, Annotated
 
@@ -15,11 +16,13 @@ from gaia_grpc.cli.output import (
     money_text,
     print_cut_off,
     print_json,
+    print_note,
     print_table,
+    printable,
     time_text,
 )
 from gaia_grpc.common.usage_bounds import MICROS, MOST_BUDGETS, MOST_CAP_MICROS
-from gaia_grpc.errors import ConfigError
+from gaia_grpc.errors import ConfigError, GaiaError
 
 if TYPE_CHECKING:
     from gaia.task.v1 import task_pb2 as task_messages
@@ -31,6 +34,7 @@ app = typer.Typer(
 AccountArgument = Annotated[str, typer.Argument(metavar="ACCOUNT")]
 COLUMNS = ("ACCOUNT", "CAP", "SPENT", "RESERVED", "REFUSED", "PER", f"RENEWS ({LOG_TIME}, UTC)")
 NEVER = "never"
+MAX_SESSIONS = 1_000
 
 
 @app.command("list")
@@ -68,7 +72,7 @@ def set_budget(
 
     from gaia_grpc.cli.ask import ask
 
-    cap_micros = _micros(cap)
+    cap_micros = _micros("CAP", cap)
     period = None if per == NEVER else parse_duration("--per", per)
     if per is None:
         for known in _read(cluster, MOST_BUDGETS).budgets:
@@ -77,10 +81,28 @@ def set_budget(
     budget = task_pb2.Budget(account=account, cap_micros=cap_micros, period=period)
     request = task_pb2.PutBudgetRequest(budget=budget)
     put = ask(cluster, lambda peer: peer.tasks.PutBudget, request).budget
-    if json_output:
-        print_json(put)
-    else:
-        print_table(COLUMNS, [_cells(put)], "")
+    _show(put, json_output=json_output)
+    _tell_of_free_models(cluster)
+
+
+@app.command("correct")
+def correct_budget(
+    account: AccountArgument,
+    spent: Annotated[str, typer.Argument(metavar="SPENT")],
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Set what an account has spent in this period, as by the provider's bill.
+
+    SPENT is money, such as 3.20. The cap, the period and the reserved money stay as they are.
+    """
+    from gaia.task.v1 import task_pb2
+
+    from gaia_grpc.cli.ask import ask
+
+    request = task_pb2.CorrectBudgetRequest(account=account, spent_micros=_micros("SPENT", spent))
+    corrected = ask(cluster, lambda peer: peer.tasks.CorrectBudget, request).budget
+    _show(corrected, json_output=json_output)
 
 
 @app.command("remove")
@@ -102,15 +124,42 @@ def remove_budget(
         print(f"{removed.account} has no budget now")
 
 
-def _micros(text: str) -> int:
-    """Returns the millionths of CAP. Raises `ConfigError`."""
+def _show(budget: task_messages.Budget, *, json_output: bool) -> None:
+    if json_output:
+        print_json(budget)
+    else:
+        print_table(COLUMNS, [_cells(budget)], "")
+
+
+def _tell_of_free_models(cluster: str) -> None:
+    """Notes running workers that seem to call a provider, and that no budget can stop."""
+    from gaia.session.v1 import session_pb2
+
+    from gaia_grpc.cli.ask import ask_all
+
+    request = session_pb2.ListSessionsRequest(health=session_pb2.HEALTH_HEALTHY)
+    with suppress(GaiaError):  # the budget is set
+        found = ask_all(
+            cluster, lambda peer: peer.sessions.ListSessions, request, "sessions", MAX_SESSIONS
+        )
+        free = [each for each in found.sessions if each.limit and not each.estimate.cost_micros]
+        if free:
+            more = f" and {len(free) - 1} more" if free[1:] else ""
+            print_note(
+                f"note: no budget stops the worker {printable(free[0].name)}{more}, whose estimate "
+                "has no cost; a paid model needs --price"
+            )
+
+
+def _micros(name: str, text: str) -> int:
+    """Returns the millionths of an argument. Raises `ConfigError`."""
     most = MOST_CAP_MICROS // MICROS
     try:
         if 0 <= (cap := Decimal(text)) <= most:
             return int(cap * MICROS)
     except InvalidOperation:  # also raised by comparing NaN
         pass
-    raise ConfigError(f"CAP: {text!r} is no number from 0 to {most}; write it like 20 or 0.50")
+    raise ConfigError(f"{name}: {text!r} is no number from 0 to {most}; write it like 20 or 0.50")
 
 
 def _read(cluster: str, most: int) -> task_messages.ListBudgetsResponse:

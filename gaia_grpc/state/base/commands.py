@@ -177,6 +177,7 @@ LEVELS: Mapping[str, int] = MappingProxyType(
         **dict.fromkeys(("end_lesson", "put_seats", "sign_in", "sign_out"), TERM_LEVEL),
         **dict.fromkeys(ANSWER_COMMANDS, WORKERS_LEVEL),
         **dict.fromkeys(("confirm_skips", "take_back_skips"), PROBATION_LEVEL),
+        "correct_budget": MONEY_LEVEL,
     }
 )
 """Name of the command's body -> the level that the cluster must have."""

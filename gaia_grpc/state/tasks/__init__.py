@@ -5,6 +5,7 @@
     claims.py            ClaimTasks: takes tasks at once, or waits
     assignment.py        which session gets which task
     pending_index.py     the order of pending tasks, with lazy_heap.py and age.py (priority by age)
+    account_heaps.py     that order by account, for claims that must pass an account
     lines.py             tasks with a fair key, of which only the first is in that order
     metering.py          books each attempt: to its task, its session's limit and its account
     waits.py             the order of waiting claims

@@ -54,6 +54,7 @@ class TaskClaims:
         tasks = self._assignment.take(
             session, body.max_tasks, body.task_types, include_unmatched=body.include_unmatched
         )
+        self._assignment.serve_accounts()
         if tasks or wait_ms <= 0:
             return self._result(tasks)
         if self._assignment.waits.count >= settings.integer("task.max_waiters"):
@@ -78,7 +79,10 @@ class TaskClaims:
             return 0
         found = [
             self._store.index.best(
-                session.specialty, body.task_types, include_unmatched=body.include_unmatched
+                session.specialty,
+                body.task_types,
+                include_unmatched=body.include_unmatched,
+                passes=self._store.metering.short_for(session, self._context.now_ms),
             )
         ]
         if session.claims:

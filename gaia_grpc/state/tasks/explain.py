@@ -38,6 +38,7 @@ BEHIND = task_pb2.ASSIGNMENT_OBSTACLE_BEHIND_ANOTHER
 LIMIT = task_pb2.ASSIGNMENT_OBSTACLE_LIMIT
 PAUSED = task_pb2.ASSIGNMENT_OBSTACLE_PAUSED
 IN_LINE = task_pb2.ASSIGNMENT_OBSTACLE_IN_LINE
+RESERVED = task_pb2.ASSIGNMENT_OBSTACLE_MONEY_RESERVED
 OTHER_TYPES = task_pb2.ASSIGNMENT_OBSTACLE_OTHER_TYPES
 
 NEEDS: Mapping[int, str] = {
@@ -46,6 +47,7 @@ NEEDS: Mapping[int, str] = {
     NO_AFFINITY: "include_unmatched in its claim",
     LIMIT: "room in its limit",
     PAUSED: "the provider to answer again",
+    RESERVED: "money that running tasks of the account have reserved",
     OTHER_TYPES: "to claim this type: it waits for others",
 }
 
@@ -70,10 +72,10 @@ class TaskExplainer:
         epoch = self._store.age.epoch_at(now_ms)
         ranked = []
         total = would = 0
-        ahead: dict[str, Task | None] = {}
+        ahead: dict[tuple[str, int], Task | None] = {}
         for session in self._sessions:
             total += 1
-            obstacles = self._find_obstacles(session, task, ahead)
+            obstacles = self._find_obstacles(session, task, ahead, now_ms)
             would += not obstacles
             score = affinity_score(session.specialty, task.affinity)
             order = (len(obstacles), -score, -session.free_capacity, session.number)
@@ -92,9 +94,10 @@ class TaskExplainer:
         return query_pb2.QueryResult(explain_assignment=answer)
 
     def _find_obstacles(
-        self, session: Session, task: Task, ahead: dict[str, Task | None]
+        self, session: Session, task: Task, ahead: dict[tuple[str, int], Task | None], now_ms: int
     ) -> tuple[task_pb2.AssignmentObstacle.ValueType, ...]:
-        """Returns the obstacles; `ahead` caches the next task of each specialty."""
+        """Returns the obstacles; `ahead` caches the next task of each specialty and cost."""
+        metering, kind = self._store.metering, _kind_of(session)
         found: list[task_pb2.AssignmentObstacle.ValueType] = []
         if task.state != PENDING:
             found.append(NOT_PENDING)
@@ -110,13 +113,18 @@ class TaskExplainer:
             found.append(NO_AFFINITY)
         elif self._line_of(task) is not None:
             found.append(IN_LINE)
+        elif task.state == PENDING and metering.must_wait(
+            task, session.estimate.cost_micros, now_ms
+        ):
+            found.append(RESERVED)
         elif task.state == PENDING:
-            if session.specialty not in ahead:
+            if kind not in ahead:
                 task_types = (task.task_type,) if task.by_name_only else ()
-                ahead[session.specialty] = self._store.index.best(
-                    session.specialty, task_types, include_unmatched=False
+                passes = metering.short_for(session, now_ms)
+                ahead[kind] = self._store.index.best(
+                    session.specialty, task_types, include_unmatched=False, passes=passes
                 )
-            if ahead[session.specialty] is not task:
+            if ahead[kind] is not task:
                 found.append(BEHIND)
         return tuple(found)
 
@@ -139,11 +147,11 @@ class TaskExplainer:
         session: Session,
         task: Task,
         obstacles: tuple[task_pb2.AssignmentObstacle.ValueType, ...],
-        ahead: Mapping[str, Task | None],
+        ahead: Mapping[tuple[str, int], Task | None],
         now_ms: int,
     ) -> task_pb2.AssignmentExplanation:
         score = affinity_score(session.specialty, task.affinity)
-        first = ahead.get(session.specialty) if BEHIND in obstacles else None
+        first = ahead.get(_kind_of(session)) if BEHIND in obstacles else None
         parts = [explain(session, task.affinity, score, now_ms)]
         if task.state == CLAIMED and task.session_id == session.session_id:
             parts.append("holds the task")
@@ -155,7 +163,7 @@ class TaskExplainer:
         elif IN_LINE in obstacles and (line := self._line_of(task)) is not None:
             fair_key, first, _ = line
             parts.append(f"{first.task_id} goes first: it is the head of the line of {fair_key}")
-        if task.state == PENDING and not self._store.metering.can_pay(task, session, now_ms):
+        if task.state == PENDING and self._store.metering.would_fail(task, session, now_ms):
             parts.append("would fail it, since the budget has no room for its estimate")
         needs = [NEEDS[obstacle] for obstacle in obstacles if obstacle in NEEDS]
         if not obstacles:
@@ -221,6 +229,11 @@ class TaskExplainer:
         if more:
             named.append(f"{more} more")
         return f"blocked; waits for {', '.join(named)} to be completed"
+
+
+def _kind_of(session: Session) -> tuple[str, int]:
+    """Returns what decides which task a session gets next."""
+    return session.specialty, session.estimate.cost_micros
 
 
 def _why_first(session: Session, first: Task, task: Task, epoch: int) -> str:

@@ -49,18 +49,21 @@ class Lines:
             line.move_to_end(task.number, last=False)
             line.move_to_end(head, last=False)
 
-    def remove(self, task: Task, share: Share) -> None:
-        """Removes a task that is no longer pending. The next one follows a head."""
+    def remove(self, task: Task, share: Share) -> Share | None:
+        """Removes a task that is no longer pending. Returns the share of a new head."""
         key = _key(task, share)
         line = self._lines[key]
         del line[task.number]
+        following = None
         if share.after_number:
             self._index.remove(task)
             if line:
-                self._promote(*next(iter(line.values())))
+                head, following = next(iter(line.values()))
+                self._promote(head, following)
             else:
                 del self._lines[key]
         share.turn = share.after_number = 0
+        return following
 
     def restore(self, task: Task, share: Share) -> None:
         """Notes a pending task of a snapshot; `restored` puts it into its line."""

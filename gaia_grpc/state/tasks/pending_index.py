@@ -3,14 +3,15 @@
 Each pending task is in four heaps: by (affinity, type), by affinity, by type, and one for all. So a
 claim compares at most three tops for each type that it names, however many tasks wait. A task
 that only claims of its type may get is in the two heaps with its type. Of a line only the head is
-in the heaps (lines.py).
+in the heaps (lines.py). Tasks with an account or a line have heaps of their own, by account.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from gaia_grpc.state.sessions.score import GENERAL
+from gaia_grpc.state.tasks.account_heaps import AccountHeaps
 from gaia_grpc.state.tasks.lazy_heap import LazyHeap
 from gaia_grpc.state.tasks.record import PENDING, Task
 
@@ -39,12 +40,15 @@ def order_key(task: Task) -> int:
 class PendingIndex:
     """The heaps. `tasks` belongs to the store."""
 
-    __slots__ = ("_heads", "_heaps", "_since", "_tasks")
+    __slots__ = ("_by_account", "_heads", "_heaps", "_places_of", "_since", "_tasks")
 
     def __init__(self, tasks: Mapping[int, Task]) -> None:
         self._tasks = tasks
         self._heaps: dict[tuple[str, str], LazyHeap] = {}
         """By (affinity, type); an empty string means any."""
+        self._by_account: dict[tuple[str, str], AccountHeaps] = {}
+        self._places_of: dict[str, set[tuple[str, str]]] = {}
+        """Where each account has tasks."""
         self._heads: dict[int, Task] = {}
         """The heads of lines, by their turn."""
         self._since: dict[int, int] = {}
@@ -52,7 +56,7 @@ class PendingIndex:
 
     def __len__(self) -> int:
         """Returns the number of keys in all heaps, stale ones included."""
-        return sum(len(heap) for heap in self._heaps.values())
+        return sum(map(len, self._heaps.values())) + sum(map(len, self._by_account.values()))
 
     def count(self, task: Task, change: int) -> None:
         """Counts a task that becomes pending (1) or stops being so (-1), also one within a line."""
@@ -62,9 +66,16 @@ class PendingIndex:
 
     def add(self, task: Task) -> None:
         """Adds a task that is PENDING now."""
-        key = order_key(task)
-        if task.share is not None and task.share.turn:
-            self._heads[task.share.turn] = task
+        key, share = order_key(task), task.share
+        if share is not None and (share.account or share.fair_key):
+            if share.turn:
+                self._heads[share.turn] = task
+            for place in _places(task):
+                if place not in self._by_account:
+                    self._by_account[place] = AccountHeaps()
+                self._by_account[place].add(share.account, key)
+            self._places_of.setdefault(share.account, set()).update(_places(task))
+            return
         for place in _places(task):
             heap = self._heaps.get(place)
             if heap is None:
@@ -73,14 +84,38 @@ class PendingIndex:
 
     def remove(self, task: Task) -> None:
         """Removes a task. Its state must have changed already."""
-        if task.share is not None and task.share.turn:
-            del self._heads[task.share.turn]
-        key, is_live = order_key(task), self._is_live
+        key, share, is_live = order_key(task), task.share, self._is_live
+        if share is not None and (share.account or share.fair_key):
+            if share.turn:
+                del self._heads[share.turn]
+            self._leave_account(task, share.account, key)
+            return
         for place in _places(task):
             heap = self._heaps[place]
             heap.leave(is_live, key)
             if heap.live == 0:
                 del self._heaps[place]
+
+    def _leave_account(self, task: Task, account: str, key: int) -> None:
+        places = self._places_of[account]
+        for place in _places(task):
+            heaps = self._by_account[place]
+            heaps.leave(account, key, self._is_live)
+            if heaps.first_of(account) is None:
+                places.remove(place)
+            if not heaps:
+                del self._by_account[place]
+        if not places:
+            del self._places_of[account]
+
+    def firsts_of(self, account: str) -> list[Task]:
+        """Returns an account's first task of each kind, in no order.
+
+        A claim that may get any task of the account may get one of these.
+        """
+        places = self._places_of.get(account, ())
+        keys = {self._by_account[place].first_of(account) for place in places}
+        return [task for key in keys if key is not None and (task := self._task_of(key))]
 
     def longest_ms(self, now_ms: int) -> int:
         """Returns how long the task that waits longest has been pending; 0 without any."""
@@ -88,14 +123,21 @@ class PendingIndex:
 
     def next_of_type(self, task_type: str) -> Task | None:
         """Returns the task of a type that is claimed next if its affinity does not matter."""
-        heap = self._heaps.get(("", task_type))
-        key = heap.first(self._is_live) if heap is not None else None
+        key = self._first(("", task_type), None)
         return None if key is None else self._task_of(key)
 
     def best(
-        self, specialty: str, task_types: Sequence[str], *, include_unmatched: bool
+        self,
+        specialty: str,
+        task_types: Sequence[str],
+        *,
+        include_unmatched: bool,
+        passes: Callable[[str], bool] | None = None,
     ) -> Task | None:
-        """Returns the task that a session with this specialty gets next, or None."""
+        """Returns the task that a session with this specialty gets next, or None.
+
+        It gets none of an account that it `passes`.
+        """
         affinities = [specialty, GENERAL]
         if specialty == GENERAL:
             affinities = [GENERAL, ""]
@@ -106,14 +148,19 @@ class PendingIndex:
             # The top of a wider heap may belong to a narrower one and get too low a rank here. Then
             # it is also the top of the narrower heap, which was checked before with the right rank.
             for rank, affinity in enumerate(affinities):
-                heap = self._heaps.get((affinity, task_type))
-                key = heap.first(self._is_live) if heap is not None else None
+                key = self._first((affinity, task_type), passes)
                 if key is None:
                     continue
                 found = (key >> RANK_SHIFT, rank, key)
                 if best is None or found < best:
                     best = found
         return None if best is None else self._task_of(best[2])
+
+    def _first(self, place: tuple[str, str], passes: Callable[[str], bool] | None) -> int | None:
+        heap = self._heaps.get(place)
+        key = heap.first(self._is_live) if heap is not None else None
+        other = self._by_account[place].first(passes) if place in self._by_account else None
+        return other if key is None or (other is not None and other < key) else key
 
     def _task_of(self, key: int) -> Task | None:
         if turn := key & TURN_MASK:

@@ -23,7 +23,7 @@ from tests.support.secure_peer import appoint
 
 OF_THE_QUEUE = ("/gaia.task.", "/gaia.session.", "/gaia.lock.", "/gaia.batch.")
 SHARED = {path for path in METHODS if path.startswith(OF_THE_CELL + OF_THE_QUEUE)}
-SHARED -= {PATHS[name] for name in ("PutBudget", "DeleteBudget", "ListBudgets")}
+SHARED -= {PATHS[name] for name in ("PutBudget", "CorrectBudget", "DeleteBudget", "ListBudgets")}
 SHARED |= {PATHS["GetGradingWork"], PATHS["ReportMarks"]}
 """Calls about the cell and its one queue, whose workers grade for all schools."""
 READS = [path for path in METHODS if path not in SHARED and METHODS[path].reads]

@@ -148,6 +148,8 @@ class PlainQueue:
         self.failed_attempts = self.dead_letters = self.purged = 0
         self.limits: dict[str, PlainLimit] = {}
         self.budgets: dict[str, PlainBudget] = {}
+        self.unserved: set[str] = set()
+        """Accounts whose tasks are offered before the command ends."""
         self.known: dict[str, PlainSession] = {}
         """All sessions by id, also removed ones."""
         self.turns = 0
@@ -170,7 +172,13 @@ class PlainQueue:
             task.state == "PENDING"
             and (not types or task.task_type in types)
             and (unmatched or score(session.specialty, task.affinity) > 0)
+            and not self.is_short(task.account, session.estimate[2])
         )
+
+    def is_short(self, account: str, cost: int) -> bool:
+        budget = self.budget(account)
+        left = budget.cap - budget.spent if budget else 0
+        return left - self.reserved(account) < cost <= left and cost > 0
 
     def policy(self, task: PlainTask) -> PlainPolicy:
         return self.policies.get(task.task_type, PlainPolicy())
@@ -212,18 +220,19 @@ class PlainQueue:
             if task.state == "CLAIMED" and task.account == account and not task.over_budget
         )
 
-    def heads(self) -> list[PlainTask]:
-        """Returns the tasks that compete. A line that lacks a head gets one now."""
+    def heads(self, after: PlainTask | None = None) -> list[PlainTask]:
+        """Returns the tasks that compete. A line that lost its head, `after`, gets one now."""
         lines: dict[object, list[PlainTask]] = {}
         for t in self.tasks:
             if t.state == "PENDING":
-                key = (t.fair_key, t.task_type, t.affinity, t.priority) if t.fair_key else t.number
-                lines.setdefault(key, []).append(t)
-        heads = [min(line, key=lambda t: (not t.head_turn, t.place)) for line in lines.values()]
+                lines.setdefault(line(t), []).append(t)
+        heads = [min(each, key=lambda t: (not t.head_turn, t.place)) for each in lines.values()]
         for head in heads:
             if head.fair_key and not head.head_turn:
                 head.head_turn = self.turn()
                 head.epoch = (self.now_ms - self.start_ms) // AGEING_MS
+                if after and after.account != head.account and after.account in self.budgets:
+                    self.unserved.add(head.account)
         return heads
 
     def turn(self) -> int:
@@ -235,8 +244,7 @@ class PlainQueue:
     def charge(self, task: PlainTask, session: PlainSession) -> None:
         """Books a claim that begins."""
         budget, cost = self.budget(task.account), session.estimate[2]
-        bound = budget.spent + self.reserved(task.account) + cost if budget else 0
-        task.over_budget = bool(budget and cost and bound > budget.cap)
+        task.over_budget = bool(budget and cost and budget.spent + cost > budget.cap)
         if session.limit:
             limit = self.limits[session.limit]
             if limit.since_pause is not None:
@@ -252,6 +260,7 @@ class PlainQueue:
         task.used = (task.used[0] + used[0], task.used[1] + used[1], task.used[2] + used[2])
         if budget := self.budget(task.account):
             budget.spent += used[2]
+            self.unserved.add(task.account)
         if session.limit:
             limit = self.limits[session.limit]
             is_new = task.token in (limit.since_pause or ()) and not task.over_budget
@@ -291,6 +300,7 @@ class PlainQueue:
         for waiter in list(self.waiters):
             if waiter.session.limit == name and self.ready(waiter.session):
                 self.grant(waiter)
+        self.serve_accounts()
 
     # --- actions
 
@@ -316,7 +326,7 @@ class PlainQueue:
             best.state, best.holder, best.token = "CLAIMED", session.session_id, self.last_token
             best.due_ms = self.now_ms + self.policy(best).claim_ms
             taken.append((best.number, best.token))
-            self.heads()
+            self.heads(best)
         return taken
 
     def wait(
@@ -335,12 +345,30 @@ class PlainQueue:
         )
         return self.last_waiter
 
-    def offer(self, task: PlainTask) -> None:
-        for waiter in list(self.waiters):
-            if self.ready(waiter.session) and self.takes(
-                waiter.session, task, waiter.types, waiter.unmatched
+    def first_for(self, tasks: Sequence[PlainTask]) -> PlainWaiter | None:
+        for w in self.waiters:
+            if self.ready(w.session) and any(
+                self.takes(w.session, t, w.types, w.unmatched) for t in tasks
             ):
+                return w
+        return None
+
+    def offer(self, task: PlainTask) -> None:
+        while task.state == "PENDING":
+            waiter = self.first_for([each for each in self.heads() if line(each) == line(task)])
+            if waiter is None:
+                break
+            self.grant(waiter)
+        self.serve_accounts()
+
+    def serve_accounts(self, *accounts: str) -> None:
+        self.unserved.update(accounts)
+        while self.unserved:
+            tasks = [t for t in self.heads() if t.account in self.unserved]
+            if waiter := self.first_for([t for t in tasks if t.account or t.fair_key]):
                 self.grant(waiter)
+            else:
+                self.unserved.clear()
 
     def serve(self, session_id: str) -> None:
         limit = self.known[session_id].limit
@@ -348,6 +376,7 @@ class PlainQueue:
             shares = waiter.session.session_id == session_id or "" != limit == waiter.session.limit
             if shares and self.ready(waiter.session):
                 self.grant(waiter)
+        self.serve_accounts()
 
     def grant(self, waiter: PlainWaiter) -> None:
         waiter.grants = self.take(waiter.session, waiter.most, waiter.types, waiter.unmatched)
@@ -410,7 +439,7 @@ class PlainQueue:
     def finish(self, task: PlainTask, state: str) -> None:
         """Ends the task and updates its dependents."""
         task.state, task.finish_ms = state, self.now_ms
-        self.heads()
+        self.heads(task)
         self.dead_letters += state == "FAILED"
         retention_ms = self.policy(task).retention_ms
         if retention_ms is not None:
@@ -439,6 +468,7 @@ class PlainQueue:
         self.finish(task, state)
         if held:
             self.serve(task.freed)
+        self.serve_accounts()
 
     # --- what a batch may depend on
 
@@ -574,6 +604,10 @@ class PlainQueue:
         if task.state not in (*OPEN, "PURGED") and task.finish_ms == entry[2]:
             task.state = "PURGED"
             self.purged += 1
+
+
+def line(t: PlainTask) -> object:
+    return (t.fair_key, t.task_type, t.affinity, t.priority) if t.fair_key else t.number
 
 
 def score(specialty: str, affinity: str) -> float:

@@ -208,6 +208,8 @@ class _AssignmentObstacleEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_As
     """Other tasks are ahead in the task's line."""
     ASSIGNMENT_OBSTACLE_OTHER_TYPES: _AssignmentObstacle.ValueType  # 9
     """Its waiting claims ask for other types. Of a session that does not wait, the types are unknown."""
+    ASSIGNMENT_OBSTACLE_MONEY_RESERVED: _AssignmentObstacle.ValueType  # 10
+    """Running tasks of the account have reserved the money that its estimate needs."""
 
 class AssignmentObstacle(_AssignmentObstacle, metaclass=_AssignmentObstacleEnumTypeWrapper):
     """AssignmentObstacle is one reason why a session would not get a task now."""
@@ -232,6 +234,8 @@ ASSIGNMENT_OBSTACLE_IN_LINE: AssignmentObstacle.ValueType  # 8
 """Other tasks are ahead in the task's line."""
 ASSIGNMENT_OBSTACLE_OTHER_TYPES: AssignmentObstacle.ValueType  # 9
 """Its waiting claims ask for other types. Of a session that does not wait, the types are unknown."""
+ASSIGNMENT_OBSTACLE_MONEY_RESERVED: AssignmentObstacle.ValueType  # 10
+"""Running tasks of the account have reserved the money that its estimate needs."""
 Global___AssignmentObstacle: _TypeAlias = AssignmentObstacle  # noqa: Y015
 
 class _LimitState:
@@ -2504,7 +2508,7 @@ class BudgetStatus(_message.Message):
     reserved_micros: _builtins.int
     """Estimated cost of the attempts that run, in millionths."""
     refused_claims: _builtins.int
-    """Claims that were over the budget, in this period and since the last PutBudget."""
+    """Claims that were over the budget, in this period and since it was last set or corrected."""
     @_builtins.property
     def start_time(self) -> _timestamp_pb2.Timestamp:
         """Log time at which the period began."""
@@ -2589,6 +2593,68 @@ class PutBudgetResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___PutBudgetResponse: _TypeAlias = PutBudgetResponse  # noqa: Y015
+
+@_typing.final
+class CorrectBudgetRequest(_message.Message):
+    """CorrectBudgetRequest gives the right sum of an account that has a budget."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ACCOUNT_FIELD_NUMBER: _builtins.int
+    SPENT_MICROS_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    account: _builtins.str
+    """The account."""
+    spent_micros: _builtins.int
+    """Cost of its ended attempts in this period, in millionths; up to 1,000,000,000 whole units."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        account: _builtins.str = ...,
+        spent_micros: _builtins.int = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "request_id", b"request_id", "spent_micros", b"spent_micros"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CorrectBudgetRequest: _TypeAlias = CorrectBudgetRequest  # noqa: Y015
+
+@_typing.final
+class CorrectBudgetResponse(_message.Message):
+    """CorrectBudgetResponse returns the budget."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    BUDGET_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def budget(self) -> Global___Budget:
+        """The budget."""
+
+    def __init__(
+        self,
+        *,
+        budget: Global___Budget | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["budget", b"budget"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "budget", b"budget", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CorrectBudgetResponse: _TypeAlias = CorrectBudgetResponse  # noqa: Y015
 
 @_typing.final
 class DeleteBudgetRequest(_message.Message):

@@ -152,6 +152,11 @@ class TaskServiceStub(object):
                 request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.PutBudgetRequest.SerializeToString,
                 response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.PutBudgetResponse.FromString,
                 _registered_method=True)
+        self.CorrectBudget = channel.unary_unary(
+                '/gaia.task.v1.TaskService/CorrectBudget',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.CorrectBudgetRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.CorrectBudgetResponse.FromString,
+                _registered_method=True)
         self.DeleteBudget = channel.unary_unary(
                 '/gaia.task.v1.TaskService/DeleteBudget',
                 request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.DeleteBudgetRequest.SerializeToString,
@@ -343,6 +348,14 @@ class TaskServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def CorrectBudget(self, request, context):
+        """CorrectBudget sets what an account has spent in the current period, as by the provider's bill.
+        Reservations, and the usage of tasks and limits, stay as they are.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def DeleteBudget(self, request, context):
         """DeleteBudget removes a budget, so that its account has no cap.
         """
@@ -469,6 +482,11 @@ def add_TaskServiceServicer_to_server(servicer, server):
                     servicer.PutBudget,
                     request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.PutBudgetRequest.FromString,
                     response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.PutBudgetResponse.SerializeToString,
+            ),
+            'CorrectBudget': grpc.unary_unary_rpc_method_handler(
+                    servicer.CorrectBudget,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.CorrectBudgetRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.CorrectBudgetResponse.SerializeToString,
             ),
             'DeleteBudget': grpc.unary_unary_rpc_method_handler(
                     servicer.DeleteBudget,
@@ -1083,6 +1101,33 @@ class TaskService(object):
             '/gaia.task.v1.TaskService/PutBudget',
             gaia_dot_task_dot_v1_dot_task__pb2.PutBudgetRequest.SerializeToString,
             gaia_dot_task_dot_v1_dot_task__pb2.PutBudgetResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def CorrectBudget(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/CorrectBudget',
+            gaia_dot_task_dot_v1_dot_task__pb2.CorrectBudgetRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.CorrectBudgetResponse.FromString,
             options,
             channel_credentials,
             insecure,

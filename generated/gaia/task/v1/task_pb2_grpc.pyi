@@ -109,6 +109,10 @@ class TaskServiceStub:
     """PutBudget sets how much the tasks of an account may cost. An existing budget keeps what it has
     spent, and the start of its period.
     """
+    CorrectBudget: _grpc.UnaryUnaryMultiCallable[_task_pb2.CorrectBudgetRequest, _task_pb2.CorrectBudgetResponse]
+    """CorrectBudget sets what an account has spent in the current period, as by the provider's bill.
+    Reservations, and the usage of tasks and limits, stay as they are.
+    """
     DeleteBudget: _grpc.UnaryUnaryMultiCallable[_task_pb2.DeleteBudgetRequest, _task_pb2.DeleteBudgetResponse]
     """DeleteBudget removes a budget, so that its account has no cap."""
     ListBudgets: _grpc.UnaryUnaryMultiCallable[_task_pb2.ListBudgetsRequest, _task_pb2.ListBudgetsResponse]
@@ -194,6 +198,10 @@ class TaskServiceAsyncStub(TaskServiceStub):
     PutBudget: _aio.UnaryUnaryMultiCallable[_task_pb2.PutBudgetRequest, _task_pb2.PutBudgetResponse]  # type: ignore[assignment]
     """PutBudget sets how much the tasks of an account may cost. An existing budget keeps what it has
     spent, and the start of its period.
+    """
+    CorrectBudget: _aio.UnaryUnaryMultiCallable[_task_pb2.CorrectBudgetRequest, _task_pb2.CorrectBudgetResponse]  # type: ignore[assignment]
+    """CorrectBudget sets what an account has spent in the current period, as by the provider's bill.
+    Reservations, and the usage of tasks and limits, stay as they are.
     """
     DeleteBudget: _aio.UnaryUnaryMultiCallable[_task_pb2.DeleteBudgetRequest, _task_pb2.DeleteBudgetResponse]  # type: ignore[assignment]
     """DeleteBudget removes a budget, so that its account has no cap."""
@@ -387,6 +395,15 @@ class TaskServiceServicer:
     ) -> _typing.Union[_task_pb2.PutBudgetResponse, _abc.Awaitable[_task_pb2.PutBudgetResponse]]:
         """PutBudget sets how much the tasks of an account may cost. An existing budget keeps what it has
         spent, and the start of its period.
+        """
+
+    def CorrectBudget(
+        self,
+        request: _task_pb2.CorrectBudgetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.CorrectBudgetResponse, _abc.Awaitable[_task_pb2.CorrectBudgetResponse]]:
+        """CorrectBudget sets what an account has spent in the current period, as by the provider's bill.
+        Reservations, and the usage of tasks and limits, stay as they are.
         """
 
     def DeleteBudget(
