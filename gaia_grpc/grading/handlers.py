@@ -109,7 +109,7 @@ def _embedded_proposals(work: answer_pb2.GetGradingWorkResponse) -> dict[str, an
 
 
 def _question(work: answer_pb2.GetGradingWorkResponse) -> Question:
-    return Question(work.question, list(work.references), list(work.rubric))
+    return Question(work.question, list(work.references), list(work.rubric), work.spelling_counts)
 
 
 def _marks(work: answer_pb2.GetGradingWorkResponse) -> list[Marked]:

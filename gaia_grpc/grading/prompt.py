@@ -27,6 +27,7 @@ INSTRUCTIONS = (
     "the string hint."
 )
 WITHOUT_RUBRIC = "The answer says what one of the right answers says."
+SPELLING = "This question is about spelling: letters, case and punctuation count."
 MAX_EXAMPLES = 6
 MAX_PROMPT_BYTES = 12_000
 """No token is shorter than a byte, so this bounds what a call can cost."""
@@ -106,6 +107,7 @@ def _write(
     return "\n".join(
         [
             f"Question: {_quoted(question.text)}",
+            *([SPELLING] if question.spelling_counts else []),
             *(f"A right answer: {_quoted(text)}" for text in references),
             *(f"Point p{number}: {_quoted(text)}" for number, text in points),
             *(

@@ -16,6 +16,7 @@ from gaia_grpc.cli.workers.running import Session, hire_graders
 from gaia_grpc.client import Usage, attempts
 from gaia_grpc.grading.handlers import GRADE, ModelHandler
 from gaia_grpc.grading.model import EXAMPLE_ANSWER
+from gaia_grpc.grading.prompt import SPELLING
 from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
 from tests.support.replies import FAILURES
@@ -124,6 +125,15 @@ async def test_a_request_names_nobody_and_a_bad_hint_becomes_the_teachers(desk, 
     for name in (ROOM, STUDENT, TEACHER, APP, second.answer_id, second.answer_key):
         assert name not in sent
     assert not call.body.keys() & {"user", "metadata", "tools"}
+
+
+@pytest.mark.parametrize("counts", [True, False])
+async def test_the_model_is_told_if_spelling_counts(desk, stand_in, counts):
+    await desk.client.questions.put(ROOM, desk.name, "Spell it.", ["Paris"], spelling_counts=counts)
+    async with desk.grading(stand_in.grader("openai")):
+        await desk.hand_in()
+        await desk.end()
+    assert (SPELLING in stand_in.calls[0].prompt) == counts
 
 
 @pytest.mark.parametrize("name", ["rate", "spending limit", "gateway timeout", "cut"])
