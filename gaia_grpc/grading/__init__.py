@@ -10,7 +10,9 @@
 
     model.py        a language model as a grader, its cost, and a trial of it
     prompt.py       what it is asked, and the check of its reply
+    hints.py        which of its hints a student may see
     providers.py    the SDKs of Anthropic and OpenAI, and what their errors mean
+    failures.py     whether a failure concerns one text or all calls, and what it costs
 
     corpus.py       reads answers that people have marked
     lessons.py      judges the embedded grader with them; figures with intervals
