@@ -7,6 +7,7 @@
     records.py      divides lines of text into cells
     workbooks.py    reads workbooks of Excel and LibreOffice
     sheet_process.py  the process in which a workbook is read
+    number_formats.py  what a workbook's formats add to its numbers: 25%, 1/2, 000417
     numbers.py      reads numbers, also with decimal commas
     times.py        reads times in the forms of people, programs and spreadsheets
     zones.py        finds a time zone by its name
@@ -14,7 +15,7 @@
     objects.py      reads lists of JSON objects
     exports.py      the files and columns of OneRoster and School Data Sync; finds them in an export
     xapi.py         what an xAPI statement means, in an export or in a request
-    spreadsheets.py writes CSV in which text stays text
+    spreadsheets.py writes CSV in which text stays text, and reads such a cell back
     lesson_tables.py  the rows of lessons, for such a file
     cells.py        reads the file with the addresses of all cells
     sorting.py      sorts more than fits into memory

@@ -5,8 +5,10 @@ gigabytes. If it does not get them it aborts its process, and on some damaged fi
 has a process of its own, with caps on memory and time.
 
 The arguments are bytes of memory, seconds of CPU, and characters of a row. The workbook comes on
-stdin. Each line of the gzip on stdout is `{"name", "hidden"}` for a sheet, or `[number, cells]` for
-a row of that sheet. A refusal is a line on stderr and the exit code `REFUSED`.
+stdin. Each line of the gzip on stdout is `{"name", "hidden"}` for a sheet, or for a row of that
+sheet `[number, cells, shown]`. `shown` has `[place, text]` for each number whose format adds to its
+value; the text is null if the format could not be read. A refusal is a line on stderr and the exit
+code `REFUSED`.
 """
 
 from __future__ import annotations
@@ -16,9 +18,11 @@ import gzip
 import io
 import json
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import Final
+
+from gaia_grpc.files import number_formats
 
 REFUSED: Final = 3
 BYTES_A_CELL: Final = 32
@@ -78,14 +82,20 @@ def _lines(content: bytes, memory_bytes: int, row_length: int) -> Iterator[objec
     import python_calamine
 
     workbook = python_calamine.load_workbook(io.BytesIO(content))
+    styles = None
+    with suppress(*number_formats.UNREADABLE):
+        styles = number_formats.Workbook(content)
     for about in workbook.sheets_metadata:
         sheet = workbook.get_sheet_by_name(about.name)
-        if not sheet.height:
+        if not sheet.height or sheet.end is None:
             continue
         if sheet.height * sheet.width * BYTES_A_CELL > memory_bytes:
             raise _RefusedError(TOO_LARGE)
         hidden = about.visible != python_calamine.SheetVisibleEnum.Visible
         yield {"name": about.name, "hidden": hidden}
+        formats = None
+        with suppress(*number_formats.UNREADABLE):
+            formats = styles.formats(about.name) if styles else None
         for number, row in enumerate(sheet.iter_rows(), 1):
             if row.count("") < len(row):
                 cells = [_text(cell) for cell in row]
@@ -93,7 +103,20 @@ def _lines(content: bytes, memory_bytes: int, row_length: int) -> Iterator[objec
                     raise _RefusedError(
                         f"is not a table: row {number:,} has more than {row_length:,} characters"
                     )
-                yield number, cells
+                left = sheet.end[1] + 1 - len(row)  # empty columns that the row leaves out
+                yield number, cells, list(_shown(row, formats, number - 1, left))
+
+
+def _shown(
+    row: Sequence[object], formats: number_formats.Formats | None, number: int, left: int
+) -> Iterator[tuple[int, str | None]]:
+    for place, cell in enumerate(row):
+        if isinstance(cell, bool) or not isinstance(cell, float | int):
+            continue
+        if formats is None:
+            yield place, None
+        elif code := formats.get((number, left + place)):
+            yield place, number_formats.shown(float(cell), code)
 
 
 def _text(cell: object) -> str:

@@ -26,6 +26,7 @@ _INNER_FORMULA = {
 }
 """A spreadsheet that expects another separator than the file's ignores the quotes around a cell.
 It then begins a cell at each separator of its own, and at each line break."""
+_GUARDED_FORMULA = re.compile(r"""(?<=[;\t\n])'(?=[ "]*[=+\-@])""")
 
 
 class Verbatim(str):
@@ -50,6 +51,12 @@ def csv_text(
     writer.writerow(columns)
     writer.writerows([_cell(each, decimal_comma) for each in row] for row in rows)
     return BYTE_ORDER_MARK + text.getvalue()
+
+
+def original_text(cell: str) -> str:
+    """Returns the text of a cell that `csv_text` has written with commas, without its added `'`."""
+    text = cell[1:] if cell.startswith("'") and _CHANGED.match(cell[1:]) else cell
+    return _GUARDED_FORMULA.sub("", text)
 
 
 def _cell(value: str | float | None, decimal_comma: bool) -> str | float | None:

@@ -43,9 +43,17 @@ class Table:
     """The rows of one file. Each loop over it reads the file anew."""
 
     def __init__(
-        self, source: Source, required: Sequence[str], optional: Sequence[str] = ()
+        self,
+        source: Source,
+        required: Sequence[str],
+        optional: Sequence[str] = (),
+        *,
+        values: bool = False,
     ) -> None:
-        """Finds the columns. Raises `InvalidArgumentError` if a required one is missing."""
+        """Finds the columns. Raises `InvalidArgumentError` if a required one is missing.
+
+        A workbook's `25%` stays that text, or with `values` is 0.25.
+        """
         refuse_other_kinds(source)
         self.name = source.name
         self.notes: list[str] = []
@@ -53,6 +61,7 @@ class Table:
         self.counts = RowCounts()
         """Rows of the last loop. Callers add those that they can't use."""
         self._source = source
+        self._values = values
         self._names = (*required, *optional)
         self._required = tuple(required)
         self._sheet: Sheet | None = None
@@ -109,7 +118,7 @@ class Table:
     @contextmanager
     def _records(self, separator: str, width: int) -> Iterator[Iterator[Record]]:
         if self._sheet is not None:
-            yield self._sheet.rows()
+            yield self._sheet.rows(values=self._values)
             return
         with open_text(self._source, self._encoding) as text:
             yield read_records(text, separator, width, self.name)
@@ -143,6 +152,12 @@ class Table:
             self.notes.append(
                 f"{self.name}: of {len(fitting)} sheets with these columns, only "
                 f"{shorten(sheet.name)} is read"
+            )
+        bare = set() if self._values else sheet.bare_places()
+        if names := [name for name, place in header.places.items() if place in bare]:
+            self.notes.append(
+                f"{self.name}: numbers under {', '.join(names)} are read without their format, "
+                "such as a unit or zeros in front; to keep it, save the file as CSV"
             )
         return self._checked(header)
 

@@ -11,6 +11,7 @@ import zipfile
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from itertools import takewhile
+from typing import Any
 
 from gaia_grpc.common.bounded import size_text
 from gaia_grpc.errors import InvalidArgumentError
@@ -41,13 +42,27 @@ class Sheet:
     """The lines of the whole workbook. They may hold names, so they stay off the disk."""
     _begin: int
 
-    def rows(self) -> Iterator[Record]:
-        """Yields the rows that are not empty, with their numbers."""
+    def rows(self, *, values: bool = False) -> Iterator[Record]:
+        """Yields the rows that are not empty, with their numbers.
+
+        A number has the form of its format, such as `25%`. With `values` it keeps only its zeros in
+        front, which an id needs.
+        """
+        for number, cells, shown in self._lines():
+            for place, text in shown:
+                if text and (not values or text.isdecimal()):
+                    cells[place] = text
+            yield number, cells
+
+    def bare_places(self) -> set[int]:
+        """Returns the columns with a number whose format could not be read."""
+        return {place for _, _, shown in self._lines() for place, text in shown if text is None}
+
+    def _lines(self) -> Iterator[Any]:
         with gzip.open(io.BytesIO(self._packed)) as lines:
             lines.seek(self._begin)
             for line in takewhile(lambda each: each.startswith(b"["), lines):
-                number, cells = json.loads(line)
-                yield number, cells
+                yield json.loads(line)
 
 
 def is_workbook(source: Source) -> bool:

@@ -38,7 +38,7 @@ class TableLog(ABC):
     """Those that a file may lack."""
 
     def __init__(self, source: Source) -> None:
-        self._table = Table(source, self.columns, self.more_columns)
+        self._table = Table(source, self.columns, self.more_columns, values=True)
 
     @property
     def counts(self) -> RowCounts:
