@@ -15,6 +15,7 @@
     failures.py     whether a failure concerns one text or all calls, and what it costs
 
     corpus.py       reads answers that people have marked
+    taught.py       reads those that teachers have marked in GAIA: from the cluster, or its CSV
     lessons.py      judges the embedded grader with them; figures with intervals
 
 `gaia worker` runs a grader, and `gaia worker evaluate` judges one.

@@ -9,7 +9,7 @@ import json
 import unicodedata
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from gaia_grpc.errors import InvalidArgumentError
@@ -32,7 +32,7 @@ LABELS = {
     for label in labels.split()
 }
 TABLE_ENDINGS = frozenset({"csv", "tsv", "txt", "xlsx", "xls", "ods"})
-QUESTION_COLUMNS = ("references", "reference", "rubric", "corpus", "module")
+QUESTION_COLUMNS = ("references", "reference", "rubric", "corpus", "module", "spelling_counts")
 NEEDED = (
     "it needs questions.csv (question_id, question, references) and answers.csv (question_id, "
     "answer, label), or one table with question, references, answer and label"
@@ -55,7 +55,7 @@ def read_exercises(path: Path) -> tuple[list[Exercise], list[str]]:
 
     Raises `InvalidArgumentError` if the files can't be used, and OSError.
     """
-    question_file, answer_file = _find_files(path)
+    question_file, answer_file = find_files(path)
     if question_file is answer_file:
         key = "question"
         questions = Table(question_file, (key, "answer", "label"), QUESTION_COLUMNS)
@@ -69,7 +69,7 @@ def read_exercises(path: Path) -> tuple[list[Exercise], list[str]]:
     for row in answers:
         _add_answer(answers, row, exercises.get(_key(row[key])), key)
     tables = (answers,) if question_file is answer_file else (questions, answers)
-    notes = [note for table in tables for note in table.notes]
+    notes = list(dict.fromkeys([*questions.notes, *answers.notes]))
     notes += [f"{table.name}: {text}" for table in tables for text in table.counts.texts()]
     found = [exercise for exercise in exercises.values() if exercise.answers]
     if not found:
@@ -77,7 +77,8 @@ def read_exercises(path: Path) -> tuple[list[Exercise], list[str]]:
     return found, notes
 
 
-def _find_files(path: Path) -> tuple[Source, Source]:
+def find_files(path: Path) -> tuple[Source, Source]:
+    """Returns the files of the questions and of the answers, which may be the same."""
     sources = find_sources(path)
     if len(sources) > 1:
         sources = [each for each in sources if TABLE_ENDINGS & set(_name(each).split(".")[1:])]
@@ -105,13 +106,20 @@ def _key(cell: str) -> str:
 def _read_questions(table: Table, key: str, *, in_one_table: bool) -> dict[str, Exercise]:
     """Reads the questions. More rows of a question add references."""
     found: dict[str, Exercise] = {}
+    split: set[str] = set()
     for row in table:
-        references = _texts(row["references"]) + _texts(row["reference"])
+        references = texts_of(row["references"]) + texts_of(row["reference"])
         if not (row[key] and row["question"] and references):
             if not in_one_table:  # there it is enough if one row of the question has them
                 table.counts.skip(row.line, "id, question or references are missing")
             continue
-        question = Question(row["question"], references, _texts(row["rubric"]))
+        spelling = LABELS.get(row["spelling_counts"].casefold(), False)
+        question = Question(row["question"], references, texts_of(row["rubric"]), spelling)
+        if (
+            references[1:]
+            and references[0] == (row["references"] or row["reference"]).split("\n")[0].strip()
+        ):
+            split.add(_key(row[key]))
         new = Exercise(question, _key(row["corpus"]) or DEFAULT_CORPUS, _key(row["module"]))
         known = found.setdefault(_key(row[key]), new)
         if _key(known.question.text) != _key(question.text):
@@ -120,11 +128,16 @@ def _read_questions(table: Table, key: str, *, in_one_table: bool) -> dict[str, 
                 "already; give each its own"
             )
         all_references = list(dict.fromkeys((*known.question.references, *references)))
-        known.question = Question(known.question.text, all_references, known.question.rubric)
+        known.question = replace(known.question, references=all_references)
+    if split:
+        table.notes.append(
+            f"{table.name}: each line of a cell counts as a right answer by itself, in "
+            f"{len(split):,} of {len(found):,} questions; write one answer on one line"
+        )
     return found
 
 
-def _texts(cell: str) -> list[str]:
+def texts_of(cell: str) -> list[str]:
     """Returns the texts of a cell: a JSON list of texts, or one on each line."""
     texts: Sequence[str] = cell.splitlines()
     with suppress(ValueError, RecursionError):

@@ -44,6 +44,7 @@ def test_a_third_of_real_answers_is_marked_as_the_teacher_would(capsys):
     for each in found.values():
         assert each["automatic"] >= 0.35
         assert each["agreement"] >= 0.88
+        assert each["confirmed"] >= 0.8
 
 
 def test_the_figures_are_shares_under_the_name_of_the_corpus(evaluate):
@@ -73,6 +74,7 @@ def test_one_table_from_a_german_spreadsheet_is_read(tmp_path):
     [exercise], notes = read_exercises(file)
     assert exercise.question.references == ["Es ist wärmer", "Die Sonne"]
     assert exercise.answers == [("Wärme; viel", True), ("Zauber", False)]
+    assert "each line of a cell counts as a right answer by itself, in 1 of 1" in notes[-2]
     assert "1 row skipped: answer or label is missing" in notes[-1]
 
 
@@ -84,6 +86,10 @@ def test_one_table_from_a_german_spreadsheet_is_read(tmp_path):
         ({"questions": QUESTIONS, "answers": ANSWERS + "q1,Sun,2"}, "line 6: the label 2 is no"),
         ({"questions": QUESTIONS + "q1,How?,So", "answers": ANSWERS}, "has another question"),
         ({"questions": QUESTIONS, "answers": ANSWERS.replace("q1", "q2")}, "no such question"),
+        (
+            {"answers": "answer,question,verdict,marked_by,text\nw-1,q,wrong,teacher,x"},
+            "again with",
+        ),
         ({"answers": ANSWERS}, "lacks the column question"),
     ],
 )

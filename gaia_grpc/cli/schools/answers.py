@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated, Any
 
@@ -23,7 +24,7 @@ from gaia_grpc.cli.schools.lessons import (
     check_form,
     print_rows,
 )
-from gaia_grpc.cli.schools.questions import QuestionArgument
+from gaia_grpc.cli.schools.questions import MAX_QUESTIONS, QuestionArgument
 
 if TYPE_CHECKING:
     from gaia.answer.v1.answer_pb2 import Answer, Mark
@@ -33,6 +34,8 @@ if TYPE_CHECKING:
 
 COLUMNS = ("answer", "question", "student", "state", "verdict", "marked_by", "proposal", "text")
 CSV_COLUMNS = (*COLUMNS, "hint", "app", "time_utc")
+QUESTION_COLUMNS = ("question_text", "references", "rubric", "spelling_counts")
+"""With these, `gaia worker evaluate` can read the file."""
 
 
 class State(StrEnum):
@@ -83,10 +86,14 @@ def list_answers(
     found = ask_all(cluster, lambda peer: peer.answers.ListAnswers, request, "answers", limit)
     if json_output:
         print_json(found)
+    elif csv_output:
+        questions = _question_cells(cluster, classroom)
+        deleted = (None,) * len(QUESTION_COLUMNS)  # between the two calls
+        rows = [(*_row(each), *questions.get(each.question_id, deleted)) for each in found.answers]
+        print_rows(CSV_COLUMNS + QUESTION_COLUMNS, rows, "", as_csv=True)
     else:
-        columns = CSV_COLUMNS if csv_output else COLUMNS
-        rows = [_row(each)[: len(columns)] for each in found.answers]
-        print_rows(columns, rows, "no answers", as_csv=csv_output)
+        rows = [tuple(_row(each)[: len(COLUMNS)]) for each in found.answers]
+        print_rows(COLUMNS, rows, "no answers", as_csv=False)
     print_cut_off(found, len(found.answers), " or --question")
 
 
@@ -194,6 +201,26 @@ def proposal_text(answer: Answer) -> str | None:
         return None
     verdict = _verdict(proposal.verdict)
     return verdict and verdict + ("" if proposal.sure else "?")
+
+
+def _question_cells(cluster: str, classroom: str) -> dict[str, Cells]:
+    from gaia.answer.v1 import answer_pb2
+
+    from gaia_grpc.cli.ask import ask_all
+
+    request = answer_pb2.ListQuestionsRequest(classroom_id=classroom)
+    found = ask_all(
+        cluster, lambda peer: peer.answers.ListQuestions, request, "questions", MAX_QUESTIONS
+    )
+    return {
+        each.question_id: (
+            each.text,
+            json.dumps(list(each.references), ensure_ascii=False),
+            json.dumps(list(each.rubric), ensure_ascii=False),
+            "yes" if each.spelling_counts else "no",
+        )
+        for each in found.questions
+    }
 
 
 def _row(answer: Answer) -> Cells:

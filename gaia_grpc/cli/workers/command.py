@@ -16,7 +16,7 @@ FOR_MODELS = (
     "answers",
 )  # fmt: skip
 FOR_SESSIONS = ("name", "specialty", "limit", "estimate", "trust")
-FOR_EVALUATE = ("answers", "json_output")
+FOR_EVALUATE = ("answers", "json_output", "classrooms")
 
 Target = Annotated[
     str | None,
@@ -68,6 +68,10 @@ Answers = Annotated[
     int | None,
     typer.Option(min=1, help="For evaluate --model: answers of each corpus; by default 200."),
 ]
+Classrooms = Annotated[
+    list[str] | None,
+    typer.Option("--classroom", help="For evaluate: its teachers' marks, in place of a folder."),
+]
 
 
 def worker(
@@ -89,6 +93,7 @@ def worker(
     limit: Limit = None,
     estimate: Estimate = None,
     answers: Answers = None,
+    classrooms: Classrooms = None,
     json_output: JsonOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
@@ -98,7 +103,7 @@ def worker(
     gaia worker                   the embedded grader, which needs no key
     gaia worker --model API:NAME  a language model as the grader
     gaia worker myapp.tasks       imports the module and calls its setup(worker)
-    gaia worker evaluate FOLDER   compares a grader with marks of people
+    gaia worker evaluate FOLDER   compares a grader with marks of people; or --classroom 5b
     """
     from gaia_grpc.cli.workers import choices
 
@@ -115,10 +120,11 @@ def worker(
             max_tokens=max_tokens,
             reasoning=reasoning,
         )
-    if folder is not None:
-        from gaia_grpc.cli.workers.evaluate import evaluate
+    if target == EVALUATE:
+        from gaia_grpc.cli.workers.evaluate import evaluate, read_marks
 
-        evaluate(folder, chosen, answers, concurrency, json_output=json_output)
+        exercises = read_marks(folder, cluster, classrooms or ())
+        evaluate(exercises, chosen, answers, concurrency, json_output=json_output)
         return
     from gaia_grpc.cli.workers.running import Session, run_grader, run_module
 
@@ -132,8 +138,11 @@ def worker(
 
 def _refuse_misfits(context: typer.Context, target: str | None, folder: Path | None) -> None:
     """Raises `ConfigError` for arguments that would have no effect."""
-    if target == EVALUATE and folder is None:
-        raise ConfigError("name the folder with the marked answers: gaia worker evaluate FOLDER")
+    if target == EVALUATE and (folder is None) != bool(context.params["classrooms"]):
+        raise ConfigError(
+            "name the folder with the marked answers, or classrooms: gaia worker evaluate FOLDER, "
+            "or gaia worker evaluate --classroom 5b"
+        )
     if target != EVALUATE and folder is not None:
         raise ConfigError(f"a worker runs one module: import {folder} in {target}")
     rules = (
@@ -144,5 +153,6 @@ def _refuse_misfits(context: typer.Context, target: str | None, folder: Path | N
     )
     for holds, names, why in rules:
         for option in context.command.params:
-            if holds and option.name in names and context.params[option.name] not in (None, False):
+            given = context.params.get(option.name or "") not in (None, False, (), [])
+            if holds and option.name in names and given:
                 raise ConfigError(f"{option.opts[0]} {why}")

@@ -7,20 +7,26 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.output import print_note, print_plain_json, print_table, printable
 from gaia_grpc.cli.workers.running import GRADER_CONCURRENCY
 from gaia_grpc.grading.corpus import Exercise, read_exercises
-from gaia_grpc.grading.lessons import CLASS_SIZE, Tally, figures, hold_lessons
+from gaia_grpc.grading.lessons import CLASS_SIZE, Tally, figures, hold_lessons, proposal_figures
 from gaia_grpc.grading.model import TRIAL_MARKS, ModelGrader, Trial, hold_trial
+from gaia_grpc.grading.taught import fetch_taught, read_taught
 
 TRIAL_ANSWERS = 200
 COLUMNS = ("CORPUS", "QUESTIONS", "ANSWERS", "AUTOMATIC", "AGREEMENT")
+LESSON_COLUMNS = ("PROPOSALS", "CONFIRMED")
 MODEL_COLUMNS = ("NO REPLY", "TOKENS IN", "TOKENS OUT", "COST")
 MEANING = "AGREEMENT: the share of these that people marked alike. In brackets: 95 % intervals."
 OF_LESSONS = (
     f"AUTOMATIC: the share of {CLASS_SIZE} answers that the embedded grader marks while a teacher "
     "marks the rest."
+)
+OF_PROPOSALS = (
+    "PROPOSALS: the share of the rest with an unsure proposal. CONFIRMED: how many of these agree."
 )
 OF_TRIAL = (
     f"AUTOMATIC: the share that the model would mark with --trust, after {TRIAL_MARKS} marks of a "
@@ -28,8 +34,24 @@ OF_TRIAL = (
 )
 
 
+def read_marks(path: Path | None, cluster: str, classrooms: Sequence[str]) -> list[Exercise]:
+    """Reads the marked answers of a file, or else of classrooms; prints what is left out."""
+
+    async def fetch() -> tuple[list[Exercise], list[str]]:
+        async with connect(cluster) as client:
+            return await fetch_taught(client, classrooms)
+
+    if path is None:
+        exercises, notes = run_async(fetch())
+    else:
+        exercises, notes = read_taught(path) or read_exercises(path)
+    for note in notes:
+        print_note(printable(note))
+    return exercises
+
+
 def evaluate(
-    path: Path,
+    exercises: Sequence[Exercise],
     model: ModelGrader | None,
     answers: int | None,
     concurrency: int | None,
@@ -37,9 +59,6 @@ def evaluate(
     json_output: bool,
 ) -> None:
     """Prints the figures of each corpus."""
-    exercises, notes = read_exercises(path)
-    for note in notes:
-        print_note(printable(note))
     corpora: dict[str, list[Exercise]] = {}
     for exercise in sorted(exercises, key=lambda each: each.corpus):
         corpora.setdefault(exercise.corpus, []).append(exercise)
@@ -47,7 +66,7 @@ def evaluate(
     if model is None:
         for name, own in corpora.items():
             count = sum(len(each.answers) for each in own)
-            results[name] = _result([hold_lessons(each) for each in own], count)
+            results[name] = _lessons_result([hold_lessons(each) for each in own], count)
     else:
         size, at_once = answers or TRIAL_ANSWERS, concurrency or GRADER_CONCURRENCY
         for name, trial in run_async(_hold_trials(model, corpora, size, at_once)).items():
@@ -56,8 +75,10 @@ def evaluate(
         print_plain_json({name: fields for name, (fields, _) in results.items()})
         return
     rows = [[name, *cells] for name, (_, cells) in results.items()]
-    print_table(COLUMNS + (MODEL_COLUMNS if model else ()), rows, "")
+    print_table(COLUMNS + (MODEL_COLUMNS if model else LESSON_COLUMNS), rows, "")
     print(f"\n{OF_TRIAL if model else OF_LESSONS}\n{MEANING}")
+    if model is None:
+        print(OF_PROPOSALS)
 
 
 async def _hold_trials(
@@ -79,6 +100,18 @@ def _result(tallies: Sequence[Tally], answers: int) -> tuple[dict[str, Any], lis
     found = figures(tallies)
     fields = {**asdict(found), "questions": len(tallies), "answers": answers}
     return fields, [f"{len(tallies):,}", f"{answers:,}", found.automatic_text, found.agreement_text]
+
+
+def _lessons_result(tallies: Sequence[Tally], answers: int) -> tuple[dict[str, Any], list[str]]:
+    fields, cells = _result(tallies, answers)
+    found = proposal_figures(tallies)
+    fields |= {
+        "proposals": found.automatic,
+        "proposals_interval": found.automatic_interval,
+        "confirmed": found.agreement,
+        "confirmed_interval": found.agreement_interval,
+    }
+    return fields, [*cells, found.automatic_text, found.agreement_text]
 
 
 def _trial_result(trial: Trial) -> tuple[dict[str, Any], list[str]]:
