@@ -23,7 +23,8 @@ SHUFFLES = 5
 CHOSEN_ON = frozenset({"ME", "SE", "PS", "VB", "MS", "LP", "FaultFinding", "SwitchesBulbsSeries"})
 """The grader's inputs, rules and constants were chosen on these modules of SemEval-2013 alone.
 
-Keep to that: only the figures of the other modules are free of all choices.
+Keep to that: only the figures of the other modules are free of these choices. The one exception is
+`SURE`, which was set with the figures of all in view.
 """
 NO_WEIGHTS = Weights((), ())
 
@@ -50,7 +51,7 @@ def run(folder: Path, *, replace: bool) -> int:
         _print(corpus, own)
         untouched = [each for each in own if each[0].module not in CHOSEN_ON]
         if 0 < len(untouched) < len(own):
-            _print("  modules that no choice was made on", untouched)
+            _print("  modules that no rule was chosen on", untouched)
     weights = fit(exercises)
     text = json.dumps({"references": weights.references, "marks": weights.marks}, indent=2)
     if replace:

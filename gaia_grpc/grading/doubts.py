@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from gaia_grpc.grading.exact import Exact, is_number, is_sign, is_word
 from gaia_grpc.grading.marks import Question
-from gaia_grpc.grading.text import Text, cosine, plain, share
+from gaia_grpc.grading.text import ROOT_LETTERS, STEM_LETTERS, Text, cosine, plain, share
 
 NEAR = 2
 """Two texts are near if they differ in at most so many words and signs."""
@@ -106,6 +106,8 @@ class KnownTexts:
             return True
         if self._may_be_a_paraphrase(answer.text, right, wrong):
             return True
+        if self._has_another_form(answer.text, known):
+            return True
         nearest, changed = _nearest(exact, known)
         return len(changed) <= NEAR and (
             answer.text.negations != nearest.text.negations or any(map(is_sign, changed))
@@ -119,6 +121,22 @@ class KnownTexts:
         if not rest or any(rest & each.text.words for each in wrong):
             return False
         return all(cosine(text.grams, each.text.grams) < UNLIKE for each in wrong)
+
+    def _has_another_form(self, text: Text, known: Sequence[Reading]) -> bool:
+        """Whether the models miss a reference's word, because it stands in a new form.
+
+        To them `density` is as far from `dense` as any other word.
+        """
+        unknown = text.words.difference(self._asked.words, *(each.text.words for each in known))
+        new = [word for word in text.terms if word[:STEM_LETTERS] in unknown]
+        seen = self._asked.words | text.words
+        return any(
+            _is_a_form(*sorted((word, other), key=len))
+            for reference in self._references
+            for word in reference.text.terms
+            if word[:STEM_LETTERS] not in seen
+            for other in new
+        )
 
     def _result(self, reading: Reading) -> set[str]:
         """Returns its numbers without those that the question gives."""
@@ -173,6 +191,12 @@ def _nearest(exact: Exact, known: Sequence[Reading]) -> tuple[Reading, list[str]
     """Returns the text with the fewest other words and signs, and those."""
     nearest = min(known, key=lambda each: len(exact.numbered ^ each.exact.numbered))
     return nearest, sorted(part for part, _ in exact.numbered ^ nearest.exact.numbered)
+
+
+def _is_a_form(short: str, long: str) -> bool:
+    """Whether a word that is too short to share its stem has an ending, other than the plural."""
+    root = short.removesuffix("e")
+    return len(root) == ROOT_LETTERS and len(long) > len(short) + 1 and long.startswith(root)
 
 
 def _only_adds_fillers(one: Exact, other: Exact) -> bool:

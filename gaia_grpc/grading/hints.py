@@ -11,13 +11,11 @@ import unicodedata
 from collections.abc import Sequence, Set
 
 from gaia_grpc.grading.marks import Marked, Question
-from gaia_grpc.grading.text import COMMON, NUMBER_WORDS, Text, share
+from gaia_grpc.grading.text import COMMON, NUMBER_WORDS, ROOT_LETTERS, Text, share
 
 MAX_HINT_CHARS = 300
 GIVES_AWAY = 0.6
 """A hint may not have this share of the grams of a right answer, or of another student's."""
-ROOT_LETTERS = 4
-"""`dense` and `density` have one root."""
 SHORT_WORDS = 3
 """In a reference of so few words, each may be the result, even one that the question has."""
 

@@ -15,6 +15,8 @@ from itertools import pairwise
 
 STEM_LETTERS = 5
 GRAM_LETTERS = 4
+ROOT_LETTERS = 4
+"""`dense` and `density` have two stems, and one root."""
 
 
 def _words(text: str) -> frozenset[str]:

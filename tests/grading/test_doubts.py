@@ -162,6 +162,15 @@ def test_a_misleading_proposal_is_withheld(reference, answer):
     assert not taught(question, reference, ["it is cold", "magic"]).grade(answer).sure
 
 
+@pytest.mark.parametrize(
+    ("reference", "answer"),
+    [(ICE, "ice has a lower density"), ("Ice has a lower density.", "ice is not so dense at all")],
+)
+def test_another_form_of_the_right_word_is_never_called_wrong(reference, answer):
+    grader = taught("Why does ice float?", reference, ["it has air in it", "ice is not so warm"])
+    assert grader.grade(answer).chance is None
+
+
 def test_proposals_are_counted_among_the_answers_left_to_the_teacher():
     found = proposal_figures([Tally(30, 10, 9, proposed=5, confirmed=4), Tally(5, 5, 5)])
     assert (found.automatic, found.agreement) == (0.25, 0.8)
