@@ -23,8 +23,8 @@ SHUFFLES = 5
 CHOSEN_ON = frozenset({"ME", "SE", "PS", "VB", "MS", "LP", "FaultFinding", "SwitchesBulbsSeries"})
 """The grader's inputs, rules and constants were chosen on these modules of SemEval-2013 alone.
 
-Keep to that: only the figures of the other modules are free of these choices. The one exception is
-`SURE`, which was set with the figures of all in view.
+Keep to that: only the figures of the other modules are free of these choices. The exceptions are
+`SURE` and the rule on forms of a word, which were set with the figures of all in view.
 """
 NO_WEIGHTS = Weights((), ())
 
