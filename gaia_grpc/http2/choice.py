@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+from collections.abc import Callable, Collection, Sequence
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, Final, cast
+from typing import TYPE_CHECKING, Any, Final, Protocol, cast
 
 from gaia_grpc.errors import ConfigError
 
@@ -21,6 +21,39 @@ VARIABLE: Final = "GAIA_TRANSPORT"
 
 Options = Sequence[tuple[str, Any]]
 """gRPC's channel arguments. Both transports take their numbers from these."""
+
+
+Trailers = tuple[tuple[str, Any], ...]
+
+
+class PlainCall(Protocol):
+    """A call with one request and one response, which a server has handed to a `FlatPath`."""
+
+    on_leave: Callable[[], None] | None
+    """The server calls this if the client leaves first."""
+
+    def invocation_metadata(self) -> Any: ...
+
+    def peer(self) -> str: ...
+
+    def time_remaining(self) -> float | None: ...
+
+    def answer(self, response: bytes, trailers: Trailers) -> None: ...
+
+    def end_with(self, code: grpc.StatusCode, text: str, trailers: Trailers) -> None: ...
+
+    def go_on(self) -> None:
+        """Gives the call to its handler after all."""
+
+
+class FlatPath(Protocol):
+    """Serves calls of some methods without their handler's task, and keeps their deadlines."""
+
+    @property
+    def methods(self) -> Collection[str]: ...
+
+    def take(self, method: str, request: bytes, call: PlainCall) -> bool:
+        """Returns False if the call needs its handler."""
 
 
 def choose_transport(name: str | None = None, source: str = "transport") -> str:
@@ -39,13 +72,17 @@ def choose_transport(name: str | None = None, source: str = "transport") -> str:
 
 
 def create_nghttp2_server(
-    interceptor: grpc.aio.ServerInterceptor | None, options: Options, **limits: Any
+    interceptor: grpc.aio.ServerInterceptor | None,
+    options: Options,
+    plain: FlatPath | None = None,
+    **limits: Any,
 ) -> grpc.aio.Server:
     """Returns a server on the event loop. `limits` are fields of `Limits`."""
     from gaia_grpc.http2.limits import Limits
     from gaia_grpc.http2.server import Server
 
-    return cast("grpc.aio.Server", Server(Limits.from_options(options, **limits), interceptor))
+    server = Server(Limits.from_options(options, **limits), interceptor, plain)
+    return cast("grpc.aio.Server", server)
 
 
 def open_channel(

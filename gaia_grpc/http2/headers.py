@@ -107,6 +107,20 @@ def format_status(code: StatusCode, text: str) -> list[Header]:
     return headers
 
 
+def format_trailers(
+    code: StatusCode, text: str, metadata: Sequence[tuple[str, Any]]
+) -> list[Header]:
+    if code is StatusCode.OK and not text and type(metadata) is tuple:
+        return _good_trailers(metadata)
+    return format_status(code, text) + to_headers(metadata)
+
+
+@lru_cache(maxsize=16)
+def _good_trailers(metadata: Metadata) -> list[Header]:
+    """Nearly all calls end alike."""
+    return format_status(StatusCode.OK, "") + to_headers(metadata)
+
+
 def parse_status(fields: Mapping[bytes, bytes]) -> tuple[StatusCode, str]:
     """Returns the status in the last headers of a response, which may be those of a proxy."""
     if b"grpc-status" in fields:

@@ -17,6 +17,7 @@ import structlog
 
 from gaia_grpc.common.addresses import is_wildcard, split_address
 from gaia_grpc.errors import ConfigError
+from gaia_grpc.http2.choice import FlatPath
 from gaia_grpc.http2.headers import Metadata
 from gaia_grpc.http2.limits import Limits
 from gaia_grpc.http2.pacing import Pacer
@@ -43,9 +44,13 @@ class Server:
     """Serves from `start` to `stop`, and is used like a `grpc.aio.Server`."""
 
     def __init__(
-        self, limits: Limits, interceptor: grpc.aio.ServerInterceptor | None = None
+        self,
+        limits: Limits,
+        interceptor: grpc.aio.ServerInterceptor | None = None,
+        plain: FlatPath | None = None,
     ) -> None:
         self.limits = limits
+        self.plain = plain
         self.connections: set[ServerConnection] = set()
         self.handshakes = Pacer()
         self.calls = Pacer()

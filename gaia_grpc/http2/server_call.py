@@ -6,18 +6,19 @@ import asyncio
 import inspect
 import time
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import aclosing
+from contextlib import aclosing, suppress
 from typing import TYPE_CHECKING, Any, Final, Never, Self
 
 import grpc
 import structlog
 from grpc import StatusCode
 
+from gaia_grpc.http2.choice import Trailers
 from gaia_grpc.http2.connection import NO_ERROR, REFUSED_STREAM
 from gaia_grpc.http2.headers import (
     Header,
     Metadata,
-    format_status,
+    format_trailers,
     is_grpc,
     parse_timeout,
     size_of,
@@ -56,6 +57,7 @@ class ServerCall(Stream):
     invocation: Metadata = ()
     has_begun = False
     """Whether the handler was called, so that the call may have had an effect."""
+    on_leave: Callable[[], None] | None = None
     _task: asyncio.Task[None] | None = None
     _ends_s: float | None = None
     _deadline: asyncio.TimerHandle | None = None
@@ -67,7 +69,7 @@ class ServerCall(Stream):
     _has_headers = _has_ended = _is_sending = False
 
     def begin(self, connection: ServerConnection, number: int, headers: Sequence[Header]) -> None:
-        """Checks the headers and starts the handler's task."""
+        """Checks the headers and starts the call."""
         size, max_size = size_of(headers), connection.limits.max_metadata_bytes
         self.attach(connection, number, CALL_BYTES + min(size, max_size))
         connection.work += size >> 10
@@ -84,23 +86,43 @@ class ServerCall(Stream):
             try:
                 self.invocation = to_metadata(headers)
                 if b"grpc-timeout" in fields:
-                    self._set_deadline(parse_timeout(fields[b"grpc-timeout"]))
+                    self._ends_s = time.monotonic() + parse_timeout(fields[b"grpc-timeout"])
             except ValueError as error:
                 self.fail(StatusCode.INTERNAL, f"a header can't be read: {error}")
                 return
             self.method = fields[b":path"].decode("latin-1")
             self.encoding = fields.get(b"grpc-encoding", b"")
-            connection.server.calls.run(self._start)
+            server = connection.server
+            if server.plain is not None and self.method in server.plain.methods:
+                server.calls.defer(self._try_flat)  # its request is mostly in the same read
+            else:
+                server.calls.run(self.go_on)
 
-    def _start(self) -> None:
-        if not self._has_ended:
-            self._task = self.connection.server.spawn(self._run())
+    def _try_flat(self) -> None:
+        plain, request = self.connection.server.plain, self.whole_message(LARGE_BYTES)
+        if plain is not None and request is not None and plain.take(self.method, request, self):
+            self.has_begun = True
+        else:
+            self.go_on()
 
-    def _set_deadline(self, timeout_s: float) -> None:
-        self._ends_s = time.monotonic() + timeout_s
-        self._deadline = self.connection.loop.call_later(
-            timeout_s, self.fail, StatusCode.DEADLINE_EXCEEDED, "Deadline Exceeded"
-        )
+    def go_on(self) -> None:
+        """Starts the handler's task."""
+        if self._has_ended:
+            return
+        self._task = self.connection.server.spawn(self._run())
+        if (left_s := self.time_remaining()) is not None:
+            self._deadline = self.connection.loop.call_later(
+                left_s, self.fail, StatusCode.DEADLINE_EXCEEDED, "Deadline Exceeded"
+            )
+
+    def answer(self, response: bytes, trailers: Trailers) -> None:
+        with suppress(asyncio.CancelledError):  # it has ended, or the response is too large
+            self._send(response)
+        self.end_with(StatusCode.OK, "", trailers)
+
+    def end_with(self, code: StatusCode, text: str, trailers: Trailers) -> None:
+        self._trailers = trailers
+        self._end(code, text)
 
     def _turn_away(self, http_status: bytes) -> None:
         """Responds to a request that is no call, so that no HTTP client takes it for a success."""
@@ -207,7 +229,7 @@ class ServerCall(Stream):
         if self._has_ended:
             return
         connection = self.connection
-        trailers = format_status(code, text) + to_headers(self._trailers)
+        trailers = format_trailers(code, text, self._trailers)
         if self._has_headers:
             connection.send_trailers(self.number, trailers)
         else:
@@ -234,6 +256,8 @@ class ServerCall(Stream):
             self._deadline = self.connection.loop.call_later(RELEASE_INTERVAL_S, self._release)
 
     def _cancel_handler(self) -> None:
+        if self.on_leave is not None:
+            self.on_leave()
         task, self._task = self._task, None
         if task is not None and task is not asyncio.current_task(self.connection.loop):
             self.connection.server.calls.run(task.cancel)

@@ -133,6 +133,15 @@ class Stream(ABC):
         self._consume(size)
         return message
 
+    def whole_message(self, max_bytes: int) -> bytes | None:
+        """Returns the only message if it is complete, small and not compressed, and keeps it."""
+        buffer = self._buffer
+        if not self.is_complete or not PREFIX.size <= len(buffer) <= max_bytes:
+            return None
+        if PREFIX.unpack_from(buffer) != (0, len(buffer) - PREFIX.size):
+            return None
+        return bytes(buffer[PREFIX.size :])
+
     def on_cut_off(self) -> None:
         """Notes that the stream has ended within a message."""
         self.fail(StatusCode.INTERNAL, "the stream ends within a message")

@@ -7,6 +7,7 @@ Service tests have their own.
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from enum import StrEnum
@@ -161,6 +162,13 @@ class ReplicatedLog(Protocol):
         The command must be idempotent (request_id, token, key or sequence): within the timeout it
         is repeated after a lost leader. Raises `UnavailableError` (definitely not applied),
         `OutcomeUnknownError` (repeat it with the same identity) or `OverloadedError`.
+        """
+        ...
+
+    def begin(self, command: bytes, *, timeout_s: float) -> asyncio.Future[Applied]:
+        """Like `propose`, for a caller without a task; a leader needs none either.
+
+        It may raise at once. Cancelling the future drops a command that has reached no log yet.
         """
         ...
 

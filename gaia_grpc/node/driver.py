@@ -208,6 +208,9 @@ class NodeDriver:
     async def propose(self, command: bytes, *, timeout_s: float) -> Applied:
         return await self.inbound.running().router.propose(command, timeout_s)
 
+    def begin(self, command: bytes, *, timeout_s: float) -> asyncio.Future[Applied]:
+        return self.inbound.running().router.begin(command, timeout_s)
+
     async def read(self, query: bytes, *, consistency: ReadConsistency, timeout_s: float) -> bytes:
         peer = self.inbound.running()
         elapsed_ms = 0

@@ -8,8 +8,11 @@ exact: `UnavailableError` if no attempt can have reached a log, `OutcomeUnknownE
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Coroutine
+from functools import partial
+from typing import Any
 
+from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.errors import (
     ConfigurationRefusedError,
     FailedPreconditionError,
@@ -25,7 +28,7 @@ from gaia_grpc.errors import (
 from gaia_grpc.node.api import Applied
 from gaia_grpc.node.loop.applier import ProposalDroppedError
 from gaia_grpc.node.loop.engine import Engine
-from gaia_grpc.node.loop.pending import outcome_of
+from gaia_grpc.node.loop.pending import limit_wait
 from gaia_grpc.node.topics import TopicBoard
 from gaia_grpc.raft.effects import RoleName
 from gaia_grpc.raft.types import NO_NODE, Index, NodeId, Term
@@ -59,6 +62,32 @@ class _Deadline:
         return self._at_s - self._loop.time()
 
 
+class _FirstAttempt(asyncio.Future[Applied]):
+    """A command in this leader's own log. Only if that fails does it get a task, which goes on."""
+
+    go_on: Callable[[Exception], Coroutine[Any, Any, Applied]] | None = None
+
+    def set_exception(self, error: Any, /) -> None:
+        go_on, self.go_on = self.go_on, None
+        if go_on is None:
+            return  # the task knows more
+        if isinstance(error, NotLeaderError | ProposalDroppedError | OutcomeUnknownError):
+            task = self.get_loop().create_task(go_on(error))
+            task.add_done_callback(self._take_outcome)
+            self.add_done_callback(lambda _: task.cancel())
+        else:
+            super().set_exception(error)  # at once, or a command that is queued could still go
+
+    def _take_outcome(self, task: asyncio.Task[Applied]) -> None:
+        error = None if task.cancelled() else task.exception()
+        if self.done() or task.cancelled():
+            self.cancel()
+        elif error is None:
+            self.set_result(task.result())
+        else:
+            super().set_exception(error)
+
+
 class Router:
     def __init__(
         self,
@@ -76,6 +105,7 @@ class Router:
         self._status_topic = status_topic
         self._forwarding: dict[asyncio.Timeout, NodeId] = {}
         """Calls that wait for an answer, with the leader that they wait for."""
+        self._expiries = Expiries()
         self.leaders = 0
         """How often this peer learnt of a new leader."""
         self._leader = (NO_NODE, Term(0))
@@ -98,13 +128,30 @@ class Router:
 
     # --- commands ---
 
+    def begin(self, command: bytes, timeout_s: float) -> asyncio.Future[Applied]:
+        engine = self.engine
+        if engine.core.role is not RoleName.LEADER or engine.admission.needs_pieces(command):
+            return asyncio.get_running_loop().create_task(self.propose(command, timeout_s))
+        attempt = _FirstAttempt()
+        attempt.go_on = partial(self._route, command, _Deadline(timeout_s))
+        proposal = engine.propose(command, attempt)
+        return limit_wait(proposal, self._expiries, timeout_s, self._no_quorum)
+
     async def propose(self, command: bytes, timeout_s: float) -> Applied:
         self.engine.admission.check_size(command)
-        deadline = _Deadline(timeout_s)
+        return await self._route(command, _Deadline(timeout_s))
+
+    async def _route(
+        self, command: bytes, deadline: _Deadline, failed: Exception | None = None
+    ) -> Applied:
+        """Makes attempts until the deadline. `failed` is the error of one that was made before."""
         unknown = False
-        while (remaining_s := deadline.remaining_s()) > 0:
+        while (remaining_s := deadline.remaining_s()) > 0 or failed is not None:
             seen = self._topics.version(self._status_topic)
             try:
+                if failed is not None:
+                    error, failed, seen = failed, None, -1  # the leader may have changed since
+                    raise error
                 if self.engine.core.role is RoleName.LEADER:
                     return await self._propose_here(command, remaining_s)
                 leader = self.engine.core.leader_id
@@ -132,8 +179,8 @@ class Router:
             )
         raise self._no_quorum()
 
-    async def _propose_here(self, command: bytes, timeout_s: float) -> Applied:
-        return await outcome_of(self.engine.propose(command), timeout_s, self._no_quorum)
+    def _propose_here(self, command: bytes, timeout_s: float) -> asyncio.Future[Applied]:
+        return limit_wait(self.engine.propose(command), self._expiries, timeout_s, self._no_quorum)
 
     async def _propose_there(self, leader: NodeId, command: bytes, timeout_s: float) -> Applied:
         try:

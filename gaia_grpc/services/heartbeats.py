@@ -7,36 +7,32 @@ after the commit, so a failover loses no acknowledged heartbeat.
 from __future__ import annotations
 
 import asyncio
-from dataclasses import dataclass
+from functools import partial
 
 from gaia.command.v1 import command_pb2
 from gaia.session.v1 import session_pb2
 
+from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import DrainingError, OutcomeUnknownError, OverloadedError
 from gaia_grpc.node.api import ReplicatedLog
 from gaia_grpc.services.access.caller import Origin, origin
 from gaia_grpc.services.ingress import propose
-from gaia_grpc.services.port.error_table import fail_future, refusal_error
+from gaia_grpc.services.open_call import OpenCall
+from gaia_grpc.services.port.error_table import refusal_error
 
 OVERLOAD_RETRY_MS = 200
 MAX_BATCHES_UNDER_WAY = 4
 
 
-@dataclass(frozen=True, slots=True)
-class HeartbeatAnswer:
-    session: session_pb2.Session
-    term: int
-    index: int
-
-
 _Key = tuple[str, int, Origin]
 """(session_id, incarnation, origin)"""
-_Waiting = dict[_Key, "asyncio.Future[HeartbeatAnswer]"]
+_Waiting = dict[_Key, dict[OpenCall, None]]
+"""Callers with the same heartbeat share it."""
 
 
 class HeartbeatCollector:
-    """Callers wait in `beat`; a batch is proposed when it is full or its time is over.
+    """Callers come by `add`; a batch is proposed when it is full or its time is over.
 
     Without a leader at most MAX_BATCHES_UNDER_WAY batches wait, and new heartbeats join the next
     one. So all heartbeats of a failover take a handful of entries.
@@ -53,31 +49,39 @@ class HeartbeatCollector:
         """The waiting heartbeats may be sent as soon as another batch may start."""
         self._timer: asyncio.TimerHandle | None = None
         self._batches: set[asyncio.Task[None]] = set()
+        self._expiries = Expiries()
         self._closed = False
 
-    async def beat(self, session_id: str, incarnation: int, timeout_s: float) -> HeartbeatAnswer:
-        """Returns once the heartbeat is committed; raises its refusal."""
+    def add(self, call: OpenCall, timeout_s: float) -> None:
+        """Ends a checked call once its heartbeat is committed; raises if it can't wait."""
         if self._closed:
             raise DrainingError("the peer is stopping; call another one")
-        key = (session_id, incarnation, origin())
-        future = self._waiting.get(key)
-        if future is None:
-            if len(self._waiting) >= self._most_waiting:
-                raise OverloadedError(
-                    "too many heartbeats wait at this peer", retry_after_ms=OVERLOAD_RETRY_MS
-                )
-            loop = asyncio.get_running_loop()
-            future = self._waiting[key] = loop.create_future()
-            if len(self._waiting) >= self._most:
-                self._flush()
-            elif self._timer is None and not self._due:
-                self._timer = loop.call_later(self._collect_s, self._flush)
-        try:
-            async with asyncio.timeout(timeout_s):
-                # Shielded, since callers with the same heartbeat share it and one may leave.
-                return await asyncio.shield(future)
-        except TimeoutError as error:
-            raise OutcomeUnknownError("no answer in time; send the heartbeat again") from error
+        key = (call.request.session_id, call.request.incarnation, origin())
+        if key not in self._waiting and len(self._waiting) >= self._most_waiting:
+            raise OverloadedError(
+                "too many heartbeats wait at this peer", retry_after_ms=OVERLOAD_RETRY_MS
+            )
+        calls = self._waiting.setdefault(key, {})
+        calls[call] = None
+        call.on_leave = partial(self._forget, calls, call)
+        self._expiries.add(call, timeout_s, partial(self._expire, calls, call))
+        if len(self._waiting) >= self._most:
+            self._flush()
+        elif self._timer is None and not self._due:
+            self._timer = asyncio.get_running_loop().call_later(self._collect_s, self._flush)
+
+    def _forget(self, calls: dict[OpenCall, None], call: OpenCall) -> None:
+        calls.pop(call, None)
+        self._expiries.remove(call)
+
+    def _expire(self, calls: dict[OpenCall, None], call: OpenCall) -> None:
+        self._forget(calls, call)
+        call.end(OutcomeUnknownError("no answer in time; send the heartbeat again"))
+
+    def _end(self, calls: dict[OpenCall, None], outcome: object) -> None:
+        for call in list(calls):
+            self._forget(calls, call)
+            call.end(outcome)
 
     def _flush(self) -> None:
         if self._timer is not None:
@@ -117,15 +121,15 @@ class HeartbeatCollector:
         try:
             outcome = await propose(self._log, command.SerializeToString(), self._timeout_s)
         except Exception as error:  # for every caller; the interceptor maps it
-            for future in waiting.values():
-                fail_future(future, error)
+            for calls in waiting.values():
+                self._end(calls, error)
             return
-        outcomes = outcome.result.heartbeats.outcomes
-        for future, one in zip(waiting.values(), outcomes, strict=True):
+        place = {"term": outcome.term, "applied_index": outcome.index}
+        for calls, one in zip(waiting.values(), outcome.result.heartbeats.outcomes, strict=True):
             if one.HasField("refusal"):
-                fail_future(future, refusal_error(one.refusal))
-            elif not future.done():
-                future.set_result(HeartbeatAnswer(one.session, outcome.term, outcome.index))
+                self._end(calls, refusal_error(one.refusal))
+            else:
+                self._end(calls, session_pb2.HeartbeatResponse(session=one.session, **place))
 
     async def close(self) -> None:
         """Sends what was collected and waits for the answers."""

@@ -27,10 +27,18 @@ class SettingsCache:
         It is the default if the cluster's feature level lacks the setting. Raises
         `UnavailableError` before the peer has started.
         """
-        await self._refresh()
+        await self.refresh()
+        return self.last_number(name)
+
+    def last_number(self, name: str) -> int:
+        """The same as of the last `refresh`, which must have happened."""
         return int(self._values[name])
 
-    async def _refresh(self) -> None:
+    @property
+    def is_fresh(self) -> bool:
+        return self._log.topic_version(SETTINGS) == self._version
+
+    async def refresh(self) -> None:
         version = self._log.topic_version(SETTINGS)
         if version != self._version:
             query = query_pb2.Query(get_settings=cluster_pb2.GetSettingsRequest())

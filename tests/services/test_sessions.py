@@ -14,6 +14,7 @@ from gaia.session.v1 import session_pb2
 from gaia_grpc.errors import NotFoundError, OverloadedError, UnavailableError
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.heartbeats import HeartbeatCollector
+from gaia_grpc.services.open_call import AwaitedCall
 from tests.services.conftest import HOUR_MS
 from tests.support.fake_node import FakeNode
 from tests.support.served_peer import (
@@ -236,14 +237,15 @@ async def test_too_many_waiting_heartbeats_are_refused() -> None:
     collector = HeartbeatCollector(
         node, peer_config(max_concurrent_calls=2, heartbeat_collect_ms=HOUR_MS)
     )
-    waiting = [asyncio.ensure_future(collector.beat(name, 0, TIMEOUT_S)) for name in ("a", "b")]
-    await eventually(lambda: len(collector._waiting) == 2)
+    *waiting, last = (AwaitedCall(session_pb2.HeartbeatRequest(session_id=name)) for name in "abc")
+    for call in waiting:
+        collector.add(call, TIMEOUT_S)
     with pytest.raises(OverloadedError):
-        await collector.beat("c", 0, TIMEOUT_S)
+        collector.add(last, TIMEOUT_S)
     await collector.close()
-    for future in waiting:
+    for call in waiting:
         with pytest.raises(NotFoundError):
-            await future
+            await call.wait()
 
 
 async def test_a_session_is_removed(peer: ServedPeer) -> None:

@@ -95,6 +95,9 @@ class HandledLog(ABC):
             raise OutcomeUnknownError("no answer in time") from None
         return applied
 
+    def begin(self, command: bytes, *, timeout_s: float) -> asyncio.Future[Applied]:
+        return asyncio.ensure_future(self.propose(command, timeout_s=timeout_s))
+
     async def read(self, query: bytes, *, consistency: ReadConsistency, timeout_s: float) -> bytes:
         self._raise()
         self.reads.append(consistency)

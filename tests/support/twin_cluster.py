@@ -85,6 +85,9 @@ class TwinPeer:
         self._look_at_clock()
         return await self._shared.propose(command, timeout_s=timeout_s)
 
+    def begin(self, command: bytes, *, timeout_s: float) -> asyncio.Future[Applied]:
+        return asyncio.ensure_future(self.propose(command, timeout_s=timeout_s))
+
     async def read(self, query: bytes, *, consistency: ReadConsistency, timeout_s: float) -> bytes:
         return await self._shared.read(query, consistency=consistency, timeout_s=timeout_s)
 

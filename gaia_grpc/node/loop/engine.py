@@ -151,24 +151,25 @@ class Engine(Turns):
         self._inbox.append(envelope)
         self.wake()
 
-    def propose(self, command: bytes) -> Proposal:
+    def propose(self, command: bytes, future: asyncio.Future[Applied] | None = None) -> Proposal:
         """Queues a command for the log of this leader.
 
         The future ends in `Applied`, `NotLeaderError` (not applied), `ProposalDroppedError` (not
         applied) or `OutcomeUnknownError`. Raises `OverloadedError`, `ResourceExhaustedError`,
         `InvalidArgumentError`, `FailedPreconditionError`.
+        A command that needs pieces does not use the given `future`.
         """
         self._check_running()
         self.admission.check(command, self._large.size_bytes)
         if self.admission.needs_pieces(command):
             return self._large.put(command)
-        return self._queue(command)
+        return self._queue(command, future)
 
-    def _queue(self, command: bytes) -> Proposal:
+    def _queue(self, command: bytes, future: asyncio.Future[Applied] | None = None) -> Proposal:
         """Queues a command of this peer itself, or one that was checked, or a piece of that."""
         self._check_running()
         self.wake()
-        return self._proposals.put(command)
+        return self._proposals.put(command, future)
 
     def _propose_first(self, command: bytes) -> asyncio.Future[Applied]:
         """Passes a command of this peer itself to the core now, before all that wait."""

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Protocol
 
+from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.config import LimitsConfig
 from gaia_grpc.errors import GaiaError, OutcomeUnknownError, OverloadedError
 from gaia_grpc.node.api import Applied
@@ -50,20 +51,23 @@ class Proposal:
     admitted: bool = False
 
 
-async def outcome_of(
-    proposal: Proposal, timeout_s: float, not_applied: Callable[[], GaiaError]
-) -> Applied:
-    """Waits for the outcome; after the timeout raises what is known.
+def limit_wait(
+    proposal: Proposal, expiries: Expiries, timeout_s: float, not_applied: Callable[[], GaiaError]
+) -> asyncio.Future[Applied]:
+    """Returns the future of the outcome, which after the timeout has what is known.
 
     That is `OutcomeUnknownError` once the command may have reached the log, else `not_applied`.
     """
-    try:
-        async with asyncio.timeout(timeout_s):
-            return await proposal.future
-    except TimeoutError:
-        if proposal.admitted:
-            raise OutcomeUnknownError("not committed in time") from None
-        raise not_applied() from None
+    future = proposal.future
+
+    def expire() -> None:
+        if not future.done():
+            unknown = OutcomeUnknownError("not committed in time")
+            future.set_exception(unknown if proposal.admitted else not_applied())
+
+    expiries.add(future, timeout_s, expire)
+    future.add_done_callback(expiries.remove)
+    return future
 
 
 class ProposalQueue:
@@ -76,8 +80,8 @@ class ProposalQueue:
     def __len__(self) -> int:
         return len(self._proposals)
 
-    def put(self, command: bytes) -> Proposal:
-        proposal = Proposal(command, asyncio.get_running_loop().create_future())
+    def put(self, command: bytes, future: asyncio.Future[Applied] | None = None) -> Proposal:
+        proposal = Proposal(command, future or asyncio.get_running_loop().create_future())
         self._proposals.append(proposal)
         self.size_bytes += len(command)
         return proposal

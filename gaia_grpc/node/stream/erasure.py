@@ -17,9 +17,10 @@ from contextlib import suppress
 import structlog
 from gaia.command.v1 import command_pb2
 
+from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.errors import GaiaError, UnavailableError
 from gaia_grpc.node.api import SnapshotSummary
-from gaia_grpc.node.loop.pending import outcome_of
+from gaia_grpc.node.loop.pending import limit_wait
 from gaia_grpc.node.snapshots.taking import Snapshots
 from gaia_grpc.node.stream.api import LogStream
 from gaia_grpc.node.stream.patience import end_task
@@ -56,6 +57,7 @@ class Erasure:
         self._since_s = 0.0
         self._pause_s = DELAY_S
         self._failure = ""
+        self._expiries = Expiries()
         self._task: asyncio.Task[None] | None = None
 
     def on_tick(self, rank: int) -> None:
@@ -146,8 +148,9 @@ class Erasure:
             # Random, because the servers compress their own Raft logs.
             data = os.urandom(size_bytes)
             piece = command_pb2.AddPiece(position=1, data=data, oldest_number=deletion_index)
-            await outcome_of(
+            await limit_wait(
                 self._replica.propose(command_pb2.Command(add_piece=piece).SerializeToString()),
+                self._expiries,
                 _FILLER_TIMEOUT_S,
                 lambda: UnavailableError("the servers of the log did not answer in time"),
             )

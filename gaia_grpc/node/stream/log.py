@@ -8,6 +8,7 @@ from collections.abc import Callable
 from contextlib import suppress
 
 from gaia_grpc.common.disk_thread import SNAPSHOT_THREAD, DiskThread
+from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import GaiaError, OutcomeUnknownError, OutOfRangeError, UnavailableError
 from gaia_grpc.node.api import (
@@ -21,7 +22,7 @@ from gaia_grpc.node.api import (
     SnapshotSummary,
 )
 from gaia_grpc.node.clock import Clock, SystemClock
-from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, outcome_of
+from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, limit_wait
 from gaia_grpc.node.snapshots.transfer import read_newest
 from gaia_grpc.node.stream.api import LogStream
 from gaia_grpc.node.stream.patience import insist
@@ -54,6 +55,7 @@ class StreamLog:
         self._stream = stream
         self._clock = clock or SystemClock()
         self._on_state_loaded = on_state_loaded
+        self._expiries = Expiries()
         self._topics = TopicBoard()
         self._disk = DiskThread(SNAPSHOT_THREAD)
         self._folder: SnapshotFolder | None = None
@@ -117,9 +119,12 @@ class StreamLog:
     # --- ReplicatedLog ---
 
     async def propose(self, command: bytes, *, timeout_s: float) -> Applied:
-        proposal = self._running().replica.propose(command)
-        return await outcome_of(
-            proposal,
+        return await self.begin(command, timeout_s=timeout_s)
+
+    def begin(self, command: bytes, *, timeout_s: float) -> asyncio.Future[Applied]:
+        return limit_wait(
+            self._running().replica.propose(command),
+            self._expiries,
             timeout_s,
             lambda: UnavailableError(
                 "the servers of the log did not answer in time; nothing was applied",

@@ -68,12 +68,18 @@ class SourceRates:
         self, batches: Sequence[metrics_pb2.MetricBatch], sender_id: str = ""
     ) -> Cost:
         """Returns the cost of these batches for the caller; with `sender_id`, as of one source."""
+        if CALLER.get() is not None:
+            await self._settings.refresh()
+        return self.last_cost_of(batches, sender_id)
+
+    def last_cost_of(self, batches: Sequence[metrics_pb2.MetricBatch], sender_id: str) -> Cost:
+        """The same by the limits that were read when the call was admitted."""
         cost, caller = Cost(), CALLER.get()
         if caller is None or caller.role == access_pb2.ROLE_OPERATOR:
             return cost
-        most_calls = await self._settings.number("access.principal_calls")
-        most_batches = await self._settings.number("access.source_calls")
-        most_metrics = await self._settings.number("access.source_metrics")
+        most_calls = self._settings.last_number("access.principal_calls")
+        most_batches = self._settings.last_number("access.source_calls")
+        most_metrics = self._settings.last_number("access.source_metrics")
         for batch in batches:
             sender = caller.principal_id, f"sender {sender_id}" if sender_id else sender_of(batch)
             cost.amounts[self._batches, sender, most_batches] += 1

@@ -1,8 +1,8 @@
-"""Performs calls of one client and one moment as one command.
+"""The flat path: performs small calls of one client and one moment, without a task or a timer.
 
-They share all that does not depend on the request: a task, a timer, the look at their token, and
-the way to the log. Each keeps its own request_id, digest and outcome, so it may be repeated alone.
-Metrics have a queue that makes their commands, so their calls share only the rest.
+They share all that does not depend on the request: the look at their token, and one command. Each
+keeps its own request_id, digest and outcome, so it may be repeated alone. Metrics and heartbeats
+have queues that make their commands, so their calls share only the rest.
 
 A call that is unusual in any way is handed back before it has had an effect. It goes alone then,
 and gets the error, the audit record and the counts that it would get anyway.
@@ -10,17 +10,28 @@ and gets the error, the audit record and the counts that it would get anyway.
 
 from __future__ import annotations
 
+import asyncio
 import time
-from collections.abc import AsyncIterator, Callable, Mapping, Sequence
+from collections.abc import Callable, Coroutine, Mapping, Sequence
+from contextvars import copy_context
 from typing import Any, NamedTuple, Protocol
 
 from gaia.batch.v1 import batch_pb2
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.services.access.caller import mark
+from gaia_grpc.node.api import Applied
+from gaia_grpc.services.access.caller import clear_origin, mark
 from gaia_grpc.services.batches.single import Result, failed
-from gaia_grpc.services.ingress import Ingress, Outcome, client_of, digest_of, outcome_of, propose
+from gaia_grpc.services.ingress import (
+    Change,
+    Ingress,
+    client_of,
+    digest_of,
+    encode_command,
+    outcome_of,
+)
 from gaia_grpc.services.methods import Steps
+from gaia_grpc.services.open_call import OpenCall
 from gaia_grpc.services.port.calls import Calls
 from gaia_grpc.services.port.deadlines import Context, log_timeout_s
 
@@ -38,13 +49,13 @@ class Mergeable(NamedTuple):
 
 
 class Shared(NamedTuple):
-    """An RPC whose handler takes several calls; see the option `together` of a declaration."""
+    """An RPC whose handler takes several calls; see `methods.queued`."""
 
     parse: Callable[[bytes], Any]
-    handler: Callable[[Sequence[Any], Context], AsyncIterator[tuple[int, Any]]]
+    handler: Callable[[Sequence[OpenCall], Context], None]
 
 
-class StreamedCall(NamedTuple):
+class SmallCall(NamedTuple):
     """A call as `StreamCallsRequest` has it."""
 
     call_id: int
@@ -57,22 +68,14 @@ class StreamedCall(NamedTuple):
 class Answers(Protocol):
     """Takes what becomes of the calls."""
 
+    is_port: bool
+    """Whether these are plain calls, which this peer has numbered itself."""
+
     def answer(self, call_id: int, result: Result) -> None: ...
 
-    def go_alone(self, call: StreamedCall, context: Context) -> None: ...
+    def go_alone(self, call: SmallCall, context: Context) -> None: ...
 
     def received(self, receipt: batch_pb2.Receipt) -> None: ...
-
-
-class _Ready(NamedTuple):
-    """A checked call, with its part of the command."""
-
-    call: StreamedCall
-    request: Any
-    body: bytes
-    request_id: str
-    digest: bytes
-    number: int
 
 
 def without_news(receipt: batch_pb2.Receipt) -> batch_pb2.Receipt:
@@ -81,160 +84,275 @@ def without_news(receipt: batch_pb2.Receipt) -> batch_pb2.Receipt:
 
 
 class Merger:
-    """Merges calls for all streams of a peer."""
+    """Merges calls for all streams and the port of a peer."""
 
     def __init__(
         self, ingress: Ingress, calls: Calls, methods: Mapping[str, Mergeable | Shared]
     ) -> None:
-        self._ingress = ingress
-        self._calls = calls
-        self._methods = {
+        self.ingress = ingress
+        self.calls = calls
+        self.mergeable = {
             path: each for path, each in methods.items() if isinstance(each, Mergeable)
         }
-        self._shared = {path: each for path, each in methods.items() if isinstance(each, Shared)}
+        self.shared = {path: each for path, each in methods.items() if isinstance(each, Shared)}
+        self.running: set[asyncio.Future[Any]] = set()
+        """Calls go on when their batch is answered before them, or their stream ends."""
+        self._ahead = 0
+        """Work that begins in the next round of the loop, and that no call may pass."""
 
-    def kind_of(self, call: StreamedCall) -> tuple[str, int] | None:
+    def kind_of(self, call: SmallCall) -> tuple[str, int] | None:
         """Returns what calls must have in common to go together; None if this one goes alone."""
         if len(call.request) > LARGE_BYTES:
             return None
-        if call.method in self._methods:
+        if call.method in self.mergeable:
             return "", call.timeout_ms
-        return (call.method, call.timeout_ms) if call.method in self._shared else None
+        return (call.method, call.timeout_ms) if call.method in self.shared else None
 
-    def proposes(self, calls: Sequence[StreamedCall]) -> bool:
-        """Returns whether calls of one kind become a command that can hold a receipt."""
-        return calls[0].method in self._methods
+    def start(self, work: Coroutine[Any, Any, Any]) -> asyncio.Task[Any]:
+        """Starts a task that may outlive its caller."""
+        task = asyncio.get_running_loop().create_task(work)
+        self.running.add(task)
+        task.add_done_callback(self.running.discard)
+        self._in_turn(bool)
+        return task
 
-    async def perform(
+    def perform(self, group: Group) -> None:
+        """Answers each call of the group, or hands it back."""
+        if self._ahead:
+            self._in_turn(group.begin)
+        else:
+            copy_context().run(group.begin)
+
+    def _in_turn(self, step: Callable[[], object]) -> None:
+        self._ahead += 1
+        asyncio.get_running_loop().call_soon(self._take_turn, step)
+
+    def _take_turn(self, step: Callable[[], object]) -> None:
+        self._ahead -= 1
+        step()
+
+
+class _Member(OpenCall):
+    """A call whose request could be read."""
+
+    __slots__ = ("call", "change")
+    call: SmallCall
+    change: Change
+
+
+class Group:
+    """Calls of one kind, from their admission to their answers."""
+
+    def __init__(
         self,
-        calls: Sequence[StreamedCall],
+        merger: Merger,
+        calls: Sequence[SmallCall],
         receipt: batch_pb2.Receipt | None,
         context: Context,
         answers: Answers,
     ) -> None:
-        """Answers each call, or hands it back. All are of one kind."""
-        if not self.proposes(calls):
-            await self._share(calls, context, answers)
-            return
-        started_s = time.monotonic()
-        series = "" if receipt is None else receipt.series
-        waiting: list[_Ready] = []
+        self._merger = merger
+        self._calls = calls
+        self._receipt = receipt
+        self._context = context
+        self._answers = answers
+        self._started_s = time.monotonic()
+        self._members: dict[_Member, None] = {}
+        """Those that were admitted and have not ended."""
+        self._proposed: list[_Member] = []
+        self._command: asyncio.Future[Applied] | None = None
+
+    @property
+    def proposes(self) -> bool:
+        """Whether the calls become a command that can hold a receipt."""
+        return self._calls[0].method in self._merger.mergeable
+
+    def leave(self, call_id: int) -> None:
+        """Ends a call whose caller has gone. A command that nobody waits for is dropped."""
+        for member in [each for each in self._members if each.call.call_id == call_id]:
+            del self._members[member]
+            member.leave()
+            self._merger.calls.cancelled(member.call.method, self._started_s)
+            self._merger.calls.release()
+            if self._command is not None and not self._members:
+                self._command.cancel()
+
+    # --- admission
+
+    def begin(self) -> None:
+        """Runs in a context of its own, which then holds the caller."""
+        clear_origin()
+        if self._merger.calls.knows_caller(self._context):
+            self._admit()
+        elif self._answers.is_port:
+            self._hand_back(self._calls)
+        else:
+            self._merger.start(self._identify())
+
+    async def _identify(self) -> None:
+        try:
+            await self._merger.calls.identify(self._context)
+        except Exception:
+            self._hand_back(self._calls)
+        else:
+            self._admit()
+
+    def _hand_back(self, calls: Sequence[SmallCall]) -> None:
         for call in calls:
-            ready = self._prepare(call, series)
-            if ready is None:
-                answers.go_alone(call, context)
+            self._answers.go_alone(call, self._context)
+
+    def _admit(self) -> None:
+        members = []
+        for call in self._calls:
+            if (member := self._read(call)) is None:
+                self._answers.go_alone(call, self._context)
             else:
-                waiting.append(ready)
+                members.append(member)
+        if not members:
+            return
         try:
             # Only now, or a call that goes alone would count twice against the limits.
-            client_id = client_of(context)
-            await self._calls.admit_together([ready.call.method for ready in waiting], context)
+            self._client_id = client_of(self._context)
+            methods = [member.call.method for member in members]
+            self._merger.calls.admit_together(methods, self._context)
         except Exception:
-            for ready in waiting:
-                answers.go_alone(ready.call, context)
+            self._hand_back([member.call for member in members])
             return
-        with self._calls.running_together(len(waiting)):
-            while waiting:
-                try:
-                    outcome = await self._propose(waiting, receipt, client_id, context)
-                except Exception as error:
-                    for ready in waiting:
-                        await self._fail(ready, error, context, started_s, answers)
-                    return
-                merged = outcome.result.merged
-                if receipt is not None and merged.received and receipt.below:
-                    answers.received(receipt)
-                    receipt = without_news(receipt)
-                for ready, result in zip(waiting, merged.results, strict=False):
-                    try:
-                        self._answer(ready, outcome, result, context, started_s, answers)
-                    except Exception as error:
-                        await self._fail(ready, error, context, started_s, answers)
-                del waiting[: len(merged.results)]
-
-    async def _share(
-        self, calls: Sequence[StreamedCall], context: Context, answers: Answers
-    ) -> None:
-        started_s, method = time.monotonic(), calls[0].method
-        parse, handler = self._shared[method]
+        self._origin = copy_context()
+        self._members = dict.fromkeys(members)
         try:
-            requests = [parse(call.request) for call in calls]
-            await self._calls.admit_together([method] * len(calls), context)
-        except Exception:
-            for call in calls:
-                answers.go_alone(call, context)
-            return
-        with self._calls.running_together(len(calls)):
-            async for place, outcome in handler(requests, context):
-                call_id, request = calls[place].call_id, requests[place]
-                if isinstance(outcome, Exception):
-                    error = await self._calls.failure(method, context, outcome, started_s, request)
-                    answers.answer(call_id, failed(error.wire))
-                else:
-                    self._calls.succeeded(method, request, context, outcome, started_s)
-                    answers.answer(call_id, outcome.SerializeToString())
+            if self.proposes:
+                self._propose()
+            else:
+                self._merger.shared[methods[0]].handler(members, self._context)
+        except Exception as error:
+            self._fail_all(error)
 
-    def _prepare(self, call: StreamedCall, series: str) -> _Ready | None:
+    def _read(self, call: SmallCall) -> _Member | None:
         """Returns None if the call must go alone."""
-        parse, steps = self._methods[call.method]
+        merger = self._merger
+        way = merger.mergeable.get(call.method) or merger.shared[call.method]
         try:
-            request = parse(call.request)
-            self._ingress.check(request)
-            change = steps.change(request)
+            member = _Member(way.parse(call.request), self._ended)
+            member.call = call
+            if isinstance(way, Shared):
+                return member
+            merger.ingress.check(member.request)
+            change = way.steps.change(member.request)
         except Exception:  # also a bug: alone, the call gets its error and a line in the log
             return None
-        if change is None or not (change.request_id or change.idempotent):
+        if change is None or not (change.request_id or change.idempotent or self._answers.is_port):
             return None
+        member.change = change
+        return member
+
+    # --- the command
+
+    def _propose(self) -> None:
+        ingress = self._merger.ingress
+        self._proposed = members = list(self._members)
+        if self._is_single():
+            body, request_id, idempotent, digest_body = members[0].change
+            client_id = self._client_id if request_id else ""
+            command = encode_command(body, request_id, client_id, idempotent, digest_body)
+        else:
+            bodies, request_ids, digests, numbers = zip(*map(self._part_of, members), strict=True)
+            merged = command_pb2.MergedCalls(
+                bodies=bodies,
+                request_ids=request_ids,
+                digests=digests,
+                numbers=numbers,
+                receipt=self._receipt,
+            )
+            command = command_pb2.Command(merged_calls=merged).SerializeToString()
+            # After the body, by whose tag the leader knows the command.
+            command += command_pb2.Command(client_id=self._client_id).SerializeToString()
+        timeout_s = log_timeout_s(self._context, ingress.consensus)
+        self._command = ingress.log.begin(command + mark(), timeout_s=timeout_s)
+        self._merger.running.add(self._command)
+        self._command.add_done_callback(self._applied)
+
+    def _is_single(self) -> bool:
+        return self._answers.is_port and len(self._proposed) == 1
+
+    def _part_of(self, member: _Member) -> tuple[bytes, str, bytes, int]:
+        """Returns a call's body, request_id, digest and number."""
+        change, number = member.change, member.call.number
         body = change.body.SerializeToString(deterministic=True)
         if not change.request_id:
-            return _Ready(call, request, body, "", b"", 0)
+            # A number of this peer makes its own forwarding safe to repeat. No other request can
+            # have that number, so it needs no digest.
+            return body, "", b"", 0 if change.idempotent else number
         digest = digest_of(body, change.digest_body)
-        if call.number and change.request_id == f"{series}.{call.number}":
-            return _Ready(call, request, body, "", digest, call.number)
-        return _Ready(call, request, body, change.request_id, digest, 0)
+        if number and self._receipt and change.request_id == f"{self._receipt.series}.{number}":
+            return body, "", digest, number
+        return body, change.request_id, digest, 0
 
-    async def _propose(
-        self,
-        calls: Sequence[_Ready],
-        receipt: batch_pb2.Receipt | None,
-        client_id: str,
-        context: Context,
-    ) -> Outcome:
-        _, _, bodies, request_ids, digests, numbers = zip(*calls, strict=True)
-        merged = command_pb2.MergedCalls(
-            bodies=bodies,
-            request_ids=request_ids,
-            digests=digests,
-            numbers=numbers,
-            receipt=receipt,
-        )
-        command = command_pb2.Command(merged_calls=merged).SerializeToString()
-        # After the body, by whose tag the leader knows the command.
-        command += command_pb2.Command(client_id=client_id).SerializeToString() + mark()
-        timeout_s = log_timeout_s(context, self._ingress.consensus)
-        return await propose(self._ingress.log, command, timeout_s)
-
-    def _answer(
-        self,
-        ready: _Ready,
-        outcome: Outcome,
-        result: bytes,
-        context: Context,
-        started_s: float,
-        answers: Answers,
-    ) -> None:
-        call = ready.call
-        own = outcome_of(outcome.term, outcome.index, result)
-        response = self._methods[call.method].steps.answer(own)
-        if response is None:
-            answers.go_alone(call, context)
+    def _applied(self, command: asyncio.Future[Applied]) -> None:
+        self._merger.running.discard(command)
+        self._command = None
+        if command.cancelled():
             return
-        self._calls.succeeded(call.method, ready.request, context, response, started_s)
-        answers.answer(call.call_id, response.SerializeToString())
+        try:
+            applied = command.result()
+            for member, result in zip(self._proposed, self._results_of(applied), strict=False):
+                if not member.has_ended:
+                    self._answer(member, applied, result)
+            if self._members:  # the entry had no room for all
+                self._propose()
+            else:
+                self._proposed = []  # they refer to this group
+        except Exception as error:
+            self._fail_all(error)
 
-    async def _fail(
-        self, ready: _Ready, error: Exception, context: Context, started_s: float, answers: Answers
-    ) -> None:
-        call = ready.call
-        failure = await self._calls.failure(call.method, context, error, started_s, ready.request)
-        answers.answer(call.call_id, failed(failure.wire))
+    def _results_of(self, applied: Applied) -> Sequence[bytes]:
+        if self._is_single():
+            return (applied.result,)
+        merged = outcome_of(applied.term, applied.index, applied.result).result.merged
+        if self._receipt is not None and merged.received and self._receipt.below:
+            self._answers.received(self._receipt)
+            self._receipt = without_news(self._receipt)
+        return merged.results
+
+    def _answer(self, member: _Member, applied: Applied, result: bytes) -> None:
+        steps = self._merger.mergeable[member.call.method].steps
+        try:
+            response = steps.answer(outcome_of(applied.term, applied.index, result))
+        except Exception as error:
+            member.end(error)
+        else:
+            member.end(response)
+
+    # --- answers
+
+    def _fail_all(self, error: Exception) -> None:
+        self._proposed = []
+        for member in list(self._members):
+            member.end(error)
+
+    def _ended(self, member: _Member, outcome: Any) -> None:
+        # A queue ends its calls in a context of its own.
+        self._origin.copy().run(self._report, member, outcome)
+
+    def _report(self, member: _Member, outcome: Any) -> None:
+        call, calls = member.call, self._merger.calls
+        del self._members[member]
+        if isinstance(outcome, Exception):
+            self._merger.start(self._report_error(member, outcome))
+            return
+        calls.release()
+        if outcome is None:
+            self._answers.go_alone(call, self._context)
+        else:
+            calls.succeeded(call.method, member.request, self._context, outcome, self._started_s)
+            self._answers.answer(call.call_id, outcome.SerializeToString())
+
+    async def _report_error(self, member: _Member, error: Exception) -> None:
+        call, calls = member.call, self._merger.calls
+        try:
+            failure = await calls.failure(
+                call.method, self._context, error, self._started_s, member.request
+            )
+            self._answers.answer(call.call_id, failed(failure.wire))
+        finally:
+            calls.release()

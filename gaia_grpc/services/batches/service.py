@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator, Mapping
-from typing import Any
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
 
 from gaia.batch.v1 import batch_pb2
 
 from gaia_grpc.errors import FieldViolation, OutcomeUnknownError, UnimplementedError
 from gaia_grpc.services.access.rights import APP, WORKER
-from gaia_grpc.services.batches.merging import Mergeable, Merger, Shared
+from gaia_grpc.services.batches.merging import Merger
 from gaia_grpc.services.batches.single import CallContext, failed, perform
 from gaia_grpc.services.batches.stream import CallStream, Parts
-from gaia_grpc.services.ingress import Ingress
 from gaia_grpc.services.methods import Service, rpc
 from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
-from gaia_grpc.services.port.calls import Calls, UnaryCall
+from gaia_grpc.services.port.calls import UnaryCall
 from gaia_grpc.services.port.deadlines import Context
 from gaia_grpc.services.port.error_table import row_of, to_wire
 from gaia_grpc.services.port.validation import NOT_NEGATIVE, Items, Part, optional_id
@@ -80,34 +78,20 @@ class BatchService(Service):
     contract = batch_pb2.DESCRIPTOR
 
     def __init__(
-        self,
-        ingress: Ingress,
-        calls: Calls,
-        handlers: Mapping[str, UnaryCall],
-        mergeable: Mapping[str, Mergeable | Shared],
-        hurry: Callable[[], None],
+        self, merger: Merger, handlers: Mapping[str, UnaryCall], hurry: Callable[[], None]
     ) -> None:
         """`handlers` has the calls that may be in a batch: none waits, unless a claim asks to."""
-        super().__init__(ingress)
+        super().__init__(merger.ingress)
         self._handlers = handlers
-        merger = Merger(ingress, calls, mergeable)
         self._parts = Parts(
-            ingress.check, handlers, merger, hurry, calls.leader_address, self._start
+            self.ingress.check, handlers, merger, hurry, merger.calls.leader_address
         )
-        self._tasks: set[asyncio.Task[Any]] = set()
-        """Calls go on when their batch is answered before them, or their stream ends."""
-
-    def _start(self, work: Coroutine[Any, Any, Any]) -> asyncio.Task[Any]:
-        task = asyncio.get_running_loop().create_task(work)
-        self._tasks.add(task)
-        task.add_done_callback(self._tasks.discard)
-        return task
 
     @rpc(WORKER, rules={"calls": CALLS}, retry=RETRY)
     async def RunBatch(
         self, request: batch_pb2.RunBatchRequest, context: Context
     ) -> batch_pb2.RunBatchResponse:
-        tasks = [self._start(self._run(call, context)) for call in request.calls]
+        tasks = [self._parts.merger.start(self._run(call, context)) for call in request.calls]
         _, slow = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
         if slow:
             _, slow = await asyncio.wait(slow, timeout=LINGER_S)

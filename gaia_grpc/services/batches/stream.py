@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
-from collections.abc import AsyncIterator, Callable, Coroutine, Mapping
+from collections.abc import AsyncIterator, Callable, Mapping
 from dataclasses import dataclass
-from typing import Any, Self
+from typing import Self
 
 from gaia.batch.v1 import batch_pb2
 
-from gaia_grpc.services.batches.merging import MOST_CALLS, Merger, StreamedCall, without_news
+from gaia_grpc.services.batches.merging import MOST_CALLS, Group, Merger, SmallCall, without_news
 from gaia_grpc.services.batches.single import CallContext, Result, perform
 from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
 from gaia_grpc.services.port.calls import UnaryCall
@@ -30,12 +30,12 @@ class Parts:
     hurry: Callable[[], None]
     """Ends the wait of metrics that were sent with `may_wait`."""
     leader_address: Callable[[], str]
-    start: Callable[[Coroutine[Any, Any, None]], object]
-    """Starts a task that may outlive its stream."""
 
 
 class CallStream:
     """Yields the messages of the answers, until `aclose`."""
+
+    is_port = False
 
     def __init__(
         self, requests: AsyncIterator[batch_pb2.StreamCallsRequest], context: Context, parts: Parts
@@ -114,10 +114,10 @@ class CallStream:
     def _start_calls(self, message: batch_pb2.StreamCallsRequest) -> None:
         """Merges neighbours of one kind, and so keeps the order."""
         merger = self._parts.merger
-        groups: list[list[StreamedCall]] = []
+        groups: list[list[SmallCall]] = []
         last_kind = None
         columns = message.call_ids, message.methods, message.requests, message.timeouts_ms
-        for call in map(StreamedCall, *columns, message.numbers):
+        for call in map(SmallCall, *columns, message.numbers):
             self._owed += 1
             kind = merger.kind_of(call)
             if kind is None:
@@ -128,10 +128,10 @@ class CallStream:
                 groups.append([call])
                 last_kind = kind
         receipt = message.receipt if message.receipt.series else None
-        for group in groups:
-            context = CallContext(self._context, group[0].timeout_ms)
-            self._parts.start(merger.perform(group, receipt, context, self))
-            if receipt is not None and merger.proposes(group):
+        for calls in groups:
+            context = CallContext(self._context, calls[0].timeout_ms)
+            merger.perform(group := Group(merger, calls, receipt, context, self))
+            if receipt is not None and group.proposes:
                 receipt = without_news(receipt)
 
     # --- merging.Answers
@@ -140,12 +140,12 @@ class CallStream:
         self._answers.append((call_id, result))
         self._has_news.set()
 
-    def go_alone(self, call: StreamedCall, context: Context) -> None:
-        self._parts.start(self._perform_alone(call, context))
+    def go_alone(self, call: SmallCall, context: Context) -> None:
+        self._parts.merger.start(self._perform_alone(call, context))
 
     def received(self, receipt: batch_pb2.Receipt) -> None:
         self._received = receipt
 
-    async def _perform_alone(self, call: StreamedCall, context: Context) -> None:
+    async def _perform_alone(self, call: SmallCall, context: Context) -> None:
         result = await perform(self._parts.handlers, call.method, call.request, context)
         self.answer(call.call_id, result)

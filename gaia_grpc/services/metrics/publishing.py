@@ -1,6 +1,6 @@
 """Packs the metric batches of many callers into few log entries.
 
-Calls and streams submit their batches here and wait. One task packs as many batches as a command
+Calls and streams submit their batches here. One task packs as many batches as a command
 holds and proposes the command. Meanwhile more batches gather, so many small calls need few entries.
 At most `max_metrics_in_log` metrics are proposed at once. So another command waits behind no more
 than that many in the log, however many metrics wait here.
@@ -17,7 +17,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import Counter, deque
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
 from gaia.command.v1 import command_pb2
@@ -29,7 +29,7 @@ from gaia_grpc.services.access.rates import sender_of
 from gaia_grpc.services.access.rights import OPERATOR
 from gaia_grpc.services.ingress import Ingress, Outcome, propose
 from gaia_grpc.services.metrics.gate import Hold, MetricGate
-from gaia_grpc.services.port.error_table import fail_future
+from gaia_grpc.services.open_call import OpenCall
 from gaia_grpc.services.settings_cache import SettingsCache
 from gaia_grpc.state.base.commands import OMISSIONS_LEVEL
 from gaia_grpc.state.windows.packing import Packing, pack_batch
@@ -63,13 +63,16 @@ class Published:
     index: int
 
 
+Finish = Callable[[Published | Exception], object]
+
+
 @dataclass(eq=False, slots=True)
 class Submission:
-    """The batches of one caller; `future` gets their results."""
+    """The batches of one caller; `finish` gets their results, or an error."""
 
     batches: Sequence[metrics_pb2.MetricBatch]
     deadline_s: float
-    future: asyncio.Future[Published]
+    finish: Finish
     origin: Origin
     max_sources: int = 0
     """The most sources that the caller's principal may have; 0 is no limit."""
@@ -83,39 +86,33 @@ class Submission:
     """Packed batches for which a command or an entry had no room."""
     proposed: bool = False
     is_queued: bool = False
-
-    async def wait(self) -> Published:
-        """Returns the results; raises if the outcome is unknown or nothing was stored."""
-        if self.future.done():
-            return self.future.result()
-        try:
-            async with asyncio.timeout(max(self.deadline_s - time.monotonic(), 0.001)):
-                return await self.future
-        except TimeoutError:
-            if self.proposed:
-                raise errors.OutcomeUnknownError("not committed in time") from None
-            raise errors.UnavailableError(
-                "the metrics before these were not committed in time; nothing was applied"
-            ) from None
+    is_done: bool = False
 
     def settle(self, place: int, result: metrics_pb2.BatchResult, outcome: Outcome) -> None:
-        """Stores the result of one batch; the last one completes `future`."""
+        """Stores the result of one batch; the last one ends the submission."""
         self.results[place] = result
         if outcome.index > self.index:
             self.term, self.index = outcome.term, outcome.index
-        if len(self.results) == len(self.batches) and not self.future.done():
+        if len(self.results) == len(self.batches):
             ordered = [self.results[at] for at in range(len(self.batches))]
-            self.future.set_result(Published(ordered, self.term, self.index))
+            self.end(Published(ordered, self.term, self.index))
 
-    def fail(self, error: Exception) -> None:
-        """Ends the submission with a copy of the error."""
-        fail_future(self.future, error)
+    def expire(self) -> None:
+        """Ends the submission with what is known: nothing was stored, or perhaps something."""
+        unknown = errors.OutcomeUnknownError("not committed in time")
+        text = "the metrics before these were not committed in time; nothing was applied"
+        self.end(unknown if self.proposed else errors.UnavailableError(text))
+
+    def end(self, outcome: Published | Exception) -> None:
+        if not self.is_done:
+            self.is_done = True
+            self.finish(outcome)
 
     @property
     def unpacked(self) -> bool:
         """Whether batches are left for the next command."""
         waits = bool(self.packed) or self.next_batch < len(self.batches)
-        return waits and not self.future.done()
+        return waits and not self.is_done
 
 
 @dataclass(frozen=True, slots=True)
@@ -215,44 +212,51 @@ class Publisher:
         self._share_until_s = 0.0
         self._sharing: asyncio.TimerHandle | None = None
 
-    def publish(self, request: metrics_pb2.PublishMetricsRequest, timeout_s: float) -> Submission:
-        """Queues the batches of a call; raises `OverloadedError` if there is no room.
+    def publish(self, call: OpenCall, timeout_s: float, finish: Finish) -> None:
+        """Queues the batches of a PublishMetrics; raises `OverloadedError` if there is no room.
 
         Batches are idempotent, so a retry is safe.
         """
-        deadline_s = time.monotonic() + timeout_s
+        request = call.request
         metrics = sum([len(batch.metrics) for batch in request.batches])
         hold = self.gate.admit(sender_of(request.batches[0]), metrics, request.ByteSize())
         may_wait = request.may_wait and timeout_s > 10 * SHARE_S
-        return self.submit(request.batches, hold, deadline_s, may_wait=may_wait)
+        call.on_leave = self.submit(request.batches, hold, timeout_s, finish, may_wait=may_wait)
 
     def submit(
         self,
         batches: Sequence[metrics_pb2.MetricBatch],
         hold: Hold,
-        deadline_s: float,
+        timeout_s: float,
+        finish: Finish,
         *,
         may_wait: bool = False,
-    ) -> Submission:
-        """Queues batches; frees their room once they have results or an error."""
-        future: asyncio.Future[Published] = asyncio.get_running_loop().create_future()
-        submission = Submission(batches, deadline_s, future, origin(), is_queued=True)
+    ) -> Callable[[], None]:
+        """Queues batches; frees their room once they have results or an error.
+
+        Returns a function for a caller who leaves: it drops the batches that are not proposed.
+        """
+        expiries = self._ingress.expiries
+
+        def end(outcome: Published | Exception) -> None:
+            expiries.remove(submission)
+            submission.finish = bool  # or the two would be left to the garbage collector
+            self.gate.release(hold)
+            finish(outcome)
+
+        submission = Submission(
+            batches, time.monotonic() + timeout_s, end, origin(), is_queued=True
+        )
         if (caller := CALLER.get()) is not None and caller.role != OPERATOR:
             submission.max_sources = self._ingress.limits.max_sources_per_principal
-
-        def settled(done: asyncio.Future[Published]) -> None:
-            self.gate.release(hold)
-            if not done.cancelled():
-                done.exception()  # marks it as seen, since the caller may have left
-
-        future.add_done_callback(settled)
+        expiries.add(submission, timeout_s, submission.expire)
         self._queue.append(submission)
         left_s = self._share_until_s - time.monotonic()
         if not may_wait or left_s <= 0 or len(self._queue) >= ENOUGH_CALLS:
             self.hurry()
         elif self._sharing is None:
             self._sharing = asyncio.get_running_loop().call_later(left_s, self.hurry)
-        return submission
+        return lambda: submission.end(errors.OutcomeUnknownError("the caller has left"))
 
     def hurry(self) -> None:
         """Sends what is queued, as soon as the log has room."""
@@ -293,7 +297,7 @@ class Publisher:
                 await self._gather(gathered, max_future_ms, one_in)
             except Exception as error:  # for every caller; the interceptor maps it
                 for submission in [*self._queue, *gathered.submissions]:
-                    submission.fail(error)
+                    submission.end(error)
                 self._queue.clear()
                 return
             if gathered.parts:
@@ -351,9 +355,9 @@ class Publisher:
             )
         except errors.InvalidArgumentError as error:
             if submission.proposed:
-                submission.fail(errors.OutcomeUnknownError(error.message))
+                submission.end(errors.OutcomeUnknownError(error.message))
             else:
-                submission.fail(error)
+                submission.end(error)
             return False
         place, submission.next_batch = submission.next_batch, submission.next_batch + 1
         packed = packing.batch
@@ -385,7 +389,7 @@ class Publisher:
             self._settle(gathered, outcome)
         except Exception as error:  # for every caller; the interceptor maps it
             for submission in submissions:
-                submission.fail(error)
+                submission.end(error)
 
     def _sent(self, task: asyncio.Task[None]) -> None:
         self._in_log -= self._commands.pop(task).metrics

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from collections.abc import AsyncIterator
 
 from gaia.metrics.v1 import metrics_pb2
@@ -11,16 +10,17 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.services.access.rates import SourceRates, sender_of
 from gaia_grpc.services.ingress import Ingress
-from gaia_grpc.services.metrics.publishing import Publisher, Submission
+from gaia_grpc.services.metrics.publishing import Publisher
 from gaia_grpc.services.metrics.refused_batches import check_events, invalid_result
 from gaia_grpc.services.metrics.time_slices import TimeSlices
+from gaia_grpc.services.open_call import AwaitedCall
 from gaia_grpc.services.port.deadlines import Context, log_timeout_s
 
 READ_AHEAD_REQUESTS = 64
 """Most unanswered batches of one stream. Beyond it, or if the peer has no room for more metrics,
 HTTP/2 flow control stops the client."""
 
-_Answer = Submission | metrics_pb2.BatchResult
+_Answer = AwaitedCall | metrics_pb2.BatchResult
 
 
 class MetricStream:
@@ -81,7 +81,9 @@ class MetricStream:
         publisher = self._publisher
         hold = await publisher.gate.wait(sender_of(batch), len(batch.metrics), request.ByteSize())
         timeout_s = log_timeout_s(self._context, self._ingress.consensus)
-        return publisher.submit((batch,), hold, time.monotonic() + timeout_s)
+        call = AwaitedCall(request)
+        call.on_leave = publisher.submit((batch,), hold, timeout_s, call.end)
+        return call
 
     async def close(self) -> None:
         """Ends the reading task. Batches without an answer may still be stored."""
@@ -89,5 +91,5 @@ class MetricStream:
         await asyncio.wait((self._task,))
         while not self._answers.empty():
             answer = self._answers.get_nowait()
-            if isinstance(answer, Submission):
-                answer.future.cancel()
+            if isinstance(answer, AwaitedCall):
+                answer.leave()

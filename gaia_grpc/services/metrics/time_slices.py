@@ -11,6 +11,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import deque
+from collections.abc import Callable
 
 SLICE_NS = 2_000_000
 STEPS_IN_A_ROUND = 8
@@ -27,15 +28,26 @@ class TimeSlices:
 
     async def wait(self) -> None:
         """Returns when the caller may go on: at once while this round has time left."""
+        if (turn := self._take_turn()) is not None:
+            await turn
+
+    def run(self, step: Callable[[], object]) -> None:
+        """The same for a caller without a task."""
+        if (turn := self._take_turn()) is None:
+            step()
+        else:
+            turn.add_done_callback(lambda _: step())
+
+    def _take_turn(self) -> asyncio.Future[None] | None:
         now_ns = time.perf_counter_ns()
         if self._slice_end_ns is None:
             self._slice_end_ns = now_ns + SLICE_NS
             asyncio.get_running_loop().call_soon(self._next_round)
         if not self._waiting and now_ns < self._slice_end_ns:
-            return
+            return None
         turn: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._waiting.append(turn)
-        await turn
+        return turn
 
     def _next_round(self) -> None:
         going = 0

@@ -28,7 +28,7 @@ from gaia_grpc.node.api import Applied, ReplicatedLog
 from gaia_grpc.services.port.calls import UnaryCall
 from gaia_grpc.services.port.deadlines import Context
 from gaia_grpc.services.port.error_table import CallFailed
-from gaia_grpc.services.port.metadata import find_text
+from gaia_grpc.services.port.metadata import is_sampled
 
 try:
     from opentelemetry import propagate, trace
@@ -62,9 +62,8 @@ class Traces:
         """Returns the call with a span, if the app traces it. All calls would cost too much CPU."""
 
         def maybe_traced(request: Any, context: Context) -> Awaitable[Any]:
-            parent = find_text(context.invocation_metadata(), "traceparent")
             # The calls of a batch belong to its span.
-            if parent is None or not parent.endswith(_SAMPLED) or _IS_TRACED.get():
+            if not is_sampled(context.invocation_metadata()) or _IS_TRACED.get():
                 return call(request, context)
             return self._traced(method, call, request, context)
 
@@ -120,8 +119,6 @@ _FAULTS_OF_THE_PEER = (
 )
 """The codes that make a server's span an error, by OpenTelemetry's conventions for gRPC."""
 _PEER = re.compile(r"(?:ipv[46]:)?(.+):(\d+)")
-_SAMPLED = tuple("13579bdf")
-"""Last digits of a `traceparent` whose lowest flag is set. Apps set other flags too."""
 _IS_TRACED = ContextVar("is_traced", default=False)
 """Spares all other calls the search for their span."""
 

@@ -12,7 +12,8 @@
 * counts, logs, audits and traces the call.
 
 A protocol supplies a `Context`, and sends the answer or the `CallFailed` in its own way. Calls may
-follow each other in one task; calls that run at the same time need a task each.
+follow each other in one task; calls that run at the same time need a task each, unless they take
+the flat path, which uses the same steps one by one.
 """
 
 from __future__ import annotations
@@ -23,12 +24,14 @@ import time
 import uuid
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import aclosing, contextmanager
+from functools import partial
 from typing import Any, TypeAlias
 
 import grpc
 import structlog
 
 from gaia_grpc import errors
+from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.config import ConsensusConfig, LimitsConfig
 from gaia_grpc.services.access.caller import clear_origin, take_school
 from gaia_grpc.services.access.guard import Guard
@@ -43,6 +46,7 @@ from gaia_grpc.services.port.error_table import (
     internal_error,
     to_wire,
 )
+from gaia_grpc.services.port.metadata import is_sampled
 from gaia_grpc.services.port.reading import ParsingQueue, Unparsed, checked
 from gaia_grpc.services.port.refusal_log import OFTEN, RefusalLog
 
@@ -99,6 +103,7 @@ class Calls:
         self._explain = explain
         self._trace = trace
         self._refusals = RefusalLog()
+        self._writes = Expiries()
         self._parsing = ParsingQueue()
         self._log: structlog.typing.FilteringBoundLogger = structlog.get_logger("services").bind()
         self._logs_calls = self._log.is_enabled_for(logging.DEBUG)
@@ -144,8 +149,7 @@ class Calls:
                         raise
                     raise _too_late(request) from error
                 finally:
-                    self.running -= 1
-                    self._note_idle()
+                    self.release()
             except asyncio.CancelledError:
                 ended(CANCELLED, started_s)
                 raise
@@ -156,29 +160,40 @@ class Calls:
 
         return self._trace(method, call) if limited and self._trace is not None else call
 
-    async def admit_together(self, methods: list[str], context: Context) -> None:
-        """Admits calls of these methods, which share a task; raises if not all may start.
+    # --- the flat path (batches/merging.py)
 
-        Its caller goes on with `running_together`, and ends each by `succeeded` or `failure`.
+    def is_traced(self, context: Context) -> bool:
+        """Returns whether a call gets a span, for which it needs a task."""
+        return self._trace is not None and is_sampled(context.invocation_metadata())
+
+    def knows_caller(self, context: Context) -> bool:
+        """Sets the caller and returns True, unless that needs `identify`."""
+        return self._guard is None or self._guard.knows(context.invocation_metadata())
+
+    async def identify(self, context: Context) -> None:
+        if self._guard is not None:
+            await self._guard.identify(context.invocation_metadata())
+
+    def admit_together(self, methods: list[str], context: Context) -> None:
+        """Admits calls of a known caller; raises if not all may start.
+
+        Each ends by `release`, and by `succeeded`, `failure` or `cancelled`.
         """
-        clear_origin()
         more = len(methods) - 1
         self._admit(self.running + more, self.limits.max_concurrent_calls, "calls are in flight")
         for place, method in enumerate(distinct := dict.fromkeys(methods), 1):
             take_school(method, context.invocation_metadata())
             if self._guard is not None:
                 # All are counted with the last method, so that none is if the group is refused.
-                count = len(methods) if place == len(distinct) else 0
-                await self._guard.admit(method, context, count)
+                self._guard.allow(method, len(methods) if place == len(distinct) else 0)
+        self.running += len(methods)
 
-    @contextmanager
-    def running_together(self, count: int) -> Iterator[None]:
-        self.running += count
-        try:
-            yield
-        finally:
-            self.running -= count
-            self._note_idle()
+    def release(self) -> None:
+        self.running -= 1
+        self._note_idle()
+
+    def cancelled(self, method: str, started_s: float) -> None:
+        self.ended[method].ended(CANCELLED, started_s)
 
     def succeeded(
         self, method: str, request: object, context: Context, response: Any, started_s: float
@@ -189,6 +204,8 @@ class Calls:
         self.ended[method].ended(OK, started_s)
         if self._logs_calls:
             self._log.debug("call", method=method, duration_ms=_since_ms(started_s))
+
+    # --- streams
 
     def stream(self, method: str, behavior: Behavior) -> StreamCall:
         """Wraps a handler with many answers. The call returns at their end, or raises `CallFailed`.
@@ -216,7 +233,7 @@ class Calls:
                     await self._pump(behavior(checked(request), context), noted, stream)
             except asyncio.CancelledError:
                 if stream.task is None or not (self._drain.started or stream.error):
-                    self.ended[method].ended(CANCELLED, started_s)
+                    self.cancelled(method, started_s)
                     raise
                 stream.task.uncancel()
                 lost, sent = stream.error, stream.last_sent
@@ -247,27 +264,32 @@ class Calls:
         """Sends the answers of a service."""
         write_timeout_s = self.limits.subscriber_write_timeout_ms / 1000
         stream.owes_answers = getattr(answers, "owes_answers", stream.owes_answers)
-        async with aclosing(answers):
-            async for answer in answers:
-                stream.writing = True
-                try:
-                    async with asyncio.timeout(write_timeout_s):
+        try:
+            async with aclosing(answers), asyncio.timeout(None) as scope:
+                expire = partial(scope.reschedule, 0)
+                async for answer in answers:
+                    stream.writing = True
+                    self._writes.add(stream, write_timeout_s, expire)
+                    try:
                         await send(answer)
-                except TimeoutError as error:
-                    raise errors.ResourceExhaustedError(
-                        "the client does not read its stream; continue after the last message",
-                        metadata=cursor_after(stream.last_sent),
-                        reason="SUBSCRIBER_TOO_SLOW",
-                    ) from error
-                finally:
-                    stream.writing = False
-                stream.last_sent = answer
-                if stream.owes_answers():
-                    continue
-                if stream.error is not None:
-                    raise stream.error
-                if self._drain.started:
-                    raise draining_error(answer)
+                    finally:
+                        self._writes.remove(stream)
+                        stream.writing = False
+                    stream.last_sent = answer
+                    if stream.owes_answers():
+                        continue
+                    if stream.error is not None:
+                        raise stream.error
+                    if self._drain.started:
+                        raise draining_error(answer)
+        except TimeoutError as error:
+            if not scope.expired():
+                raise
+            raise errors.ResourceExhaustedError(
+                "the client does not read its stream; continue after the last message",
+                metadata=cursor_after(stream.last_sent),
+                reason="SUBSCRIBER_TOO_SLOW",
+            ) from error
 
     # --- limits ------------------------------------------------------------------------------
 

@@ -11,9 +11,10 @@ from typing import Any, TypeAlias
 
 import grpc
 
+from gaia_grpc.http2.choice import FlatPath, Trailers
 from gaia_grpc.services.port.calls import Calls, StreamCall, UnaryCall
 from gaia_grpc.services.port.error_table import STATUS_DETAILS_KEY, CallFailed
-from gaia_grpc.services.port.reading import deferring, tolerant
+from gaia_grpc.services.port.reading import Deserializer, deferring, tolerant
 
 LEADER_KEY = "gaia-leader"
 ABORT_TIMEOUT_S = 1.0
@@ -22,6 +23,8 @@ ABORT_TIMEOUT_S = 1.0
 GrpcContext: TypeAlias = "grpc.aio.ServicerContext[Any, Any]"
 Handler: TypeAlias = "grpc.RpcMethodHandler[Any, Any]"
 Serve: TypeAlias = Callable[[Any, GrpcContext], Awaitable[Any]]
+_Ending: TypeAlias = tuple[grpc.StatusCode, Any, Any]
+"""The code, the response or the text of the error, and the trailers."""
 
 MAKE_HANDLER: Mapping[tuple[bool, bool], Callable[..., Handler]] = {
     (False, False): grpc.unary_unary_rpc_method_handler,
@@ -32,11 +35,73 @@ MAKE_HANDLER: Mapping[tuple[bool, bool], Callable[..., Handler]] = {
 """By whether the requests and the responses are streams."""
 
 
+class _HandedCall:
+    """A call of grpcio on the flat path. grpcio gives it a task, which waits for `ended`."""
+
+    def __init__(self, context: GrpcContext) -> None:
+        self.invocation_metadata = context.invocation_metadata
+        self.peer = context.peer
+        self.time_remaining = context.time_remaining
+        self.on_leave: Callable[[], None] | None = None
+        self.ended: asyncio.Future[_Ending | None] = asyncio.get_running_loop().create_future()
+
+    def answer(self, response: bytes, trailers: Trailers) -> None:
+        self._end((grpc.StatusCode.OK, response, trailers))
+
+    def end_with(self, code: grpc.StatusCode, text: str, trailers: Trailers) -> None:
+        self._end((code, text, trailers))
+
+    def go_on(self) -> None:
+        self._end(None)
+
+    def _end(self, ending: _Ending | None) -> None:
+        if not self.ended.done():
+            self.ended.set_result(ending)
+
+
+def _flat(plain: FlatPath, method: str, parse: Deserializer, usual: Serve) -> Serve:
+    """Returns a handler for serialized messages, which tries the flat path before `usual`."""
+
+    async def serve(data: bytes, context: GrpcContext) -> Any:
+        call, ending = _HandedCall(context), None
+        if plain.take(method, data, call):
+            try:
+                ending = await call.ended
+            finally:
+                if call.on_leave is not None:
+                    call.on_leave()
+        if ending is None:
+            return (await usual(parse(data), context)).SerializeToString()
+        code, content, trailers = ending
+        if code is not grpc.StatusCode.OK:
+            await _abort(context, code, content, trailers)
+        context.set_trailing_metadata(trailers)
+        return content
+
+    return serve
+
+
+async def _abort(context: GrpcContext, code: grpc.StatusCode, text: str, trailers: Any) -> None:
+    """Ends the call with a status; always raises."""
+    try:
+        async with asyncio.timeout(ABORT_TIMEOUT_S):
+            await context.abort(code, text, trailers)
+    except TimeoutError as error:
+        # The status is on its way. grpcio accepts only its own AbortError as the end of a call.
+        raise asyncio.CancelledError from error
+
+
 class CallInterceptor(grpc.aio.ServerInterceptor):
     """Leads each call of a gRPC server through `calls`."""
 
-    def __init__(self, calls: Calls, bypass_prefix: str = "") -> None:
-        """Methods whose full name begins with `bypass_prefix` are left unwrapped."""
+    def __init__(
+        self, calls: Calls, bypass_prefix: str = "", plain: FlatPath | None = None
+    ) -> None:
+        """Methods whose full name begins with `bypass_prefix` are left unwrapped.
+
+        `plain` is for a server that can't hand calls to it itself.
+        """
+        self._plain = plain
         self._calls = calls
         self._bypass_prefix = bypass_prefix
         self._wrapped: dict[str, Handler] = {}
@@ -77,6 +142,8 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
             serve = self._stream(self._calls.stream(method, behavior))
         else:
             serve = self._unary(self._calls.unary(method, behavior))
+        if self._plain is not None and parse is not None and method in self._plain.methods:
+            return MAKE_HANDLER[kind](_flat(self._plain, method, parse, serve))
         return MAKE_HANDLER[kind](serve, parse, handler.response_serializer)
 
     def _unary(self, call: UnaryCall) -> Serve:
@@ -123,9 +190,4 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
         """Ends the call with the status of an error; always raises."""
         wire = failed.wire
         trailers = ((STATUS_DETAILS_KEY, wire.details), (LEADER_KEY, self._calls.leader_address()))
-        try:
-            async with asyncio.timeout(ABORT_TIMEOUT_S):
-                await context.abort(wire.code, wire.message, trailers)
-        except TimeoutError as error:
-            # The status is on its way. grpcio accepts only its own AbortError as the end of a call.
-            raise asyncio.CancelledError from error
+        await _abort(context, wire.code, wire.message, trailers)

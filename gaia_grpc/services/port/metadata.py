@@ -1,4 +1,4 @@
-"""Ids in the metadata of a call."""
+"""Ids and other values in the metadata of a call."""
 
 from __future__ import annotations
 
@@ -16,6 +16,11 @@ def find_text(metadata: Metadata, wanted: str) -> str | None:
         if key == wanted:
             return value if isinstance(value, str) else ""
     return None
+
+
+def is_sampled(metadata: Metadata) -> bool:
+    """Returns whether the lowest flag of the `traceparent` is set. Apps set other flags too."""
+    return (find_text(metadata, "traceparent") or "").endswith(tuple("13579bdf"))
 
 
 def check_id(key: str, value: str) -> str:

@@ -1,0 +1,119 @@
+"""Leads the small calls of plain stubs into the flat path.
+
+Those that come on one connection in one round of the loop go together, as if they were a message
+of a stream. A call without a request_id gets a number in this peer's own series, so that its
+outcome ends with a later command.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import secrets
+from collections.abc import Hashable
+from functools import partial
+
+import grpc
+from gaia.batch.v1 import batch_pb2
+
+from gaia_grpc.common.credentials import HEADER
+from gaia_grpc.http2.choice import PlainCall
+from gaia_grpc.services.access.caller import SCHOOL_KEY
+from gaia_grpc.services.batches.merging import MOST_CALLS, Group, Merger, SmallCall
+from gaia_grpc.services.batches.single import CallContext, Result
+from gaia_grpc.services.ingress import CLIENT_KEY
+from gaia_grpc.services.port.deadlines import Context
+from gaia_grpc.services.port.error_table import STATUS_DETAILS_KEY
+from gaia_grpc.services.port.interceptor import LEADER_KEY
+from gaia_grpc.state.base.commands import MERGING_LEVEL
+
+DEADLINE_STEP = 0.01
+"""Merged calls have the shortest of their deadlines, which differ by at most this share."""
+_ORIGIN = frozenset((HEADER, SCHOOL_KEY, CLIENT_KEY))
+_CODES = {code.value[0]: code for code in grpc.StatusCode}
+
+
+class PlainCalls:
+    """Takes calls from the port once it has their whole request."""
+
+    is_port = True
+
+    def __init__(self, merger: Merger) -> None:
+        self.methods = frozenset((*merger.mergeable, *merger.shared))
+        self._merger = merger
+        self._series = secrets.token_hex(12)
+        self._last = 0
+        self._open: dict[int, PlainCall] = {}
+        """By their number, ascending."""
+        self._gathered: dict[Hashable, list[SmallCall]] = {}
+
+    def take(self, method: str, request: bytes, call: PlainCall) -> bool:
+        """Returns False if the call must go the usual way."""
+        merger, metadata = self._merger, call.invocation_metadata() or ()
+        small = SmallCall(self._last + 1, method, request, 0, self._last + 1)
+        kind = merger.kind_of(small)
+        if (
+            kind is None
+            or len(request) > merger.ingress.limits.max_message_size_bytes
+            or not merger.ingress.has_level(MERGING_LEVEL)
+            or merger.calls.is_traced(call)
+        ):
+            return False
+        left_s = call.time_remaining()
+        deadline = None if left_s is None else math.log(left_s + 1e-6) // DEADLINE_STEP
+        key = (kind, deadline, call.peer(), *[each for each in metadata if each[0] in _ORIGIN])
+        if not self._gathered:
+            asyncio.get_running_loop().call_soon(self._perform)
+        self._last += 1
+        self._open[self._last] = call
+        call.on_leave = partial(self._leave, self._last, None)
+        self._gathered.setdefault(key, []).append(small)
+        return True
+
+    def _perform(self) -> None:
+        gathered, self._gathered = self._gathered, {}
+        for calls in gathered.values():
+            waiting = [each for each in calls if each.call_id in self._open]
+            for first in range(0, len(waiting), MOST_CALLS):
+                self._perform_group(waiting[first : first + MOST_CALLS])
+
+    def _perform_group(self, calls: list[SmallCall]) -> None:
+        own = [self._open[each.call_id] for each in calls]
+        receipt, soonest = None, own[0]
+        if len(calls) > 1:
+            receipt = batch_pb2.Receipt(series=self._series, below=next(iter(self._open)))
+            soonest = min(own, key=lambda each: each.time_remaining() or 0.0)
+        group = Group(self._merger, calls, receipt, CallContext(soonest), self)
+        for small, call in zip(calls, own, strict=True):
+            call.on_leave = partial(self._leave, small.call_id, group)
+        self._merger.perform(group)
+
+    def _leave(self, call_id: int, group: Group | None) -> None:
+        self._close(call_id)
+        if group is not None:
+            group.leave(call_id)
+
+    def _close(self, call_id: int) -> PlainCall | None:
+        call = self._open.pop(call_id, None)
+        if call is not None:
+            call.on_leave = None
+        return call
+
+    # --- merging.Answers
+
+    def answer(self, call_id: int, result: Result) -> None:
+        if (call := self._close(call_id)) is None:
+            return
+        leader = (LEADER_KEY, self._merger.calls.leader_address())
+        if isinstance(result, bytes):
+            call.answer(result, (leader,))
+        else:
+            details = (STATUS_DETAILS_KEY, result.status_details)
+            call.end_with(_CODES[result.code], result.message, (details, leader))
+
+    def go_alone(self, call: SmallCall, context: Context) -> None:
+        if (own := self._close(call.call_id)) is not None:
+            own.go_on()
+
+    def received(self, receipt: batch_pb2.Receipt) -> None:
+        """The next receipt says it all again."""
