@@ -222,8 +222,9 @@ async def test_forwarded_call_ends_at_its_deadline(tmp_path: Path, command: byte
         assert outcome.reason == ("NO_QUORUM" if command is None else "OUTCOME_UNKNOWN")
 
 
+@pytest.mark.parametrize("way", ["propose", "begin"])
 async def test_entry_in_the_place_of_a_proposal_says_not_applied_and_it_is_repeated(
-    tmp_path: Path,
+    tmp_path: Path, way: str
 ) -> None:
     """The entry of the cut-off leader is overwritten at its index. Its caller learns of that and
     tries again with the new leader. The command is applied once."""
@@ -235,7 +236,7 @@ async def test_entry_in_the_place_of_a_proposal_says_not_applied_and_it_is_repea
         cluster.network.isolate(NodeId(old), [NodeId(other) for other in cluster.names])
         admitted = engine_of(driver).stats.admitted
         mine = change_setting("task.max_retries", "7", "mine")
-        writing = asyncio.create_task(driver.propose(mine, timeout_s=PATIENCE_S))
+        writing = asyncio.ensure_future(getattr(driver, way)(mine, timeout_s=PATIENCE_S))
         forwarded = asyncio.create_task(driver.inbound.on_forward(ForwardedCall(mine, 20_000)))
         await until(lambda: engine_of(driver).stats.admitted == admitted + 2)
         others = [each for each in cluster.names if each != old]
@@ -256,6 +257,18 @@ async def test_entry_in_the_place_of_a_proposal_says_not_applied_and_it_is_repea
         assert outcome.reason == "NOT_LEADER"
         await cluster.agree()
         assert await read_setting(driver, "task.max_retries") == "7"
+
+
+async def test_command_without_a_task_ends_at_its_deadline_or_with_its_caller(cluster):
+    name = await cluster.leader()
+    driver = cluster.drivers[name]
+    await driver.propose(COMMAND, timeout_s=PATIENCE_S)
+    driver.begin(change_setting("task.max_retries", "9", "left"), timeout_s=PATIENCE_S).cancel()
+    await driver.propose(COMMAND, timeout_s=PATIENCE_S)
+    assert await read_setting(driver, "task.max_retries") == "4"
+    cluster.isolate(name)
+    with pytest.raises(OutcomeUnknownError):
+        await driver.begin(change_setting("task.max_retries", "5", "late"), timeout_s=0.1)
 
 
 # --- handing over -------------------------------------------------------------------------------

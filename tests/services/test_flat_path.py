@@ -1,0 +1,175 @@
+"""Small calls of plain stubs: they share commands and need no task, and each is its own call."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from contextlib import contextmanager
+
+import grpc
+from gaia.access.v1 import access_pb2
+from gaia.metrics.v1 import metrics_pb2
+from gaia.session.v1 import session_pb2
+from gaia.task.v1 import task_pb2, task_pb2_grpc
+
+from gaia_grpc.services.client_port import ClientPort
+from tests.services.test_access import BATCH
+from tests.support.local_cluster import LocalCluster, running
+from tests.support.secure_peer import as_, serve_school
+from tests.support.served_peer import (
+    TIMEOUT_S,
+    ServedPeer,
+    eventually,
+    failure_of,
+    peer_config,
+    serve_peer,
+)
+
+CODE = grpc.StatusCode
+OF_GRPCIO = ("UnaryUnaryCall", "_schedule_rpc_coro", "_handle_exceptions", "_AcceptingAhead")
+SHARED = {
+    "Turns._on_tick",
+    "Expiries._expire",
+    # These queues have one for each command, however many calls it holds.
+    "HeartbeatCollector._flush",
+    "HeartbeatCollector._send",
+    "Publisher._serve",
+    "Publisher._send",
+}
+
+
+def enqueue(task_type="grade", **fields):
+    return task_pb2.EnqueueTaskRequest(task_type=task_type, **fields)
+
+
+async def at_once(peer, *calls):
+    """Enqueues while the peer's loop stands; takes requests with their arguments."""
+    with grpc.insecure_channel(peer.address) as channel:
+        stub = task_pb2_grpc.TaskServiceStub(channel)
+        # Some call must have come and gone, or the connection is not ready.
+        await asyncio.to_thread(stub.GetTask.future(task_pb2.GetTaskRequest()).exception)
+        futures = [stub.EnqueueTask.future(request, **options) for request, options in calls]
+        time.sleep(0.1)  # noqa: ASYNC251
+        return await asyncio.to_thread(
+            lambda: [each.code() if each.exception() else each.result().task for each in futures]
+        )
+
+
+def merged_of(peer):
+    return [each for each in peer.node.commands if each.HasField("merged_calls")]
+
+
+async def test_calls_of_one_moment_share_a_command_and_fail_alone():
+    requests = [enqueue(payload=b"%d" % number) for number in range(30)]
+    requests[7] = enqueue("")
+    requests[8] = enqueue(depends_on=["t-000000000999"])
+    async with serve_peer() as peer:
+        tasks = await at_once(peer, *((each, {}) for each in requests))
+        assert [tasks.pop(7), tasks.pop(7)] == [CODE.INVALID_ARGUMENT, CODE.NOT_FOUND]
+        assert len({each.task_id for each in tasks}) == 28
+        assert len(peer.node.commands) < 15
+        for task, request in zip(tasks, requests[:7] + requests[9:], strict=True):
+            stored = await peer.tasks.GetTask(task_pb2.GetTaskRequest(task_id=task.task_id))
+            assert stored.task.payload == request.payload
+
+
+async def test_a_merged_call_is_the_same_call_when_it_comes_again_alone():
+    async with serve_peer() as peer:
+        tasks = await at_once(peer, *((enqueue(request_id=f"r{n}"), {}) for n in range(10)))
+        assert merged_of(peer)
+        for number, task in enumerate(tasks):
+            again = await peer.tasks.EnqueueTask(enqueue(request_id=f"r{number}"))
+            assert again.task.task_id == task.task_id
+        other = await failure_of(peer.tasks.EnqueueTask(enqueue("other", request_id="r3")))
+        assert other.code is CODE.ALREADY_EXISTS
+
+
+async def test_callers_on_one_connection_keep_their_rights_and_their_lines_in_the_audit(tmp_path):
+    tokens = ["pat", "kim", "nobody"] * 6
+    async with serve_school(data_dir=str(tmp_path)) as peer:
+        tasks = await at_once(peer, *((enqueue(), as_(token)) for token in tokens))
+        assert merged_of(peer)
+        assert set(tasks[1::3]) == {CODE.PERMISSION_DENIED}
+        assert set(tasks[2::3]) == {CODE.UNAUTHENTICATED}
+        assert len({each.task_id for each in tasks[::3]}) == 6
+        request = access_pb2.ListAuditEventsRequest()
+        events = (await peer.access.ListAuditEvents(request, **as_("pat"))).events
+        refused = [each for each in events if each.principal_id == "kim"]
+        assert sum(each.count for each in refused) == 6
+
+
+async def test_a_short_deadline_ends_no_other_call(early_answers):
+    async with serve_peer() as peer:
+        peer.node.answers.clear()
+        calls = [(enqueue(), {"timeout": seconds}) for seconds in (1.0, TIMEOUT_S) * 4]
+        ended = asyncio.create_task(at_once(peer, *calls))
+        await eventually(lambda: peer.port.calls.running == 8)
+        await eventually(lambda: peer.port.calls.running <= 4)
+        peer.node.answers.set()
+        tasks = await ended
+        assert all(isinstance(each, CODE) for each in tasks[::2])
+        assert len({each.task_id for each in tasks[1::2]}) == 4
+
+
+async def test_a_caller_that_leaves_frees_its_place_and_the_others_get_their_answers():
+    async with serve_peer() as peer:
+        peer.node.answers.clear()
+        calls = [peer.tasks.EnqueueTask(enqueue()) for _ in range(6)]
+        await eventually(lambda: peer.port.calls.running == 6)
+        calls.pop(0).cancel()
+        await eventually(lambda: peer.port.calls.running == 5)
+        peer.node.answers.set()
+        assert len({each.task.task_id for each in await asyncio.gather(*calls)}) == 5
+        assert peer.port.calls.running == 0
+
+
+@contextmanager
+def counted(monkeypatch):
+    """Yields the names of the tasks and timers that are made."""
+    loop, made = asyncio.get_running_loop(), []
+
+    def count(name):
+        usual = getattr(loop, name)
+
+        def counting(*arguments, **options):
+            work = arguments[name == "call_at"]
+            made.append(getattr(work, "__qualname__", repr(work)))
+            return usual(*arguments, **options)
+
+        patch.setattr(loop, name, counting)
+
+    with monkeypatch.context() as patch:
+        count("create_task")
+        count("call_at")
+        yield made
+
+
+async def test_small_calls_need_no_task_or_timer_at_the_leader(tmp_path, monkeypatch):
+    async with running(LocalCluster(tmp_path, ("n1",))) as cluster:
+        driver = cluster.drivers[await cluster.leader()]
+        port = ClientPort(driver, peer_config(), None, None)
+        await port.start()
+        try:
+            async with grpc.aio.insecure_channel(f"127.0.0.1:{port.port}") as channel:
+                peer = ServedPeer(driver, None, port, channel)
+                session = await peer.register()
+                with counted(monkeypatch) as made:
+                    for number in range(1, 6):
+                        await cycle(peer, session, number)
+        finally:
+            await port.stop()
+    assert {each for each in made if not each.startswith(OF_GRPCIO)} <= SHARED
+    assert made.count("Expiries._expire") < 10
+
+
+async def cycle(peer, session, number):
+    timed = {"timeout": TIMEOUT_S}
+    own = {"session_id": session.session_id}
+    await peer.tasks.EnqueueTask(enqueue(), **timed)
+    [task] = (await peer.tasks.ClaimTasks(task_pb2.ClaimTasksRequest(**own), **timed)).tasks
+    done = task_pb2.CompleteTaskRequest(task_id=task.task_id, claim_token=task.claim_token, **own)
+    await peer.tasks.CompleteTask(done, **timed)
+    await peer.sessions.Heartbeat(session_pb2.HeartbeatRequest(**own), **timed)
+    request = metrics_pb2.PublishMetricsRequest(batches=[BATCH])
+    request.batches[0].sequence = number
+    await peer.metrics.PublishMetrics(request, **timed)
