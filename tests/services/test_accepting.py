@@ -1,9 +1,10 @@
-"""The server that accepts many calls at once. It relies on a private method of grpcio."""
+"""The server that accepts many calls at once. It relies on private methods of grpcio."""
 
 from __future__ import annotations
 
 import asyncio
 import itertools
+import time
 from contextlib import asynccontextmanager
 
 import grpc
@@ -19,11 +20,11 @@ class Passing(grpc.aio.ServerInterceptor):
 
 
 @asynccontextmanager
-async def serve():
+async def serve(interceptor=Passing):
     async def echo(request, context):
         return request
 
-    server = accepting.create_server(Passing(), [])
+    server = accepting.create_server(interceptor(), [])
     server.add_registered_method_handlers("S", {"M": grpc.unary_unary_rpc_method_handler(echo)})
     port = server.add_insecure_port("127.0.0.1:0")
     await server.start()
@@ -47,6 +48,25 @@ async def test_calls_come_through_requests_that_were_made_ahead(served):
     sent = [b"%d" % number for number in range(3 * accepting.CALLS_AHEAD)]
     assert await asyncio.gather(*(call(each, timeout=PATIENCE_S) for each in sent)) == sent
     assert all(request.done() for request in ahead)
+
+
+async def test_calls_that_have_arrived_begin_in_one_round_of_the_loop():
+    """A busy peer has a round of its log between two rounds of the loop."""
+    rounds, began = 0, []
+
+    class Noting(Passing):
+        async def intercept_service(self, continuation, details):
+            began.append(rounds)
+            return await continuation(details)
+
+    async with serve(Noting) as (_, call):
+        await call(b"first", timeout=PATIENCE_S)
+        calls = asyncio.gather(*(call(b"x", timeout=PATIENCE_S) for _ in range(40)))
+        while not calls.done():
+            time.sleep(0.02)  # noqa: ASYNC251  # the round of the log
+            await asyncio.sleep(0)
+            rounds += 1
+    assert len(set(began)) < 20
 
 
 async def test_a_call_is_served_whichever_request_gets_it(monkeypatch):

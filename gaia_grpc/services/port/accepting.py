@@ -4,8 +4,8 @@
 next. A busy peer runs a round of the log in between. So calls share no rounds, and queue where no
 limit sees them, until their clients give up and call again.
 
-grpcio has no option for this, so one private method of it is overridden. With a version that lacks
-the method, the server works the usual way.
+grpcio has no option for this, so two private methods of it are overridden. With a version that
+lacks them, the server works the usual way.
 """
 
 from __future__ import annotations
@@ -14,8 +14,8 @@ import asyncio
 import functools
 import sys
 import threading
-from collections.abc import Mapping, Sequence
-from typing import Any
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, Self
 
 import grpc
 
@@ -23,6 +23,13 @@ CALLS_AHEAD = 64
 """So many calls are requested before they come."""
 
 _creating = threading.Lock()
+
+
+class _Arrived(asyncio.Future[object]):
+    """A future that is done, and for which `asyncio.wait` returns in the same round."""
+
+    def add_done_callback(self, callback: Callable[[Self], object], /, **_: Any) -> None:
+        callback(self)
 
 
 class _AcceptingAhead:
@@ -38,13 +45,26 @@ class _AcceptingAhead:
     async def _request_call(self, *unknown: object) -> object:
         usual: Any = super()
         if self._is_ahead and not unknown:
-            while len(self._requests) + self._arrived.qsize() < CALLS_AHEAD:
-                request = asyncio.create_task(self._request_ahead())
-                self._requests.add(request)
-                request.add_done_callback(self._requests.discard)
+            self._request_more()
             if (call := await self._arrived.get()) is not None:
                 return call
         return await usual._request_call(*unknown)
+
+    def _make_request_call_future(self, *method: object) -> object:
+        """Newer versions wait for a task for each call, which takes three rounds of the loop."""
+        usual: Any = super()
+        if method != (None,) or not self._is_ahead or self._arrived.empty():
+            return usual._make_request_call_future(*method)
+        arrived = _Arrived()
+        arrived.set_result(self._arrived.get_nowait())
+        self._request_more()
+        return arrived
+
+    def _request_more(self) -> None:
+        while len(self._requests) + self._arrived.qsize() < CALLS_AHEAD:
+            request = asyncio.create_task(self._request_ahead())
+            self._requests.add(request)
+            request.add_done_callback(self._requests.discard)
 
     async def _request_ahead(self) -> None:
         usual: Any = super()
