@@ -78,9 +78,10 @@ def pack_batch(
     above 1 the batch is sampled. Raises `InvalidArgumentError` for a `sent_at_ms` that is no time.
     """
     omissions = batch.omissions if with_omissions else ()
-    times = [metric.event_time_ms for metric in batch.metrics]
-    values = [metric.value for metric in batch.metrics]
-    types = [metric.metric_type for metric in batch.metrics]
+    metrics = batch.metrics[:]  # each walk through the field would make new objects
+    times = [metric.event_time_ms for metric in metrics]
+    values = [metric.value for metric in metrics]
+    types = [metric.metric_type for metric in metrics]
     sent_at_ms = _sent_at(batch, [*times, *(mark.event_time_ms for mark in omissions)])
     packed = command_pb2.PackedBatch(
         source_id=batch.source_id,
@@ -171,9 +172,9 @@ def content_digest(
     attempts. Lengths come before all strings, so that no two contents share one encoding.
     """
     texts = [batch.timeline_id, batch.classroom_id, batch.student_id, batch.app_name, *types]
-    encoded = [text.encode() for text in texts]
+    encoded = list(map(str.encode, texts))
     digest = sha256(b"gaia.metrics.1")
-    digest.update(encode_column([len(text) for text in encoded]))
+    digest.update(encode_column(list(map(len, encoded))))
     digest.update(b"".join(encoded))
     digest.update(encode_column(times))
     doubles = array("d", values)
