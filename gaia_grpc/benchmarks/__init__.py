@@ -12,6 +12,7 @@ coordination.py     registering a session; applying an entry on every peer
 stream.py           metrics in large calls, aggregates, and a teacher's live view
 ingest.py           metrics in small calls, in streams and through the SDK
 devices.py          metrics from devices with a connection each
+simulated.py        such a device that costs little
 windows.py          metrics of up to 100,000 students; memory of a full school and of a term
 alerts.py           alerts: delay, deliveries, slow subscribers, detection
 mixed.py            tasks, metrics and alerts at the same time

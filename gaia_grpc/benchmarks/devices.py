@@ -1,150 +1,237 @@
-"""The case of devices that send by themselves: each has a client and a connection of its own."""
+"""Cases of devices that send by themselves, each on a connection of its own."""
 
 from __future__ import annotations
 
 import asyncio
 import gc
+import tempfile
 import time
-from collections.abc import Sequence
-from contextlib import AsyncExitStack
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from pathlib import Path
 
+from gaia.access.v1 import access_pb2
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure, cpu_seconds
-from gaia_grpc.client import Client, MetricsBuffer
+from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, peak_resident_mb
+from gaia_grpc.benchmarks.simulated import Device
+from gaia_grpc.client import Client
+from gaia_grpc.common.credentials import Credentials, read_credentials
 from gaia_grpc.common.open_files import raise_limit
+from gaia_grpc.testing._principals import keep_principal
 
-WARM_UPS = 5
+DEVICES = 1_000
+REAL_DEVICES = 300
+KEYS = ("keypress",) * 20
+STUCK = ("error",) * 5
 WARM_UP_BATCHES = 4
 BATCHES = 10
 """Batches of each device, one a second."""
+LESSON_BATCHES = 900
 FLUSH_SHARE = 0.9
 """Share of the interval after which the SDK's timer sends a batch: before the next one begins."""
 ALERTS = 200
 CLASS_SIZE = 30
-WAIT_S = 120.0
-HOW = "3 peers, fsync; each device has a connection and sends one batch a second, all in 1 process"
+WAIT_S = 15.0
+"""An alert that is missing so long after the last batch counts with the time until then."""
+CONNECT_S = 120.0
+HOW = "3 peers, fsync; each device has a connection and sends one batch a second"
+SIMULATED = f"{HOW}; the devices are simulated, and cost little"
+
+Send = Callable[[Sequence[str]], Awaitable[None]]
 
 
 async def devices(bed: Bed) -> list[Figure]:
-    """Measures what a batch costs the busiest peer, and whether a thousand devices keep pace."""
+    """Measures what a batch of the SDK costs, and whether a thousand devices keep pace."""
+    return [await _measure_real_clients(bed), *await _hold_lesson(bed, BATCHES, ALERTS)]
+
+
+async def long_lesson(bed: Bed) -> list[Figure]:
+    """The same devices for 15 minutes, in which the peers write snapshots."""
+    return await _hold_lesson(bed, LESSON_BATCHES, DEVICES)
+
+
+async def reconnect(bed: Bed) -> list[Figure]:
+    """Lets all devices of a secure cluster connect again at once, as after a break of the Wi-Fi."""
+
+    async def connect(device: Device) -> float:
+        await device.connect()
+        return time.perf_counter() - begin_s
+
+    async with _simulate(bed) as simulated:
+        term = (await bed.client.cluster.status()).term
+        await asyncio.gather(*(each.close() for each in simulated))
+        begin_s = time.perf_counter()
+        async with asyncio.timeout(CONNECT_S):
+            took_s = await asyncio.gather(*map(connect, simulated))
+        elections = (await bed.client.cluster.status()).term - term
+    named = f"{len(simulated):,} devices reconnect with TLS at once"
+    how = "3 secure peers; the devices are simulated in 1 process, whose handshakes count too"
+    return [
+        Figure.of_durations(f"until a device's stream is open, p99, {named}", took_s, how),
+        Figure(f"elections while {named}", elections, "", how, first=0, samples=len(took_s)),
+    ]
+
+
+@asynccontextmanager
+async def _simulate(bed: Bed) -> AsyncIterator[list[Device]]:
+    """Yields connected devices that have sent for a while; a third of them uses each peer."""
     raise_limit()
+    name, addresses = bed.name("device"), bed.cluster.addresses
+    students = [f"{name}.{number}" for number in range(bed.scaled(DEVICES))]
+    credentials = await _admit_app(bed, students) if bed.cluster.credentials else None
+    simulated = [
+        Device(addresses[number % len(addresses)], student_id, _class_of(student_id), credentials)
+        for number, student_id in enumerate(students)
+    ]
     async with AsyncExitStack() as stack:
-        figures = await _measure_cost(bed, await _connect(stack, bed, 300, 2), 2)
-    async with AsyncExitStack() as stack:
-        return figures + await _measure_pace(bed, await _connect(stack, bed, 1_000, 20), 20)
+        async with asyncio.timeout(CONNECT_S):
+            for device in simulated:
+                stack.push_async_callback(device.close)
+                await device.connect()
+        _freeze(stack)
+        await _work(bed, [each.send for each in simulated], KEYS, WARM_UP_BATCHES)
+        yield simulated
 
 
-async def _connect(
-    stack: AsyncExitStack, bed: Bed, count: int, metrics: int
-) -> dict[str, MetricsBuffer]:
-    """Returns the buffers of new clients by student. They have sent for a while."""
-    name = bed.name("device")
-    buffers = {}
-    for number in range(bed.scaled(count)):
-        client = Client.connect(bed.cluster.addresses, timeout=30.0)
-        await stack.enter_async_context(client)
-        buffers[f"{name}.{number}"] = client.metrics.buffer(
-            student_id=f"{name}.{number}",
-            app_name="math",
-            classroom_id=f"{name}.{number // CLASS_SIZE}",
-            flush_interval=FLUSH_SHARE * bed.seconds(1.0),
+def _class_of(student_id: str) -> str:
+    name, _, number = student_id.rpartition(".")
+    return f"{name}.class{int(number) // CLASS_SIZE}"
+
+
+async def _admit_app(bed: Bed, students: Sequence[str]) -> Credentials:
+    """Returns the credentials of an app for these students."""
+    for first in range(0, len(students), CLASS_SIZE):
+        members = students[first : first + CLASS_SIZE]
+        await bed.client.classrooms.put(_class_of(members[0]), student_ids=members)
+    wanted = access_pb2.PutPrincipalRequest(
+        principal_id=bed.name("app"), role=access_pb2.ROLE_APP, all_classrooms=True
+    )
+    with tempfile.TemporaryDirectory(prefix="gaia-bench-") as folder:
+        await keep_principal(
+            Path(bed.cluster.credentials), wanted, file := Path(folder, "app.json")
         )
-    # No real device has the objects of a thousand clients to search for garbage.
+        return read_credentials(file)
+
+
+def _freeze(stack: AsyncExitStack) -> None:
+    """No real device has the objects of a thousand others to search for garbage."""
     gc.freeze()
     stack.callback(gc.unfreeze)
-    # The first batch of a device also opens its stream, so all of them together leave a backlog.
-    for _ in range(WARM_UPS):
-        await _work(bed, list(buffers.values()), metrics, WARM_UP_BATCHES)
-        if all(buffer.counters.pending <= 2 * metrics for buffer in buffers.values()):
-            break
-    return buffers
 
 
-async def _work(bed: Bed, buffers: Sequence[MetricsBuffer], metrics: int, batches: int) -> int:
-    """Records by a fixed plan, so a slow cluster can't lower the load; returns the batches."""
+async def _work(bed: Bed, senders: Sequence[Send], metrics: Sequence[str], batches: int) -> int:
+    """Sends by a fixed plan, so a slow cluster can't lower the load; returns the batches."""
     interval_s, begin_s = bed.seconds(1.0), time.perf_counter()
-    count = len(buffers) * (2 if bed.quick else batches)
+    count = len(senders) * (2 if bed.quick else batches)
     for number in range(count):
-        due_s = begin_s + interval_s * number / len(buffers)
+        due_s = begin_s + interval_s * number / len(senders)
         if (early_s := due_s - time.perf_counter()) > 0:
-            await asyncio.sleep(early_s)
-        for _ in range(metrics):
-            buffers[number % len(buffers)].record("keypress")
+            await asyncio.sleep(max(early_s, 0.001))  # the loop would spin for a shorter time
+        await senders[number % len(senders)](metrics)
     return count
 
 
-async def _measure_cost(bed: Bed, buffers: dict[str, MetricsBuffer], metrics: int) -> list[Figure]:
-    before_s = [cpu_seconds(pid) for pid in bed.pids]
-    client_s = time.process_time()
-    batches = await _work(bed, list(buffers.values()), metrics, BATCHES)
-    client_s = time.process_time() - client_s
-    used_s = [cpu_seconds(pid) - before for pid, before in zip(bed.pids, before_s, strict=True)]
-    return [
-        Figure(
-            f"CPU of the busiest peer for a batch, {_named(buffers, metrics)}",
-            max(used_s) / batches * 1e3,
-            "ms",
-            HOW,
-            first=0.55,
-            samples=batches,
-            operations=batches,
-            peer_cpu_us=sum(used_s) / batches * 1e6,
-            client_cpu_us=client_s / batches * 1e6,
+async def _measure_real_clients(bed: Bed) -> Figure:
+    async def connect(student_id: str) -> Send:
+        client = Client.connect(bed.cluster.addresses, timeout=30.0)
+        await stack.enter_async_context(client)
+        buffer = client.metrics.buffer(
+            student_id=student_id,
+            app_name="math",
+            classroom_id=_class_of(student_id),
+            flush_interval=FLUSH_SHARE * bed.seconds(1.0),
         )
-    ]
+
+        async def send(metric_types: Sequence[str]) -> None:
+            for each in metric_types:
+                buffer.record(each)
+
+        return send
+
+    raise_limit()
+    name = bed.name("client")
+    async with AsyncExitStack() as stack:
+        senders = [await connect(f"{name}.{each}") for each in range(bed.scaled(REAL_DEVICES))]
+        _freeze(stack)
+        await _work(bed, senders, KEYS[:2], WARM_UP_BATCHES)
+        before_s, client_s = [cpu_seconds(pid) for pid in bed.pids], time.process_time()
+        batches = await _work(bed, senders, KEYS[:2], BATCHES)
+        client_s = time.process_time() - client_s
+        used_s = [cpu_seconds(pid) - was for pid, was in zip(bed.pids, before_s, strict=True)]
+    named = f"{len(senders):,} devices with 2 metrics a second each"
+    return Figure(
+        f"CPU of the busiest peer for a batch, {named}",
+        max(used_s) / batches * 1e3,
+        "ms",
+        f"{HOW}; real clients of the SDK, all in 1 process",
+        first=0.55,
+        samples=batches,
+        operations=batches,
+        peer_cpu_us=sum(used_s) / batches * 1e6,
+        client_cpu_us=client_s / batches * 1e6,
+    )
 
 
-async def _measure_pace(bed: Bed, buffers: dict[str, MetricsBuffer], metrics: int) -> list[Figure]:
-    def acknowledged() -> int:
-        return sum(buffer.counters.acknowledged for buffer in buffers.values())
-
-    before, begin_s = acknowledged(), time.perf_counter()
-    async with asyncio.timeout(WAIT_S), asyncio.TaskGroup() as group:
-        alerts = group.create_task(_get_stuck(bed, buffers))
-        batches = await _work(bed, list(buffers.values()), metrics, BATCHES)
-        rate = (acknowledged() - before) / (time.perf_counter() - begin_s)
-    named = _named(buffers, metrics)
+async def _hold_lesson(bed: Bed, seconds: int, alerts: int) -> list[Figure]:
+    async with _simulate(bed) as simulated, asyncio.TaskGroup() as group:
+        stuck = simulated[:: len(simulated) // bed.scaled(alerts)]
+        delays = group.create_task(_get_stuck(bed, stuck, bed.seconds(seconds)))
+        stored = -sum(each.acknowledged for each in simulated)
+        peers_s, client_s = -sum(map(cpu_seconds, bed.pids)), -time.process_time()
+        begin_s = time.perf_counter()
+        batches = await _work(bed, [each.send for each in simulated], KEYS, seconds)
+        took_s = time.perf_counter() - begin_s
+        stored += sum(each.acknowledged for each in simulated)
+        peers_s += sum(map(cpu_seconds, bed.pids))
+        client_s += time.process_time()
+    status = await bed.client.cluster.status()
+    named = f"{len(simulated):,} devices with {len(KEYS)} metrics a second each"
+    how = f"{SIMULATED}; for {seconds} s, up to term {status.term}"
+    if status.snapshot_index:
+        how += f", with a last snapshot at entry {status.snapshot_index:,}"
     return [
         Figure(
             f"metrics a second that were acknowledged, {named}",
-            rate,
+            stored / took_s,
             "/s",
-            HOW,
+            how,
             # A batch more or less is under way at the start than at the end.
-            first=0.99 * len(buffers) * metrics,
+            first=0.99 * len(simulated) * len(KEYS),
             higher_is_better=True,
             samples=batches,
+            operations=batches,
+            peer_cpu_us=peers_s / batches * 1e6,
+            client_cpu_us=client_s / batches * 1e6,
+            peak_peer_mb=peak_resident_mb(bed.pids),
         ),
         Figure.of_durations(
-            f"from errors in a device to the alert, p99, {named}", alerts.result(), HOW, guide=100.0
+            f"from errors in a device to the alert, p99, {named}", delays.result(), how, guide=100.0
         ),
     ]
 
 
-async def _get_stuck(bed: Bed, buffers: dict[str, MetricsBuffer]) -> list[float]:
-    """Lets some students make five errors; returns the times from the plan to their alerts."""
-    students = list(buffers)[:: len(buffers) // bed.scaled(ALERTS)]
+async def _get_stuck(bed: Bed, stuck: Sequence[Device], seconds: float) -> list[float]:
+    """Lets one student after the other make errors; returns the times from the plan to alerts."""
     due_s: dict[str, float] = {}
     delays_s: list[float] = []
 
     async def err() -> None:
-        begin_s, pause_s = time.perf_counter(), bed.seconds(BATCHES) / len(students)
-        for number, student_id in enumerate(students):
-            due_s[student_id] = begin_s + number * pause_s
-            await asyncio.sleep(due_s[student_id] - time.perf_counter())
-            buffers[student_id].record("error", 5)
+        begin_s = time.perf_counter()
+        for number, device in enumerate(stuck):
+            due_s[device.student_id] = at_s = begin_s + number * seconds / len(stuck)
+            await asyncio.sleep(at_s - time.perf_counter())
+            await device.send(STUCK)
 
     async with bed.client.alerts.listen() as events, asyncio.TaskGroup() as group:
         group.create_task(err())
-        async for event in events:
-            if event.change == alert_pb2.ALERT_CHANGE_OPENED and event.alert.student_id in due_s:
-                delays_s.append(time.perf_counter() - due_s.pop(event.alert.student_id))
-                if len(delays_s) == len(students):
-                    break
-    return delays_s
-
-
-def _named(buffers: dict[str, MetricsBuffer], metrics: int) -> str:
-    return f"{len(buffers):,} devices with {metrics} metrics a second each"
+        with suppress(TimeoutError):
+            async with asyncio.timeout(seconds + WAIT_S):
+                async for event in events:
+                    student_id = event.alert.student_id
+                    if event.change == alert_pb2.ALERT_CHANGE_OPENED and student_id in due_s:
+                        delays_s.append(time.perf_counter() - due_s.pop(student_id))
+                        if len(delays_s) == len(stuck):
+                            break
+    return delays_s + [time.perf_counter() - each for each in due_s.values()]

@@ -36,7 +36,7 @@ from gaia_grpc.benchmarks import (
 from gaia_grpc.benchmarks.bed import Bed, make_bed
 from gaia_grpc.benchmarks.echo import measure_echo
 from gaia_grpc.benchmarks.figures import Figure, Report
-from gaia_grpc.benchmarks.others.compare import JETSTREAM, SYSTEMS, compare
+from gaia_grpc.benchmarks.others.compare import ETCD, JETSTREAM, SYSTEMS, compare
 from gaia_grpc.benchmarks.others.lines import lines
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
 from gaia_grpc.benchmarks.web import browsers, capacity, pages, passes
@@ -84,6 +84,8 @@ FRESH_CASES: Mapping[str, Case] = {
     "school": windows.school,
     "term": windows.term,
     "devices": devices.devices,
+    "long-lesson": devices.long_lesson,
+    "reconnect": devices.reconnect,
     "browsers": browsers.browsers,
     "capacity": capacity.capacity,
     "passes": passes.passes,
@@ -93,15 +95,17 @@ FRESH_CASES: Mapping[str, Case] = {
     "steady": steady.steady,
 }
 """Cases that get a new cluster each, because they stop peers or fill them with data."""
-SECURE_CASES = ("browsers", "capacity", "passes")
+SECURE_CASES = ("browsers", "capacity", "passes", "reconnect")
 ECHO = "echo"
 OTHERS = "peers"
-ONE_OTHER = "jetstream"
+ONE_OTHER = {"jetstream": JETSTREAM, "etcd": ETCD}
 ONLY_WHEN_NAMED = (
     "apply",
     "million",
     "term",
     "devices",
+    "long-lesson",
+    "reconnect",
     "browsers",
     "capacity",
     "passes",
@@ -110,7 +114,7 @@ ONLY_WHEN_NAMED = (
     "monitoring",
     "steady",
     OTHERS,
-    ONE_OTHER,
+    *ONE_OTHER,
 )
 """Cases that take minutes and run only if `--only` names them."""
 PROFILE = "profile"
@@ -123,7 +127,7 @@ async def run_benchmarks(
 
     Raises `ConfigError` for an unknown name.
     """
-    known = [*CASES, *FRESH_CASES, PROFILE, ECHO, OTHERS, ONE_OTHER]
+    known = [*CASES, *FRESH_CASES, PROFILE, ECHO, OTHERS, *ONE_OTHER]
     unknown = [name for name in only if name not in known]
     if unknown:
         raise ConfigError(f"--only: no case {unknown[0]}; there are {', '.join(known)}")
@@ -150,8 +154,8 @@ async def run_benchmarks(
     if ECHO in chosen:
         tell(ECHO)
         report.figures += await _measure_ceilings(quick)
-    if OTHERS in chosen or ONE_OTHER in chosen:
-        systems = SYSTEMS if OTHERS in chosen else {JETSTREAM: SYSTEMS[JETSTREAM]}
+    others = {system: SYSTEMS[system] for name, system in ONE_OTHER.items() if name in chosen}
+    if systems := SYSTEMS if OTHERS in chosen else others:
         figures, report.left_out = await compare(systems, quick=quick, tell=tell)
         report.figures += figures
     report.seconds = time.perf_counter() - begin_s

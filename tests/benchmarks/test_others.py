@@ -15,7 +15,7 @@ import pytest
 from gaia_grpc.benchmarks.load import repeat
 from gaia_grpc.benchmarks.others import compare as comparison
 from gaia_grpc.benchmarks.others import install
-from gaia_grpc.benchmarks.others.compare import CYCLES, ETCD, GAIA, IDLE_WRITE, WRITES, compare
+from gaia_grpc.benchmarks.others.compare import CYCLES, ETCD, GAIA, WRITES, compare
 from gaia_grpc.benchmarks.others.etcd import encode_put
 from gaia_grpc.benchmarks.others.install import MissingError, find_program
 from gaia_grpc.benchmarks.others.system import System, run_server
@@ -27,7 +27,10 @@ async def do_nothing() -> None:
 
 @asynccontextmanager
 async def start_instantly(folder: Path) -> AsyncIterator[System]:
-    yield System(do_nothing, do_nothing)
+    async def timed_claim():
+        return 0.004
+
+    yield System(do_nothing, do_nothing, timed_claim=timed_claim)
 
 
 @asynccontextmanager
@@ -56,10 +59,11 @@ async def test_systems_run_in_turn_and_a_missing_one_is_named(
     assert f"{CYCLES}: {ETCD}" not in names
     ratios = {figure.name: figure for figure in figures if figure.unit == "times"}
     assert set(ratios) == {
-        f"{measure}: {GAIA}, compared with {ETCD}" for measure in (IDLE_WRITE, WRITES)
+        f"{measure}: {GAIA}, compared with {ETCD}" for measure in (*comparison.LATENCIES, WRITES)
     }
-    assert all(figure.client_cpu_us > 0 for figure in figures if figure.unit != "times")
+    assert all(figure.client_cpu_us > 0 for figure in figures if figure.unit == "/s")
     rate = {figure.name: figure.value for figure in figures}
+    assert rate[f"{comparison.SLOW_CLAIM}: {GAIA}"] == 4.0
     assert ratios[f"{WRITES}: {GAIA}, compared with {ETCD}"].value == pytest.approx(
         rate[f"{WRITES}: {GAIA}"] / rate[f"{WRITES}: {ETCD}"]
     )

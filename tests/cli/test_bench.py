@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from gaia_grpc.benchmarks import run
+from gaia_grpc.benchmarks import devices, run
 from gaia_grpc.benchmarks.bed import Bed
 from gaia_grpc.benchmarks.figures import Figure, Report, quantile, repeat_until
 from gaia_grpc.benchmarks.profile import shares
@@ -147,6 +147,18 @@ def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_pat
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     # 80 tasks; then 6 and 20 devices with two batches each, and 4 alerts
     assert [figure["samples"] for figure in figures] == [80, 12, 40, 4]
+    assert figures[2]["value"] > 0
+    assert figures[3]["value"] < devices.WAIT_S * 1000, "an alert did not come"
+
+
+@pytest.mark.benchmark
+@pytest.mark.long
+def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_path):
+    only = ["--only", "long-lesson", "--only", "reconnect"]
+    assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 0
+    figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
+    assert [figure["samples"] for figure in figures] == [40, 20, 20, 20]
+    assert figures[1]["value"] < devices.WAIT_S * 1000, "an alert did not come"
 
 
 @pytest.mark.benchmark

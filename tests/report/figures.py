@@ -33,7 +33,13 @@ COORDINATION = (
 
 TASK_QUEUE = (
     Target("add a task", case="queue", figure="enqueue", reason=ON_TWO_DISKS),
-    Target("claim a task", case="queue", figure="claim", reason=ON_TWO_DISKS),
+    Target(
+        "claim a task",
+        case="queue",
+        figure="claim",
+        beside=(("A write of etcd in the same run, p99", "etcd", "one claim, idle, p99: etcd"),),
+        reason=ON_TWO_DISKS,
+    ),
     Target(
         "a claim lasts 10 minutes, then another worker gets the task",
         ("test_task_claim_ends_after_ten_minutes",),

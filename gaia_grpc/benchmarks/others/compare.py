@@ -12,9 +12,10 @@ import time
 from collections.abc import Callable, Mapping
 from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 
-from gaia_grpc.benchmarks.figures import Figure, cpu_seconds
+from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, quantile
 from gaia_grpc.benchmarks.load import repeat
 from gaia_grpc.benchmarks.others.celery import start_celery
 from gaia_grpc.benchmarks.others.etcd import start_etcd
@@ -22,15 +23,19 @@ from gaia_grpc.benchmarks.others.install import MissingError
 from gaia_grpc.benchmarks.others.jetstream import start_jetstream
 from gaia_grpc.benchmarks.others.own import start_echo, start_gaia, start_gaia_with_stubs
 from gaia_grpc.benchmarks.others.system import Call, System
+from gaia_grpc.http2.choice import NGHTTP2
 
 Start = Callable[[Path], AbstractAsyncContextManager[System]]
 
 ROUNDS = 5
 IN_FLIGHT = 64
 SECONDS = 2.0
+CLAIMS_A_SECOND = 100
 
 GAIA = "GAIA"
 STUBS = "GAIA with single calls"
+ON_NGHTTP2 = "GAIA on nghttp2"
+STUBS_ON_NGHTTP2 = "GAIA on nghttp2 with single calls"
 ECHO = "bare gRPC"
 ETCD = "etcd"
 JETSTREAM = "JetStream"
@@ -38,6 +43,8 @@ CELERY = "Celery with Redis"
 SYSTEMS: Mapping[str, Start] = {
     GAIA: start_gaia,
     STUBS: start_gaia_with_stubs,
+    ON_NGHTTP2: partial(start_gaia, transport=NGHTTP2),
+    STUBS_ON_NGHTTP2: partial(start_gaia_with_stubs, transport=NGHTTP2),
     ECHO: start_echo,
     ETCD: start_etcd,
     JETSTREAM: start_jetstream,
@@ -46,6 +53,8 @@ SYSTEMS: Mapping[str, Start] = {
 HOW: Mapping[str, str] = {
     GAIA: "3 peers, fsync, through the SDK",
     STUBS: "3 peers, fsync, each write a call to the leader",
+    ON_NGHTTP2: "3 peers, fsync, through the SDK",
+    STUBS_ON_NGHTTP2: "3 peers, fsync, each write a call to the leader",
     ECHO: "1 process that stores nothing",
     ETCD: "3 members, fsync, a new key a write",
     JETSTREAM: "3 servers, 3 replicas, `sync_interval: always`",
@@ -53,6 +62,10 @@ HOW: Mapping[str, str] = {
 }
 
 IDLE_WRITE = "one write, idle, p50"
+CLAIM = "one claim, idle, p50"
+SLOW_CLAIM = "one claim, idle, p99"
+"""etcd has no claims. Its writes stand for them."""
+LATENCIES = (IDLE_WRITE, CLAIM, SLOW_CLAIM)
 WRITES = f"writes a second, {IN_FLIGHT} in flight"
 CYCLE = "task cycles a second, one at a time"
 CYCLES = f"task cycles a second, {IN_FLIGHT} in flight"
@@ -72,6 +85,12 @@ RATIOS = (
     Ratio(IDLE_WRITE, GAIA, ETCD, 2.3),
     Ratio(WRITES, GAIA, ETCD, 1.3),
     Ratio(WRITES, STUBS, ECHO, 0.5),
+    Ratio(WRITES, STUBS, ETCD, 0.33),
+    Ratio(WRITES, STUBS_ON_NGHTTP2, ETCD, 0.65),
+    Ratio(CLAIM, GAIA, ETCD, 2.4),
+    Ratio(CLAIM, ON_NGHTTP2, ETCD, 1.6),
+    Ratio(SLOW_CLAIM, GAIA, ETCD, 1.6),
+    Ratio(SLOW_CLAIM, ON_NGHTTP2, ETCD, 1.2),
     Ratio(CYCLES, GAIA, JETSTREAM, 0.8),
     Ratio(CYCLES, GAIA, CELERY, 1.0),
 )
@@ -124,8 +143,17 @@ async def _measure(measured: Measured, name: str, system: System, seconds: float
         samples.client_cpu_us.append(client_s / len(calls.durations) * 1e6)
         samples.calls += len(calls.durations)
 
+    async def timed_write() -> float:
+        return (await repeat(system.write, 0.0, 1)).durations[0]
+
     await repeat(system.write, seconds / 4, IN_FLIGHT)  # the first calls are slower
     await measure(IDLE_WRITE, system.write, 1)
+    if (timed := system.timed_claim or (timed_write if name == ETCD else None)) is not None:
+        durations = [await timed() for _ in range(round(CLAIMS_A_SECOND * seconds) or 1)]
+        for latency, percent in ((CLAIM, 50), (SLOW_CLAIM, 99)):
+            samples = measured.setdefault((latency, name), Samples())
+            samples.values.append(quantile(durations, percent) * 1e3)
+            samples.calls += len(durations)
     await measure(WRITES, system.write, IN_FLIGHT)
     if system.cycle:
         await measure(CYCLE, system.cycle, 1)
@@ -137,13 +165,13 @@ def _describe(measured: Measured) -> list[Figure]:
         Figure(
             f"{measure}: {name}",
             statistics.median(samples.values),
-            "ms" if measure == IDLE_WRITE else "/s",
+            "ms" if measure in LATENCIES else "/s",
             HOW.get(name, ""),
-            higher_is_better=measure != IDLE_WRITE,
+            higher_is_better=measure not in LATENCIES,
             samples=samples.calls,
-            operations=samples.calls,
-            peer_cpu_us=statistics.median(samples.cpu_us) or None,
-            client_cpu_us=statistics.median(samples.client_cpu_us),
+            operations=samples.calls if samples.cpu_us else 0,
+            peer_cpu_us=statistics.median(samples.cpu_us or [0.0]) or None,
+            client_cpu_us=statistics.median(samples.client_cpu_us or [0.0]) or None,
         )
         for (measure, name), samples in sorted(measured.items())
     ]
@@ -163,7 +191,7 @@ def _divide(measured: Measured) -> list[Figure]:
                     "times",
                     "medians of this run",
                     first=ratio.goal,
-                    higher_is_better=ratio.measure != IDLE_WRITE,
+                    higher_is_better=ratio.measure not in LATENCIES,
                     samples=len(own.values),
                 )
             )

@@ -4,17 +4,23 @@ from __future__ import annotations
 
 import asyncio
 import itertools
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
+from typing import Any
 
 import grpc
+from google.protobuf.empty_pb2 import Empty
+from google.protobuf.unknown_fields import UnknownFieldSet
 
-from gaia_grpc.benchmarks.others.install import find_program
+from gaia_grpc.benchmarks.others.install import MissingError, find_program
 from gaia_grpc.benchmarks.others.system import PAYLOAD, System, run_server, wait_until_it_works
+from gaia_grpc.common.channels import CONNECT_OPTIONS
+from gaia_grpc.http2.choice import GRPCIO, open_channel
 from gaia_grpc.testing.process import free_ports
 
 PUT = "/etcdserverpb.KV/Put"
+STATUS = "/etcdserverpb.Maintenance/Status"
 MEMBERS = 3
 
 
@@ -25,7 +31,7 @@ def encode_put(key: bytes, value: bytes) -> bytes:
 
 @asynccontextmanager
 async def start_etcd(folder: Path) -> AsyncIterator[System]:
-    """Starts the members; a write puts a new key at the first of them."""
+    """Starts the members; a write puts a new key at their leader."""
     etcd = find_program("etcd", "etcd-server")
     ports = free_ports(2 * MEMBERS)
     members = [
@@ -47,10 +53,14 @@ async def start_etcd(folder: Path) -> AsyncIterator[System]:
                 ]  # fmt: skip
                 member = run_server(command, port, folder / f"{name}.log")
                 starts.append(group.create_task(stack.enter_async_context(member)))
-        channel = await stack.enter_async_context(
-            grpc.aio.insecure_channel(f"127.0.0.1:{members[0][2]}")
-        )
-        put: grpc.aio.UnaryUnaryMultiCallable[bytes, bytes] = channel.unary_unary(PUT)
+        channels = [
+            await stack.enter_async_context(
+                open_channel(GRPCIO, f"127.0.0.1:{port}", CONNECT_OPTIONS)
+            )
+            for *_, port in members
+        ]
+        leader = await wait_until_it_works(lambda: _find_leader(channels))
+        put: grpc.aio.UnaryUnaryMultiCallable[bytes, bytes] = leader.unary_unary(PUT)
         numbers = itertools.count()
 
         async def write() -> None:
@@ -58,3 +68,18 @@ async def start_etcd(folder: Path) -> AsyncIterator[System]:
 
         await wait_until_it_works(write)
         yield System(write, pids=[start.result() for start in starts])
+
+
+async def _find_leader(channels: Sequence[grpc.aio.Channel]) -> grpc.aio.Channel:
+    """A follower would forward each write, and so be slower."""
+    for channel in channels:
+        ask: Any = channel.unary_unary(STATUS)
+        status = _fields_of(await ask(b""))
+        if _fields_of(status[1])[2] == status.get(4):  # the member's own id, and the leader's
+            return channel
+    raise MissingError("etcd has no leader")
+
+
+def _fields_of(message: bytes) -> dict[int, Any]:
+    fields: Any = UnknownFieldSet(Empty.FromString(message))
+    return {each.field_number: each.data for each in fields}

@@ -2,42 +2,68 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
 
-from gaia.task.v1 import task_pb2
+from gaia.task.v1 import task_pb2, task_pb2_grpc
 
-from gaia_grpc.benchmarks.bed import make_bed
+from gaia_grpc.benchmarks.bed import Bed
 from gaia_grpc.benchmarks.echo import connect_echo
+from gaia_grpc.benchmarks.others.install import MissingError
 from gaia_grpc.benchmarks.others.system import PAYLOAD, System
 from gaia_grpc.benchmarks.queue import register_session, run_cycle
+from gaia_grpc.common.channels import CONNECT_OPTIONS
+from gaia_grpc.errors import ConfigError
+from gaia_grpc.http2.choice import GRPCIO, VARIABLE, choose_transport, open_channel
+from gaia_grpc.testing.cluster import Cluster
 
 
 @asynccontextmanager
-async def start_gaia(folder: Path) -> AsyncIterator[System]:
-    """Starts three peers; their client is the SDK."""
-    async with make_bed(quick=False) as bed:
-        session_id = await register_session(bed)
+async def _start_peers(transport: str) -> AsyncIterator[Bed]:
+    try:
+        choose_transport(transport)
+    except ConfigError as error:
+        raise MissingError(error.message) from error
+    async with (
+        Cluster(3, environment={VARIABLE: transport}) as cluster,
+        cluster.client(timeout=30.0, transport=transport) as client,
+    ):
+        yield Bed(cluster, client)
+
+
+@asynccontextmanager
+async def start_gaia(folder: Path, transport: str = GRPCIO) -> AsyncIterator[System]:
+    """Starts three peers; their client is the SDK, on the same transport."""
+    async with _start_peers(transport) as bed:
+        session_id, tasks = await register_session(bed), bed.client.tasks
+
+        async def timed_claim() -> float:
+            await tasks.enqueue("claimed", PAYLOAD)
+            begin_s = time.perf_counter()
+            [task] = (await tasks.claim(session_id, task_types=["claimed"])).tasks
+            took_s = time.perf_counter() - begin_s
+            await tasks.complete(task)
+            return took_s
+
         yield System(
-            lambda: bed.client.tasks.enqueue("written", PAYLOAD),
+            lambda: tasks.enqueue("written", PAYLOAD),
             lambda: run_cycle(bed, session_id, "cycle"),
             bed.pids,
+            timed_claim,
         )
 
 
 @asynccontextmanager
-async def start_gaia_with_stubs(folder: Path) -> AsyncIterator[System]:
-    """Starts three peers; each write is a call of its own to the leader, as in other languages."""
-    async with make_bed(quick=False) as bed:
+async def start_gaia_with_stubs(folder: Path, transport: str = GRPCIO) -> AsyncIterator[System]:
+    """Starts three peers; each write is a call of grpcio to the leader, as etcd's is."""
+    async with _start_peers(transport) as bed:
         leader = bed.cluster.address(await bed.cluster.aio.leader())
-        stub = bed.client.peer(leader).tasks
-        request = task_pb2.EnqueueTaskRequest(task_type="written", payload=PAYLOAD)
-
-        async def write() -> None:
-            await stub.EnqueueTask(request)
-
-        yield System(write, pids=bed.pids)
+        async with open_channel(GRPCIO, leader, CONNECT_OPTIONS) as channel:
+            stub = task_pb2_grpc.TaskServiceStub(channel)
+            request = task_pb2.EnqueueTaskRequest(task_type="written", payload=PAYLOAD)
+            yield System(lambda: stub.EnqueueTask(request), pids=bed.pids)
 
 
 @asynccontextmanager

@@ -9,6 +9,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TypeVar
 
 from gaia_grpc.benchmarks.others.install import MissingError
 from gaia_grpc.testing.guard import GUARD
@@ -17,6 +18,7 @@ START_TIMEOUT_S = 30.0
 STOP_TIMEOUT_S = 10.0
 PAYLOAD = b"x" * 100
 
+Answer = TypeVar("Answer")
 Call = Callable[[], Awaitable[object]]
 
 
@@ -30,6 +32,8 @@ class System:
     """Adds a task, takes one and completes it."""
     pids: Sequence[int] = ()
     """The servers' processes."""
+    timed_claim: Callable[[], Awaitable[float]] | None = None
+    """Runs a cycle, and returns the seconds of its claim."""
 
 
 @asynccontextmanager
@@ -79,16 +83,14 @@ def _listens(port: int) -> bool:
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-async def wait_until_it_works(call: Call) -> None:
+async def wait_until_it_works(call: Callable[[], Awaitable[Answer]]) -> Answer:
     """Repeats a call until it succeeds, as a new cluster has no leader yet."""
     until_s = time.monotonic() + START_TIMEOUT_S
     while True:
         try:
             async with asyncio.timeout(STOP_TIMEOUT_S):
-                await call()
+                return await call()
         except Exception as error:
             if time.monotonic() > until_s:
                 raise MissingError(f"the system does not answer: {error!r}") from error
             await asyncio.sleep(0.1)
-        else:
-            return

@@ -19,16 +19,17 @@ from gaia.access.v1 import access_pb2
 
 from gaia_grpc.benchmarks.bed import Bed, make_bed
 from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, peak_resident_mb, quantile
+from gaia_grpc.benchmarks.simulated import Device
 from gaia_grpc.benchmarks.web.browsers import open_browsers
 from gaia_grpc.benchmarks.web.pages import open_board
-from gaia_grpc.client import Client
+from gaia_grpc.common.credentials import read_credentials
 from gaia_grpc.common.open_files import raise_limit
 from gaia_grpc.testing._principals import keep_principal
 from gaia_grpc.testing.cluster import Cluster
 from gaia_grpc.testing.web_process import WebProcess
 
 CLASS_SIZE = 25
-STEPS = (10, 20, 30, 40, 60, 80, 120, 160)
+STEPS = (20, 30, 40, 60, 80, 100, 120, 160)
 """Numbers of classes."""
 WARM_UP_BATCHES = 4
 BATCHES = 16
@@ -95,21 +96,15 @@ class _School:
         await open_board(self.stack, address, teacher, room, self.alerted, f"{room}.t")
 
     async def _connect(self, student_id: str, room: str) -> Send:
-        credentials = str(self.folder / f"{room}.app.json")
-        client = Client.connect(self.bed.cluster.addresses, credentials=credentials, timeout=WAIT_S)
-        await self.stack.enter_async_context(client)
-        buffer = client.metrics.buffer(
-            student_id=student_id,
-            app_name="math",
-            classroom_id=room,
-            flush_interval=0.9 * self.bed.seconds(1.0),  # before the next batch begins
+        addresses = self.bed.cluster.addresses
+        credentials = read_credentials(self.folder / f"{room}.app.json")
+        device = Device(
+            addresses[len(self.students) % len(addresses)], student_id, room, credentials
         )
-
-        async def send(metric_types: Sequence[str]) -> None:
-            for each in metric_types:
-                buffer.record(each)
-
-        return send
+        self.stack.push_async_callback(device.close)
+        async with asyncio.timeout(WAIT_S):
+            await device.connect()
+        return device.send
 
     async def work(self, batches: int, stuck: Sequence[str] = ()) -> list[float]:
         """Sends by a fixed plan; returns the times from the plan to the alerts of `stuck`."""
@@ -139,7 +134,7 @@ class _School:
 
 
 async def capacity(bed: Bed) -> list[Figure]:
-    """Measures a school of apps with the Python SDK, and on another cluster one of browsers."""
+    """Measures a school of simulated devices, and on another cluster one of browsers."""
     raise_limit()
     figures = _figures(GRPC, await _grow(bed, GRPC))
     async with make_bed(Cluster(3, secure=True), quick=bed.quick) as other:
@@ -200,7 +195,8 @@ def _figures(way: str, steps: Sequence[_Step]) -> list[Figure]:
     held = [step for step in steps if step.holds]
     how = (
         f"3 secure peers, fsync, 1 web process without TLS; a board for each {CLASS_SIZE} "
-        "students, who send a batch a second each; the simulated students share the machine"
+        "students, who send a batch a second each; the simulated students cost little, but share "
+        "the machine"
     )
     most = held[-1].students if held else 0
     name = f"students {way} whose alerts come within {LATE_S:.0f} s"

@@ -1,0 +1,118 @@
+"""A student's device that costs little, since real devices are other machines than the peers.
+
+It sends what the SDK does: its batches on one StreamCalls of its own connection, with `may_wait`
+unless they have errors. Its metrics are encoded beforehand, and it repeats nothing.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from contextlib import suppress
+from functools import cache
+from typing import Any
+
+import grpc
+from gaia.batch.v1 import batch_pb2, batch_pb2_grpc
+from gaia.metrics.v1 import metrics_pb2
+
+from gaia_grpc.client.peer import CHANNEL_OPTIONS
+from gaia_grpc.common.credentials import HEADER, Credentials
+from gaia_grpc.errors import ConfigError, UnavailableError
+from gaia_grpc.http2.choice import GRPCIO, NGHTTP2, choose_transport, open_channel
+from gaia_grpc.http2.tls import ClientTls
+
+PUBLISH = ("/gaia.metrics.v1.MetricsService/PublishMetrics",)
+CLOCK_MS = 1_700_000_000_000
+"""A live metric is placed by its age, so the device's clock may stand still."""
+TIMEOUT_MS = 30_000
+
+
+@cache
+def cheapest_transport() -> str:
+    try:
+        return choose_transport(NGHTTP2)
+    except ConfigError:
+        return GRPCIO
+
+
+@cache
+def _encode_metrics(metric_types: tuple[str, ...]) -> bytes:
+    step_ms = 900 // len(metric_types)
+    metrics = [
+        metrics_pb2.Metric(metric_type=name, value=1, event_time_ms=CLOCK_MS - age * step_ms)
+        for age, name in reversed(list(enumerate(metric_types)))
+    ]
+    return metrics_pb2.MetricBatch(metrics=metrics).SerializeToString()
+
+
+class Device:
+    """Sends to one peer, between `connect` and `close`; it may connect again."""
+
+    def __init__(
+        self, address: str, student_id: str, classroom_id: str, credentials: Credentials | None
+    ) -> None:
+        self.student_id = student_id
+        self.acknowledged = 0
+        """Metrics that the cluster has stored."""
+        self._address = address
+        self._credentials = credentials
+        self._head = metrics_pb2.MetricBatch(
+            source_id=student_id,
+            source_epoch=1,
+            sent_at_ms=CLOCK_MS,
+            student_id=student_id,
+            classroom_id=classroom_id,
+            app_name="math",
+        ).SerializeToString()
+        self._sequence = 0
+        self._writing = asyncio.Lock()
+
+    async def connect(self) -> None:
+        """Returns once the peer has greeted on the new stream."""
+        tls, metadata = None, [("gaia-client", self.student_id)]
+        if (credentials := self._credentials) is not None:
+            tls = ClientTls(credentials.ca, credentials.server_name)
+            metadata.append((HEADER, f"Bearer {credentials.token}"))
+        self._channel = open_channel(cheapest_transport(), self._address, CHANNEL_OPTIONS, tls)
+        stub: Any = batch_pb2_grpc.BatchServiceStub(self._channel)
+        self._stream = stub.StreamCalls(metadata=tuple(metadata), wait_for_ready=True)
+        self._reading = asyncio.create_task(self._read(greeted := asyncio.Event()))
+        await greeted.wait()
+        self._check()
+
+    async def close(self) -> None:
+        self._reading.cancel()
+        await self._channel.close()
+
+    async def send(self, metric_types: Sequence[str]) -> None:
+        """Sends a batch, and does not wait for its answer."""
+        self._check()
+        self._sequence += 1
+        request = metrics_pb2.PublishMetricsRequest(may_wait="error" not in metric_types)
+        batch = request.batches.add(sequence=self._sequence)
+        batch.MergeFromString(self._head + _encode_metrics(tuple(metric_types)))
+        message = batch_pb2.StreamCallsRequest(
+            call_ids=(self._sequence,),
+            methods=PUBLISH,
+            requests=(request.SerializeToString(),),
+            timeouts_ms=(TIMEOUT_MS,),
+            numbers=(0,),
+        )
+        async with self._writing:
+            await self._stream.write(message)
+
+    def _check(self) -> None:
+        if self._reading.done():
+            raise UnavailableError(f"the stream of a device to {self._address} has ended")
+
+    async def _read(self, greeted: asyncio.Event) -> None:
+        try:
+            with suppress(grpc.aio.AioRpcError):
+                while (message := await self._stream.read()) is not grpc.aio.EOF:
+                    greeted.set()
+                    for data in message.responses:
+                        [result] = metrics_pb2.PublishMetricsResponse.FromString(data).results
+                        self.acknowledged += result.accepted_count
+        finally:
+            greeted.set()
