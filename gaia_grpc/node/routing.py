@@ -204,6 +204,8 @@ class Router:
             try:
                 async with asyncio.timeout(remaining_s):
                     index, elapsed_ms = await self._read_index(remaining_s)
+                    if self.engine.applier.behind:
+                        self.engine.wake()  # a follower may be resting
                     await self.engine.applier.wait_applied(index)
                     return elapsed_ms
             except TimeoutError:

@@ -114,6 +114,8 @@ class Engine(Turns):
         self._after_write: deque[tuple[int, tuple[Envelope, ...], SnapshotMeta | None]] = deque()
         self._may_apply = False
         """Whether the next turn applies entries even while a write is under way."""
+        self._has_written_last = False
+        """Whether the last messages brought entries, so that more are likely to follow."""
 
     # --- life ---
 
@@ -273,7 +275,9 @@ class Engine(Turns):
 
     def _turn(self) -> None:
         self.stats.turns += 1
-        self._drain_inbox()
+        if self._inbox:
+            self._has_written_last = False
+            self._drain_inbox()
         may_apply, self._may_apply = self._may_apply or self._tick_due, False
         if self._tick_due:
             self._tick_due = False
@@ -287,9 +291,9 @@ class Engine(Turns):
         if self.core.has_effects:
             self._carry_out(self.core.take_effects())
         # A follower answers before it applies: applying keeps the thread of its log waiting. It
-        # applies after each answer and at each tick, so a slow disk delays nothing for long.
+        # applies at each tick, so a slow disk delays nothing for long.
         is_writing = bool(self._after_write) and self.core.role is RoleName.FOLLOWER
-        more = (may_apply or not is_writing) and self.applier.run()
+        more = (may_apply or not (is_writing or self._rests())) and self.applier.run()
         self._may_apply = more
         self._outbox.send_urgent(self.applier.urgent_index)
         if self.time.start_if_ready():
@@ -297,6 +301,14 @@ class Engine(Turns):
             more = True
         if more or self.core.has_effects:
             self.wake()
+
+    def _rests(self) -> bool:
+        """While entries keep coming and no read waits, a follower applies those of a tick in a row.
+
+        Code that runs once after each sleep takes several times as long.
+        """
+        is_follower = self.core.role is RoleName.FOLLOWER
+        return is_follower and self._has_written_last and not self.applier.waiting_reads
 
     def _idle_ticks(self) -> int:
         if self._after_write or self.applier.behind:
@@ -361,6 +373,7 @@ class Engine(Turns):
             )
             self.disk.submitted(write.write_number)
             self.writer.submit(write)
+            self._has_written_last = bool(write.entries)
         else:
             for envelope in effects.messages_after_write:
                 send(envelope)
@@ -407,7 +420,7 @@ class Engine(Turns):
         try:
             self.disk.persisted(write_number)
             self.core.persisted(write_number)
-            self._may_apply = True
+            self._may_apply = self._may_apply or not self._rests()
             while self._after_write and self._after_write[0][0] <= write_number:
                 _, messages, install = self._after_write.popleft()
                 for envelope in messages:
