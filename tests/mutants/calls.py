@@ -70,8 +70,8 @@ MUTANTS = (
         "merged",
         "merged calls count as one for the rate limit",
         "gaia_grpc/services/port/calls.py",
-        "self._guard.admit(method, context, count)",
-        "self._guard.admit(method, context)",
+        "len(methods) if place == len(distinct) else 0",
+        "1 if place == len(distinct) else 0",
         (STREAM + "test_each_call_counts_once_for_the_rate_of_its_principal",),
     ),
     Mutant(

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from contextlib import contextmanager
 
 import grpc
+import pytest
 from gaia.access.v1 import access_pb2
 from gaia.metrics.v1 import metrics_pb2
 from gaia.session.v1 import session_pb2
-from gaia.task.v1 import task_pb2, task_pb2_grpc
+from gaia.task.v1 import task_pb2
 
+from gaia_grpc.services.batches.plain import PlainCalls
 from gaia_grpc.services.client_port import ClientPort
 from tests.services.test_access import BATCH
 from tests.support.local_cluster import LocalCluster, running
@@ -43,16 +44,21 @@ def enqueue(task_type="grade", **fields):
 
 
 async def at_once(peer, *calls):
-    """Enqueues while the peer's loop stands; takes requests with their arguments."""
-    with grpc.insecure_channel(peer.address) as channel:
-        stub = task_pb2_grpc.TaskServiceStub(channel)
-        # Some call must have come and gone, or the connection is not ready.
-        await asyncio.to_thread(stub.GetTask.future(task_pb2.GetTaskRequest()).exception)
-        futures = [stub.EnqueueTask.future(request, **options) for request, options in calls]
-        time.sleep(0.1)  # noqa: ASYNC251
-        return await asyncio.to_thread(
-            lambda: [each.code() if each.exception() else each.result().task for each in futures]
-        )
+    """Enqueues in one round of the peer's loop; takes requests with their arguments."""
+
+    async def call(request, options):
+        try:
+            return (await peer.tasks.EnqueueTask(request, **options)).task
+        except grpc.aio.AioRpcError as error:
+            return error.code()
+
+    ports = []
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(PlainCalls, "_perform", lambda plain: ports.append(plain))
+        answers = asyncio.gather(*(call(*each) for each in calls))
+        await eventually(lambda: bool(ports) and len(ports[0]._open) == len(calls))
+    ports[0]._perform()
+    return await answers
 
 
 def merged_of(peer):
@@ -67,7 +73,7 @@ async def test_calls_of_one_moment_share_a_command_and_fail_alone():
         tasks = await at_once(peer, *((each, {}) for each in requests))
         assert [tasks.pop(7), tasks.pop(7)] == [CODE.INVALID_ARGUMENT, CODE.NOT_FOUND]
         assert len({each.task_id for each in tasks}) == 28
-        assert len(peer.node.commands) < 15
+        assert len(peer.node.commands) == 1
         for task, request in zip(tasks, requests[:7] + requests[9:], strict=True):
             stored = await peer.tasks.GetTask(task_pb2.GetTaskRequest(task_id=task.task_id))
             assert stored.task.payload == request.payload
