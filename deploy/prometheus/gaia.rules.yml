@@ -83,7 +83,7 @@ groups:
       - alert: GaiaInternalErrors
         # The first line names the method, but misses its first errors: the series begins with them.
         expr: >-
-          sum by (job, grpc_method) (increase(grpc_server_handled_total{grpc_code=~"INTERNAL|UNKNOWN"}[10m])) > 0
+          sum by (job, grpc_method) (increase(grpc_server_handled_total{grpc_code="INTERNAL"}[10m])) > 0
           or on (job) sum by (job) (increase(gaia_internal_errors_total[10m])) > 0
         labels:
           severity: warning

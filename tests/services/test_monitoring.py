@@ -19,7 +19,7 @@ from gaia.task.v1 import task_pb2
 from prometheus_client.parser import text_string_to_metric_families
 
 from gaia_grpc.common.histogram import DISK_BOUNDS_S, SNAPSHOT_BOUNDS_S, Histogram
-from gaia_grpc.errors import ConfigError, StartupError
+from gaia_grpc.errors import ConfigError, OutcomeUnknownError, StartupError
 from gaia_grpc.node.api import LogTimes, Resources
 from gaia_grpc.services.monitoring import families, page
 from gaia_grpc.services.monitoring.certificates import ServedCertificates
@@ -134,6 +134,9 @@ async def test_internal_errors_are_counted_from_zero(monkeypatch: pytest.MonkeyP
         with monkeypatch.context() as broken:
             broken.setattr(peer.node, "propose", lambda *_, **__: 1 / 0)
             await failure_of(peer.tasks.EnqueueTask(task_pb2.EnqueueTaskRequest(task_type="a")))
+        peer.node.error = OutcomeUnknownError("the leader has changed")  # that is no bug
+        await failure_of(peer.tasks.EnqueueTask(task_pb2.EnqueueTaskRequest(task_type="a")))
+        peer.node.error = None
         assert value(await samples(served), "gaia_internal_errors_total") == 1
 
 

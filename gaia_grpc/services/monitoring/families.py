@@ -31,7 +31,6 @@ from gaia_grpc.services.metrics.gate import MetricGate
 from gaia_grpc.services.monitoring.reading import Reading
 from gaia_grpc.services.port.call_counts import CallCounts
 
-INTERNAL_CODES = (StatusCode.INTERNAL.name, StatusCode.UNKNOWN.name)
 TASK_STATES: Final = (
     "pending", "scheduled", "claimed", "completed", "failed", "cancelled", "blocked",
 )  # fmt: skip
@@ -198,8 +197,8 @@ def _of_calls(calls: CallCounts) -> Iterator[Metric]:
     yield handled
     yield times
     # A series of `handled` appears with its first call, so Prometheus sees no increase in it then.
-    bugs = sum(each.by_code.get(code, 0) for each in calls.values() for code in INTERNAL_CODES)
-    yield _counter("gaia_internal_errors", "Calls that ended with INTERNAL or UNKNOWN", bugs)
+    bugs = sum(each.by_code.get(StatusCode.INTERNAL.name, 0) for each in calls.values())
+    yield _counter("gaia_internal_errors", "Calls that ended with INTERNAL", bugs)
 
 
 def _of_student_metrics(gate: MetricGate) -> Iterator[Metric]:
