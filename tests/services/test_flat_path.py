@@ -8,10 +8,13 @@ from contextlib import contextmanager
 import grpc
 import pytest
 from gaia.access.v1 import access_pb2
+from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.errors import UnavailableError
+from gaia_grpc.node.api import Applied
 from gaia_grpc.services.batches.plain import PlainCalls
 from gaia_grpc.services.client_port import ClientPort
 from tests.services.test_access import BATCH
@@ -52,13 +55,14 @@ async def at_once(peer, *calls):
         except grpc.aio.AioRpcError as error:
             return error.code()
 
-    ports = []
+    ports, answers = [], []
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(PlainCalls, "_perform", lambda plain: ports.append(plain))
-        answers = asyncio.gather(*(call(*each) for each in calls))
-        await eventually(lambda: bool(ports) and len(ports[0]._open) == len(calls))
+        for each in calls:
+            answers.append(asyncio.create_task(call(*each)))
+            await eventually(lambda: bool(ports) and len(ports[0]._open) == len(answers))
     ports[0]._perform()
-    return await answers
+    return await asyncio.gather(*answers)
 
 
 def merged_of(peer):
@@ -91,13 +95,13 @@ async def test_a_merged_call_is_the_same_call_when_it_comes_again_alone():
 
 
 async def test_callers_on_one_connection_keep_their_rights_and_their_lines_in_the_audit(tmp_path):
-    tokens = ["pat", "kim", "nobody"] * 6
+    tokens = ["pat"] * 6 + ["kim"] * 6 + ["nobody"] * 6
     async with serve_school(data_dir=str(tmp_path)) as peer:
         tasks = await at_once(peer, *((enqueue(), as_(token)) for token in tokens))
         assert merged_of(peer)
-        assert set(tasks[1::3]) == {CODE.PERMISSION_DENIED}
-        assert set(tasks[2::3]) == {CODE.UNAUTHENTICATED}
-        assert len({each.task_id for each in tasks[::3]}) == 6
+        assert set(tasks[6:12]) == {CODE.PERMISSION_DENIED}
+        assert set(tasks[12:]) == {CODE.UNAUTHENTICATED}
+        assert len({each.task_id for each in tasks[:6]}) == 6
         request = access_pb2.ListAuditEventsRequest()
         events = (await peer.access.ListAuditEvents(request, **as_("pat"))).events
         refused = [each for each in events if each.principal_id == "kim"]
@@ -107,14 +111,47 @@ async def test_callers_on_one_connection_keep_their_rights_and_their_lines_in_th
 async def test_a_short_deadline_ends_no_other_call(early_answers):
     async with serve_peer() as peer:
         peer.node.answers.clear()
-        calls = [(enqueue(), {"timeout": seconds}) for seconds in (1.0, TIMEOUT_S) * 4]
+        calls = [(enqueue(), {"timeout": seconds}) for seconds in (TIMEOUT_S, TIMEOUT_S, 2.0)]
         ended = asyncio.create_task(at_once(peer, *calls))
-        await eventually(lambda: peer.port.calls.running == 8)
-        await eventually(lambda: peer.port.calls.running <= 4)
+        await eventually(lambda: bool(peer.node.commands) and peer.port.calls.running < 3)
         peer.node.answers.set()
-        tasks = await ended
-        assert all(isinstance(each, CODE) for each in tasks[::2])
-        assert len({each.task_id for each in tasks[1::2]}) == 4
+        first, second, late = await ended
+        assert first.task_id != second.task_id
+        assert late in (CODE.UNKNOWN, CODE.DEADLINE_EXCEEDED)
+
+
+async def test_calls_with_other_deadlines_keep_their_order():
+    calls = [(enqueue(), {"timeout": TIMEOUT_S * (1 + number % 2)}) for number in range(8)]
+    async with serve_peer() as peer:
+        ids = [each.task_id for each in await at_once(peer, *calls)]
+        assert ids == sorted(ids)
+
+
+@pytest.mark.parametrize("refusal", [None, UnavailableError("no quorum")])
+async def test_calls_for_which_only_a_lost_attempt_had_room_are_not_done_again(refusal):
+    async with serve_peer() as peer:
+        usual = peer.node._propose
+
+        async def repeated_in_a_full_entry(command, timeout_s):
+            peer.node._propose, peer.node.error = usual, refusal
+            applied = await usual(command, timeout_s)
+            result = command_pb2.CommandResult.FromString(applied.result)
+            del result.merged.results[1:]
+            return Applied(applied.term, applied.index, result.SerializeToString())
+
+        peer.node._propose = repeated_in_a_full_entry
+        first, second = await at_once(peer, (enqueue(), {}), (enqueue(), {}))
+        peer.node.error = None
+        stored = (await peer.tasks.ListTasks(task_pb2.ListTasksRequest())).tasks
+        assert list(stored) == [first, stored[1] if refusal else second]
+        assert not refusal or second is CODE.UNKNOWN
+
+
+async def test_calls_that_wait_for_a_leader_go_alone():
+    async with serve_peer() as peer:
+        peer.node.set_status(leader="")
+        await asyncio.gather(*(peer.tasks.EnqueueTask(enqueue()) for _ in range(40)))
+        assert len(peer.node.commands) == 40
 
 
 async def test_a_caller_that_leaves_frees_its_place_and_the_others_get_their_answers():

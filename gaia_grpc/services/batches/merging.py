@@ -19,6 +19,7 @@ from typing import Any, NamedTuple, Protocol
 from gaia.batch.v1 import batch_pb2
 from gaia.command.v1 import command_pb2
 
+from gaia_grpc.errors import GaiaError, OutcomeUnknownError
 from gaia_grpc.node.api import Applied
 from gaia_grpc.services.access.caller import clear_origin, mark
 from gaia_grpc.services.batches.single import Result, failed
@@ -161,6 +162,7 @@ class Group:
         """Those that were admitted and have not ended."""
         self._proposed: list[_Member] = []
         self._command: asyncio.Future[Applied] | None = None
+        self._is_rest = False
 
     @property
     def proposes(self) -> bool:
@@ -273,7 +275,8 @@ class Group:
         self._command.add_done_callback(self._applied)
 
     def _is_single(self) -> bool:
-        return self._answers.is_port and len(self._proposed) == 1
+        """Also the last call that is left keeps its number: a lost attempt may have applied it."""
+        return self._answers.is_port and len(self._calls) == 1
 
     def _part_of(self, member: _Member) -> tuple[bytes, str, bytes, int]:
         """Returns a call's body, request_id, digest and number."""
@@ -299,9 +302,13 @@ class Group:
                 if not member.has_ended:
                     self._answer(member, applied, result)
             if self._members:  # the entry had no room for all
+                self._is_rest = True
                 self._propose()
             else:
                 self._proposed = []  # they refer to this group
+        except GaiaError as error:
+            # An attempt before the answered one may have had room for all, and lost its answer.
+            self._fail_all(OutcomeUnknownError("not committed") if self._is_rest else error)
         except Exception as error:
             self._fail_all(error)
 

@@ -12,6 +12,8 @@ import math
 import secrets
 from collections.abc import Hashable
 from functools import partial
+from itertools import groupby
+from operator import itemgetter
 
 import grpc
 from gaia.batch.v1 import batch_pb2
@@ -45,7 +47,8 @@ class PlainCalls:
         self._last = 0
         self._open: dict[int, PlainCall] = {}
         """By their number, ascending."""
-        self._gathered: dict[Hashable, list[SmallCall]] = {}
+        self._gathered: dict[str, list[tuple[Hashable, SmallCall]]] = {}
+        """By their connection, each with what calls must have in common to go together."""
 
     def take(self, method: str, request: bytes, call: PlainCall) -> bool:
         """Returns False if the call must go the usual way."""
@@ -57,25 +60,29 @@ class PlainCalls:
             or len(request) > merger.ingress.limits.max_message_size_bytes
             or not merger.ingress.has_level(MERGING_LEVEL)
             or merger.calls.is_traced(call)
+            # Alone, a call that is cancelled while it waits for a leader is dropped.
+            or not merger.calls.leader_address()
         ):
             return False
         left_s = call.time_remaining()
         deadline = None if left_s is None else math.log(left_s + 1e-6) // DEADLINE_STEP
-        key = (kind, deadline, call.peer(), *[each for each in metadata if each[0] in _ORIGIN])
+        key = (kind, deadline, *[each for each in metadata if each[0] in _ORIGIN])
         if not self._gathered:
             asyncio.get_running_loop().call_soon(self._perform)
         self._last += 1
         self._open[self._last] = call
         call.on_leave = partial(self._leave, self._last, None)
-        self._gathered.setdefault(key, []).append(small)
+        self._gathered.setdefault(call.peer(), []).append((key, small))
         return True
 
     def _perform(self) -> None:
         gathered, self._gathered = self._gathered, {}
         for calls in gathered.values():
-            waiting = [each for each in calls if each.call_id in self._open]
-            for first in range(0, len(waiting), MOST_CALLS):
-                self._perform_group(waiting[first : first + MOST_CALLS])
+            # Only neighbours, so that the calls of a connection keep their order.
+            for _, alike in groupby(calls, itemgetter(0)):
+                waiting = [each for _, each in alike if each.call_id in self._open]
+                for first in range(0, len(waiting), MOST_CALLS):
+                    self._perform_group(waiting[first : first + MOST_CALLS])
 
     def _perform_group(self, calls: list[SmallCall]) -> None:
         own = [self._open[each.call_id] for each in calls]
