@@ -16,6 +16,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.classroom.lessons import ClassPlan, Key, Totals, to_micro
 from gaia_grpc.classroom.staff import Grading, Teacher
 from gaia_grpc.client import Client, MetricsCounters
+from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.errors import GaiaError
 
 CATCH_UP_TIMEOUT_S = 20.0
@@ -134,12 +135,17 @@ def _key_text(key: Key, oracle: Mapping[Key, Totals], found: Mapping[Key, Totals
 async def read_papers(
     client: Client, grading: Grading
 ) -> tuple[list[answer_pb2.Answer], list[task_pb2.Task], int]:
-    """Reads the answers, their tasks with their histories, and the number of their metrics."""
+    """Reads the answers, their tasks with their histories, and their marks' number of metrics."""
     if not grading.papers:
         return [], [], 0
     answers = [answer async for answer in client.answers.list(grading.room)]
     tasks = [(await client.tasks.get(answer.task_id)).task for answer in answers]
-    metrics = [each.accepted_total async for each in client.metrics.aggregates(grading.room)]
+    # These have the marks as they are now, and no hand-ins.
+    request = metrics_pb2.ListDetectorInputsRequest(classroom_id=grading.room, page_size=1_000)
+    windows = pages(
+        client.connection, lambda peer: peer.metrics.ListDetectorInputs, request, "windows"
+    )
+    metrics = [sum(each.counts) async for window in windows for each in window.channels]
     return answers, tasks, sum(metrics)
 
 

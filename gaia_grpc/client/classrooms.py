@@ -217,13 +217,14 @@ class LessonsApi:
         start_ms: int = 0,
         end_ms: int = 0,
         totals_only: bool = False,
+        with_lone_work: bool = False,
         page_size: int = 1_000,
         consistency: Consistency = LINEARIZABLE,
     ) -> AsyncIterator[lesson_pb2.Lesson]:
         """Yields the lessons of a classroom, of a student, or of both, newest first.
 
         With `start_ms` or `end_ms` it yields those that overlap this time. `totals_only` leaves out
-        the students.
+        the students. `with_lone_work` adds the work outside lessons, which has `lone_work` set.
         """
         request = lesson_pb2.ListLessonsRequest(
             classroom_id=classroom_id,
@@ -231,6 +232,7 @@ class LessonsApi:
             start_ms=start_ms,
             end_ms=end_ms,
             totals_only=totals_only,
+            with_lone_work=with_lone_work,
             page_size=page_size,
             consistency=consistency,
         )

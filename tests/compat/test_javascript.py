@@ -138,7 +138,7 @@ async def test_a_page_sends_metrics_and_gets_marks(lesson, sdk, age):
     await page.evaluate("void (window.marked = gaia.handIn('why', 'So.'))")
     assert await flush(page) == {"recorded": 7, "acknowledged": 7}
     counts = {"correct": 2, "error": 2, "hint": 1, "help": 1, "step": 1}
-    assert await lesson.counts(lesson.ana) == counts
+    assert await lesson.counts(lesson.ana) == counts | {"hand_in": 1}
     assert await mark_all(lesson) == ["So."]
     mark = {"questionId": "why", "state": "marked", "correct": True, "markedBy": "teacher"}
     assert mark.items() <= (await page.evaluate("marked")).items()
@@ -198,7 +198,7 @@ async def test_what_the_script_of_a_release_has_stored_is_delivered(lesson, sdk)
     await page.wait_for_function("gaia.counters.recovered === 3")
     await page.evaluate(LISTEN)
     await lesson.line.listen()
-    await lesson.wait_for_counts(lesson.ana, error=1, hint=2)
+    await lesson.wait_for_counts(lesson.ana, error=1, hint=2, hand_in=2)
     await page.wait_for_function("heard.unsent?.state === 'waiting'")
     assert await mark_all(lesson) == ["The first.", "The second."]
     await page.wait_for_function("heard.sent?.correct && heard.unsent.correct")

@@ -43,8 +43,8 @@ async def test_marks_outlive_the_leader_and_a_forgotten_text_is_in_no_file(gaia_
                 pass
         await watch.aclose()
         assert "wrong_answers" in [each.pattern async for each in client.alerts.list()]
-        [errors] = (await client.metrics.aggregate("ana", "math")).aggregate.metrics
-        assert (errors.metric_type, errors.count) == ("error", 3)
+        metrics = (await client.metrics.aggregate("ana", "math")).aggregate.metrics
+        assert {each.metric_type: each.count for each in metrics} == {"error": 3, "hand_in": 3}
 
         await cluster.aio.restart(leader)
         await cluster.aio.assert_equal_logs_and_hashes()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from tests.mutants.catalogue import Mutant
 
 TABLE = "gaia_grpc/state/answers/table.py"
+EFFECTS = "gaia_grpc/state/answers/effects.py"
 GRADING = "gaia_grpc/state/answers/grading.py"
 MARKS = "tests/state/answers/test_marks.py::"
 BOARD = "tests/state/answers/test_board.py::"
@@ -47,17 +48,17 @@ MUTANTS = (
     Mutant(
         "written",
         "a correction is another metric",
-        TABLE,
-        "answer.recorded = True",
-        "answer.recorded = False",
+        EFFECTS,
+        "for each in changed if each.metric\n",
+        "for each in changed if False\n",
         (SIMULATED + "test_the_rules_hold_after_each_step",),
     ),
     Mutant(
         "written",
         "a metric is dated at the marking",
-        TABLE,
-        "METRIC_TYPES[each.verdict], each.submit_ms)",
-        "METRIC_TYPES[each.verdict], self._context.now_ms)",
+        EFFECTS,
+        "[(key, kind, time_ms)]",
+        "[(key, kind, self._context.now_ms)]",
         (BOARD + "test_five_answers_from_an_hour_ago_raise_nothing_and_count_for_their_time",),
     ),
     Mutant(
@@ -79,7 +80,7 @@ MUTANTS = (
     Mutant(
         "written",
         "a right answer does not end a run",
-        TABLE,
+        EFFECTS,
         "if answer.verdict == CORRECT:",
         "if False:",
         (BOARD + "test_it_ends_with_a_right_answer_and_follows_corrections",),

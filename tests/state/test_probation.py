@@ -249,7 +249,8 @@ def test_each_metric_counts_once_in_the_past_windows_after_the_way_back():
     school.errors(0)
     school.run_for(20 * MINUTE)
     past = school.ask(get_history={"student_id": "ana", "app_name": "reading"}).get_history.windows
-    assert sum(metric.count for each in past for metric in each.aggregate.metrics) == 5 + 2 + 1
+    counts = [metric.count for each in past for metric in each.aggregate.metrics]
+    assert sum(counts) == 5 + 1 + 2 + 1, "with the hand-in"
     assert max(each.aggregate.window_end_ms for each in past) < school.log_ms
 
 

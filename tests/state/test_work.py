@@ -128,11 +128,11 @@ def test_a_pile_of_marks_reaches_windows_and_alerts_with_the_next_entries(short_
             answer_ids.append(lesson.do(submit_answer={**named, **ids}).hand_in.answer_id)
     marks = {"answer_ids": answer_ids, "verdict": answer_pb2.VERDICT_WRONG}
     assert lesson.do(mark_answers={"classroom_id": ROOM, **marks}).changed_count == 84
-    assert len(lesson.windows()) < 12
+    assert sum("error" in counts(window) for window in lesson.windows()) < 12
     index = len(lesson.entries)
     lesson.do(delete_question={"classroom_id": ROOM, "question_id": "g"})
     lesson.advance(0)
-    assert [counts(window) for window in lesson.windows()] == [{"error": 7}] * 12
+    assert [counts(window) for window in lesson.windows()] == [{"error": 7, "hand_in": 7}] * 12
     assert [each.pattern for each in lesson.alerts()].count("wrong_answers") == 12
     check_restored(lesson.entries, index)
 

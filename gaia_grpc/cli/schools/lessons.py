@@ -32,6 +32,9 @@ SinceOption = Annotated[
     str | None, typer.Option("--since", metavar="DURATION", help="Only of this last time, like 7d.")
 ]
 CsvOption = Annotated[bool, typer.Option("--csv", help="Print CSV for a spreadsheet.")]
+LoneOption = Annotated[
+    bool, typer.Option("--lone-work", help="Also the work outside lessons, such as homework.")
+]
 
 
 @app.command("list")
@@ -45,13 +48,19 @@ def list_lessons(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
     csv_output: CsvOption = False,
+    lone_work: LoneOption = False,
 ) -> None:
     """List the lessons of a classroom, newest first."""
     check_form(json_output, csv_output)
     found = _read(
-        cluster, limit, classroom_id=classroom, start_ms=_since_ms(since), totals_only=not students
+        cluster,
+        limit,
+        classroom_id=classroom,
+        start_ms=_since_ms(since),
+        totals_only=not students,
+        with_lone_work=lone_work,
     )
-    _print(found, json_output, csv_output, students=students)
+    _print(found, json_output, csv_output, students=students, lone_work=lone_work)
     print_cut_off(found, len(found.lessons), " or --since")
 
 
@@ -90,13 +99,19 @@ def list_student(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
     csv_output: CsvOption = False,
+    lone_work: LoneOption = False,
 ) -> None:
     """List the lessons of a student, newest first."""
     check_form(json_output, csv_output)
     found = _read(
-        cluster, limit, student_id=student, classroom_id=classroom, start_ms=_since_ms(since)
+        cluster,
+        limit,
+        student_id=student,
+        classroom_id=classroom,
+        start_ms=_since_ms(since),
+        with_lone_work=lone_work,
     )
-    _print(found, json_output, csv_output, students=True)
+    _print(found, json_output, csv_output, students=True, lone_work=lone_work)
     print_cut_off(found, len(found.lessons), " or --since")
 
 
@@ -153,11 +168,17 @@ def _read(cluster: str, limit: int, **selection: Any) -> ListLessonsResponse:
 
 
 def _print(
-    found: ListLessonsResponse, json_output: bool, csv_output: bool, *, students: bool
+    found: ListLessonsResponse,
+    json_output: bool,
+    csv_output: bool,
+    *,
+    students: bool,
+    lone_work: bool = False,
 ) -> None:
     from gaia_grpc.files.lesson_tables import lesson_table, student_table
 
-    columns, rows = student_table(found.lessons) if students else lesson_table(found.lessons)
+    table = student_table if students else lesson_table
+    columns, rows = table(found.lessons, with_lone_work=lone_work)
     if json_output:
         print_json(found)
     else:

@@ -62,7 +62,7 @@ def page_of(data: StudentData, events: Sequence[AuditEvent], made: str) -> str:
 
 
 def _in_short(data: StudentData) -> str:
-    rows = [each for lesson in data.lessons for each in lesson.students]
+    rows = [each for lesson in data.lessons if not lesson.lone_work for each in lesson.students]
     if not rows:
         return ""
     right, wrong = sum(each.right for each in rows), sum(each.wrong for each in rows)
@@ -118,18 +118,24 @@ def _about_school(data: StudentData) -> Iterator[str]:
             for each in data.memberships
         ),
     )  # fmt: skip
-    rows = [
-        (*student_row(lesson, each)[:-1], ", ".join(_kind(one.kind) for one in each.visits) or None)
-        for lesson in data.lessons
-        for each in lesson.students
-    ]
-    yield _section(
-        "Lessons",
-        "Stuck means that an alert asked for a teacher, or that the student did.",
-        "Start, Class, Minutes at work, Right, Wrong, Hints, Alerts, Stuck, "
-        "Seconds until a visit, Waited in vain, Visits",
-        ((*row[:2], *row[3:]) for row in rows),
-    )
+    for title, is_lone in (("Lessons", False), ("Work outside lessons", True)):
+        rows = [
+            (
+                *student_row(lesson, each)[:-1],
+                ", ".join(_kind(one.kind) for one in each.visits) or None,
+            )
+            for lesson in data.lessons
+            for each in lesson.students
+            if lesson.lone_work == is_lone
+        ]
+        if rows or not is_lone:
+            yield _section(
+                title,
+                "Stuck means that an alert asked for a teacher, or that the student did.",
+                "Start, Class, Minutes at work, Right, Wrong, Hints, Alerts, Stuck, "
+                "Seconds until a visit, Not reached, Visits",
+                ((*row[:2], *row[3:]) for row in rows),
+            )
     changes: dict[str, list[str]] = {}
     for event in data.alert_events:
         word = enum_word(AlertChange.Name, event.change, "ALERT_CHANGE").replace("_", " ")

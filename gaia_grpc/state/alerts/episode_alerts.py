@@ -52,6 +52,13 @@ OF_ONE_CLASSROOM: Final = (
 )  # fmt: skip
 """Fields that an alert loses with its classroom: they say what its teachers did."""
 
+VOID_NOTE: Final = "a mark was corrected"
+
+
+def is_void(alert: alert_pb2.Alert) -> bool:
+    """Returns whether an alert has ended because it rested on a mark that no longer counts."""
+    return alert.resolution_note == VOID_NOTE and not alert.resolved_by
+
 
 class EpisodeAlerts:
     """All episodes with their alerts."""
@@ -211,6 +218,15 @@ class EpisodeAlerts:
         """Ends an episode; its quiet time begins."""
         self._close(episode, at_ms, teacher_id, note)
         self._schedule_next(episode)
+
+    def void(self, episode: Episode) -> None:
+        """Ends an episode that rested on a mark that no longer counts. No quiet time follows."""
+        self.end(episode, self._store.clock_ms(episode.key[0]), note=VOID_NOTE)
+        self.forget(episode)
+
+    def detected_ms(self, episode: Episode) -> int:
+        """Returns the time of the metric that opened an episode which has not ended."""
+        return self._store.records[episode.number].message().detected_at_ms
 
     def change_classroom(self, timeline_id: str, key: Key, classroom_id: str) -> None:
         """Moves the open alerts of a student in an app to the classroom that the app names now."""

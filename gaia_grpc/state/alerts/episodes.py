@@ -23,7 +23,8 @@ from gaia_grpc.state.alerts.store import AlertStore
 from gaia_grpc.state.base.commands import LIFE_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.detector.channels import ERROR_TYPES, PLACES_OF
-from gaia_grpc.state.detector.error_patterns import Finding, find_errors
+from gaia_grpc.state.detector.error_patterns import ERRORS_GROUP, Finding, find_errors
+from gaia_grpc.state.detector.features import WINDOW_MS
 from gaia_grpc.state.detector.patterns import (
     EXCESSIVE_CORRECTIONS,
     GROUPS,
@@ -82,6 +83,26 @@ class AlertEpisodes:
             self._raise_mixed(timeline, key, window)
         if has_news:
             self._model.evaluate(timeline, key, window)
+
+    def reconsider(
+        self, timeline: Timeline, key: Key, window: StudentWindow, withdrawn_ms: int
+    ) -> None:
+        """Ends the alerts that don't hold without an error of this time, which was taken back."""
+        if withdrawn_ms <= timeline.clock_ms - WINDOW_MS:
+            return
+        groups = (ERRORS_GROUP, STRUGGLE_GROUP)
+        if not self._model.start_over(timeline, key, window):
+            return
+        for episode in self._alerts.episodes.open_among(timeline.timeline_id, key, groups):
+            detected_ms = self._alerts.detected_ms(episode)
+            from_ms = max(detected_ms, timeline.clock_ms - WINDOW_MS)
+            holds = episode.key[3] == ERRORS_GROUP and find_errors(
+                window, from_ms, timeline.clock_ms, self._limits.errors
+            )
+            if withdrawn_ms <= detected_ms and not holds:
+                self._alerts.void(episode)
+            elif episode.key[3] == STRUGGLE_GROUP:
+                self._alerts.end(episode, timeline.clock_ms)
 
     def _apply_finding(
         self, timeline: Timeline, key: Key, window: StudentWindow, finding: Finding

@@ -171,6 +171,16 @@ class ModelSeverities:
             self._detector.learn(window, found, clock_ms)
         self._step(timeline, key, window, found, clock_ms)
 
+    def start_over(self, timeline: Timeline, key: Key, window: StudentWindow) -> bool:
+        """Drops a severity that the window would not begin now; returns whether there is none."""
+        place, fresh, now_ms = (timeline.timeline_id, *key), SeverityState(), timeline.clock_ms
+        if place in self._severities:
+            step(fresh, now_ms, self._evaluate(window, key[1], now_ms), self._ladder)
+            if next_check_ms(fresh, now_ms) is not None:
+                return False
+        self._drop(place)
+        return True
+
     def _due(self, timeline_id: str, key: int | str, now_ms: int) -> None:
         student_id, _, app_name = str(key).partition(SEPARATOR)
         timeline = self._timelines.get(timeline_id)

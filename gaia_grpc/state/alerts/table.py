@@ -143,6 +143,13 @@ class AlertsTable:
         self._episodes.observe(timeline, key, window, touched)
         self._help.observe(timeline, key, window, touched)
 
+    def reconsider(self, key: Key, withdrawn_ms: int) -> None:
+        """Checks a live window from which an error of this time was taken back."""
+        live = self._timelines.live
+        if (window := live.windows.get(key)) is not None:
+            live.clock_ms = self._context.now_ms
+            self._episodes.reconsider(live, key, window, withdrawn_ms)
+
     def change_classroom(self, timeline: Timeline, key: Key, window: StudentWindow) -> None:
         """Moves a student's open alerts to the window's new classroom."""
         self._episode_alerts.change_classroom(timeline.timeline_id, key, window.classroom_id)

@@ -41,8 +41,11 @@ class WrongAnswers:
         self._model = model
         self._alerts = alerts
 
-    def follow(self, classroom_id: str, key: Key, run: Run | None) -> None:
-        """Makes the alert of a student in an app fit the run that the marks show now."""
+    def follow(self, classroom_id: str, key: Key, run: Run | None, withdrawn_ms: int) -> None:
+        """Makes the alert of a student in an app fit the run that the marks show now.
+
+        `withdrawn_ms` is the earliest hand-in that has just ceased to be wrong, or 0.
+        """
         window = self._timelines.live.windows.get(key)
         if window is not None and window.classroom_id != classroom_id:
             return  # the student has other teachers now
@@ -50,6 +53,12 @@ class WrongAnswers:
         if episode is None:
             if run is not None and window is not None:
                 self._open(key, window, run)
+        elif (
+            episode.is_open
+            and run is None
+            and 0 < withdrawn_ms <= self._alerts.detected_ms(episode)
+        ):
+            self._alerts.void(episode)
         elif episode.is_open and run is None:
             self._alerts.end(episode, self._context.now_ms)
             self._alerts.forget(episode)

@@ -1,6 +1,7 @@
 """Questions, the students' written answers, and their marks.
 
-    table.py     the commands; decides which mark counts, and what follows from it
+    table.py     the commands; decides which mark counts
+    effects.py   what hand-ins and marks do to metrics, lessons and alerts
     record.py    one question and one answer in memory
     store.py     all of them, with their indexes, their size and their snapshot
     grading.py   the tasks that ask workers for proposals

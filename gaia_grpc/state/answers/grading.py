@@ -18,7 +18,14 @@ from typing import Final
 
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.state.answers.record import OPEN, Answer, Question, answer_id_of, answer_number_of
+from gaia_grpc.state.answers.record import (
+    OPEN,
+    Answer,
+    Question,
+    Verdict,
+    answer_id_of,
+    answer_number_of,
+)
 from gaia_grpc.state.answers.store import AnswerStore
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import Refused
@@ -32,6 +39,7 @@ DEFAULT_DEADLINE_MS: Final = 120_000
 DEFAULT_ACCOUNT: Final = "default"
 """The account of classrooms that belong to no school."""
 QUESTION_PREFIX: Final = b"q-"
+REVISION_US: Final = 10
 
 
 class Grading:
@@ -61,6 +69,24 @@ class Grading:
         """Lets a grader, if there is one, look at the open answers again."""
         if self._has_grader():
             self._add_regrade(question)
+
+    def revise(self, question: Question, doubted: Sequence[Verdict]) -> list[Answer]:
+        """Takes back the proposals with these verdicts, and asks for new ones.
+
+        Returns the answers that had one. A worker that is at it now may have read the old question.
+        """
+        answers = self._store.of_question(question)
+        task_ids = [*question.regrade_ids, *[each.task_id for each in answers if each.waiting]]
+        tokens = [task.claim_token for task in map(self._tasks.find, task_ids) if task is not None]
+        self._store.set_stale_token(question, max([question.stale_token, *tokens]))
+        revised = [each for each in answers if each.proposal and each.proposal.verdict in doubted]
+        for answer in revised:
+            with self._store.changing(answer):
+                answer.proposal, answer.proposal_ms, answer.proposal_counts = None, 0, False
+        self._context.work.spent_us += len(answers) * REVISION_US
+        if revised:
+            self._add_regrade(question)
+        return revised
 
     def _add_regrade(self, question: Question) -> None:
         """Adds a task for the open answers, unless one waits.
@@ -144,3 +170,5 @@ class Grading:
         elif (question := self._question_of(task)) is not None:
             others = tuple([each for each in question.regrade_ids if each != task.task_id])
             self._store.set_regrades(question, others)
+            if 0 < task.claim_token <= question.stale_token and task.state != CANCELLED:
+                self._add_regrade(question)

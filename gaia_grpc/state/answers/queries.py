@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from binascii import crc32
 from bisect import bisect_right
 from collections.abc import Mapping
 from typing import Final
@@ -136,13 +137,16 @@ class AnswerQueries:
         return query_pb2.QueryResult(list_question_texts=texts)
 
     def get_mark(self, body: answer_pb2.GetMarkRequest, now_ms: int) -> query_pb2.QueryResult:
-        """Returns the mark as it is now; the service does the waiting."""
+        """Returns the marks as they are now; the service does the waiting."""
         del now_ms
-        key = body.student_id, body.app_name, body.answer_key
-        answer = self._room(body.classroom_id).by_key.get(key)
+        by_key = self._room(body.classroom_id).by_key
+        keys = (body.answer_key, *body.more_keys)
+        answer, *others = [by_key.get((body.student_id, body.app_name, key)) for key in keys]
         if answer is None:
             raise refusal.not_found("answer", body.answer_key)
-        found = answer_pb2.GetMarkResponse(mark=answer.mark())
+        more = [answer_pb2.Mark() if each is None else each.mark() for each in others]
+        found = answer_pb2.GetMarkResponse(mark=answer.mark(), more_marks=more)
+        found.version = f"{crc32(found.SerializeToString(deterministic=True)):08x}"
         return query_pb2.QueryResult(get_mark=found, audited_student_ids=[body.student_id])
 
     # --- for workers

@@ -85,6 +85,7 @@ class Question:
     """It is replaced, never changed."""
     update_ms: int
     regrade_ids: tuple[str, ...] = ()
+    stale_token: int = 0
     numbers: list[int] = field(default_factory=list)
     """Numbers of its answers, ascending."""
     by_student: dict[str, list[Answer]] = field(default_factory=dict)
@@ -102,6 +103,14 @@ class Question:
         """Returns whether an app may hand in answers."""
         return self.content.app_name in ("", app_name)
 
+    def puts_in_doubt(self, revised: answer_record_pb2.PutQuestion) -> tuple[Verdict, ...]:
+        """Returns the verdicts of workers that a new content would put in doubt."""
+        old, new = self.content, revised
+        is_lost = [each not in new.references for each in old.references]
+        if any(is_lost) or old.rubric != new.rubric or old.spelling_counts != new.spelling_counts:
+            return (CORRECT, WRONG)
+        return (WRONG,) if any(each not in old.references for each in new.references) else ()
+
     def message(self, counts: Counter[str]) -> answer_pb2.Question:
         content = {each.name: value for each, value in self.content.ListFields()}
         return answer_pb2.Question(
@@ -114,6 +123,7 @@ class Question:
             content=self.content.SerializeToString(deterministic=True),
             update_ms=self.update_ms,
             regrade_ids=self.regrade_ids,
+            stale_token=self.stale_token,
         ).SerializeToString(deterministic=True)
 
 
@@ -135,6 +145,7 @@ class Answer:
     proposal_ms: int = 0
     proposal_counts: bool = False
     teacher_mark: TeacherMark | None = None
+    metric: Verdict = NO_VERDICT
 
     @property
     def answer_id(self) -> str:
@@ -163,10 +174,11 @@ class Answer:
     @property
     def counted_as(self) -> tuple[str, ...]:
         """The fields of `AnswerCounts` that count it."""
+        names = (self.standing, "right") if self.verdict == CORRECT else (self.standing,)
         if self.teacher_mark is None or self.proposal is None:
-            return (self.standing,)
+            return names
         agreed = self.teacher_mark.verdict == self.proposal.verdict
-        return (BY_TEACHER, "compared", "agreed") if agreed else (BY_TEACHER, "compared")
+        return (*names, "compared", "agreed") if agreed else (*names, "compared")
 
     @property
     def size_bytes(self) -> int:
@@ -220,6 +232,7 @@ class Answer:
             proposal_ms=self.proposal_ms,
             proposal_counts=self.proposal_counts,
             teacher_mark=teachers and answer_record_pb2.TeacherMarkRecord(**teachers._asdict()),
+            metric=self.metric,
         ).SerializeToString(deterministic=True)
 
     @classmethod
@@ -240,4 +253,5 @@ class Answer:
             stored.proposal_ms,
             stored.proposal_counts,
             teachers if stored.HasField("teacher_mark") else None,
+            stored.metric,
         )

@@ -101,6 +101,10 @@ class AnswerStore:
         self._frozen_questions.changing(question.number)
         question.regrade_ids = task_ids
 
+    def set_stale_token(self, question: Question, claim_token: int) -> None:
+        self._frozen_questions.changing(question.number)
+        question.stale_token = claim_token
+
     def remove_question(self, question: Question) -> None:
         """Removes a question that has no answers."""
         self._frozen_questions.changing(question.number)
@@ -227,6 +231,7 @@ class AnswerStore:
             raise ValueError(f"the question {stored.number} is out of order")
         content = answer_record_pb2.PutQuestion.FromString(stored.content)
         question = Question(stored.number, content, stored.update_ms, tuple(stored.regrade_ids))
+        question.stale_token = stored.stale_token
         self._insert_question(question)
 
     def _load_answer(self, data: bytes) -> None:

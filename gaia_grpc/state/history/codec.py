@@ -19,13 +19,14 @@ Sums and squares are stored, so that late metrics are added exactly. Percentiles
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from math import gcd
 from operator import mul
 from typing import Final
 
 from gaia_grpc.state.history import detector_inputs, varints
 from gaia_grpc.state.history.detector_inputs import Inputs
+from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.series import Series
 from gaia_grpc.state.windows.student_window import nearest_rank
 
@@ -70,6 +71,21 @@ class Figures:
         if other.ranked > self.ranked:
             self.ranked = other.ranked
             self.p50, self.p95, self.p99 = other.p50, other.p95, other.p99
+
+    def without_one(self) -> Figures | None:
+        """Returns the figures less a metric with the value 1; None if they can't have held one.
+
+        Extremes, times and percentiles stay, since the other metrics are not known.
+        """
+        count, total, squares = self.count - 1, self.total - MICRO, self.squares - MICRO * MICRO
+        if count < 0 or not self.minimum <= MICRO <= self.maximum:
+            return None
+        if not count:
+            return None if total else Figures(omitted=self.omitted)
+        if total < count * self.minimum or count * squares < total * total:
+            return None
+        ranked = min(self.ranked, count)
+        return replace(self, count=count, total=total, squares=squares, ranked=ranked)
 
 
 def figures_of(series: Series, first: int, last: int, *, ranked: bool) -> Figures:
@@ -125,6 +141,17 @@ class PastWindow:
         for metric_type, figures in other.figures.items():
             self.get_figures(metric_type).add(figures)
         detector_inputs.merge(self.inputs, other.inputs)
+
+    def remove_one(self, metric_type: str, time_ms: int) -> bool:
+        """Removes a right or wrong answer; returns whether the window had it."""
+        rest = self.figures.get(metric_type, Figures()).without_one()
+        if rest is None or not detector_inputs.remove_one(self.inputs, metric_type, time_ms):
+            return False
+        self.figures[metric_type] = rest
+        # A record needs a type.
+        if not rest.count and not rest.omitted and len(self.figures) > 1:
+            del self.figures[metric_type]
+        return True
 
     def get_figures(self, metric_type: str) -> Figures:
         """The figures of a type; creates them if needed."""

@@ -19,6 +19,7 @@ from typing import Final, TypeAlias
 
 from gaia_grpc.state.detector.channels import CHANNELS, PLACES_OF, evidence
 from gaia_grpc.state.history import varints
+from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.series import Series
 
 STEP_MS: Final = 5_000
@@ -61,6 +62,20 @@ def merge(inputs: Inputs, others: Inputs) -> None:
         for step, (count, total) in other.items():
             known = column.get(step, (0, 0))
             column[step] = (known[0] + count, known[1] + total)
+
+
+def remove_one(inputs: Inputs, name: str, time_ms: int) -> bool:
+    """Removes a metric with the value 1, of a type with one channel; returns whether it could."""
+    [place], step = PLACES_OF[name], (time_ms - 1) // STEP_MS
+    count, total = inputs.get(place, {}).get(step, (0, 0))
+    if total < MICRO or (count == 1) != (total == MICRO):
+        return False
+    inputs[place][step] = (count - 1, total - MICRO)
+    if count == 1:
+        del inputs[place][step]
+        if not inputs[place]:
+            del inputs[place]
+    return True
 
 
 def drop(inputs: Inputs, name: str) -> None:

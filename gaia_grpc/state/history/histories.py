@@ -16,7 +16,7 @@ Nothing here is called below feature level 3.
 from __future__ import annotations
 
 from binascii import crc32
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Final, NamedTuple
 
@@ -373,6 +373,20 @@ class Histories:
         before = past.bytes
         past.put(history, found)
         self._count(past, before)
+
+    def remove_one(self, key: Key, metric_type: str, time_ms: int) -> None:
+        """Removes a live right or wrong answer from its packed window, if that has it."""
+        past = self._timelines.get(LIVE)
+        history = past.keys.get(key) if past is not None else None
+        at = bisect_left(history.ends_ms, time_ms) if history is not None else 0
+        if past is None or history is None or at == len(history.ends_ms):
+            return
+        self._context.work.spent_us += self._record_us(past, key, history.ends_ms[at], ())
+        found = history.read(at)
+        if found.remove_one(metric_type, time_ms):
+            self._copies.changing(history)
+            found.revision += 1
+            past.put(history, found)
 
     # --- eviction and expiry
 

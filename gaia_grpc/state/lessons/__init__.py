@@ -5,6 +5,7 @@
     store.py      the lessons of all classrooms: retention, limit, deletion, snapshots
     book.py       the lessons of one classroom, and to which of them a time belongs
     lesson.py     one lesson with its packed rows
+    lone_work.py  tells a lesson from the work of a few
     row.py        one student in one lesson, and its packed form
     usual.py      each student's usual error rate, from one lesson to the next
 

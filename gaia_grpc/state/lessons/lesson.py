@@ -35,6 +35,8 @@ class Lesson:
     """Size and bytes of each student's row."""
     unpacked: dict[str, Row | bytes] | None = None
     """Takes the place of `packed` while rows change."""
+    lone: bool = False
+    """It is lone work, and no lesson so far; see lone_work.py."""
 
     @property
     def records(self) -> int:
@@ -91,7 +93,7 @@ class Lesson:
         """Returns a copy that later changes do not reach."""
         copied = Lesson(
             self.start_ms, self.last_ms, self.ended_ms, self.incomplete, self.students, self.packed,
-            self.unpacked,
+            self.unpacked, self.lone,
         )  # fmt: skip
         copied.pack()
         return copied

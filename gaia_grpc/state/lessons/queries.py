@@ -95,7 +95,7 @@ class LessonQueries:
             lesson = book.lessons[at]
             if lesson.last_ms < body.start_ms or is_expired(self._context, lesson.start_ms, now_ms):
                 return
-            if not book.shows(lesson, sight):
+            if (lesson.lone and not body.with_lone_work) or not book.shows(lesson, sight):
                 continue
             places = [place for place, each in enumerate(lesson.students) if sees(each)]
             own = lesson.place_of(student_id)
@@ -116,7 +116,7 @@ class LessonQueries:
     def _fill(self, into: lesson_pb2.Lesson, found: Found, totals_only: bool, now_ms: int) -> None:
         into.start_ms, into.classroom_id = found.position
         into.end_ms = found.end_ms
-        into.incomplete = found.lesson.incomplete
+        into.incomplete, into.lone_work = found.lesson.incomplete, found.lesson.lone
         silence_ms = self._context.settings.milliseconds("lesson.silence")
         if found.lesson.ended_ms:
             into.state = lesson_pb2.LESSON_STATE_ENDED_BY_TEACHER
@@ -124,10 +124,11 @@ class LessonQueries:
             into.state = lesson_pb2.LESSON_STATE_RUNNING
         else:
             into.state = lesson_pb2.LESSON_STATE_ENDED
-        into.totals.CopyFrom(_totals([row for _, row in found.rows]))
+        is_over = into.state != lesson_pb2.LESSON_STATE_RUNNING
+        into.totals.CopyFrom(_totals([row for _, row in found.rows], is_over))
         if not totals_only:
             for student_id, row in found.rows:
-                _add_student(into, student_id, row)
+                _add_student(into, student_id, row, is_over)
 
 
 def _read_token(body: lesson_pb2.ListLessonsRequest) -> tuple[int, str]:
@@ -143,19 +144,21 @@ def _serious(row: Row) -> list[RowAlert]:
     return [alert for alert in row.alerts if alert.severity >= alert_pb2.SEVERITY_MEDIUM]
 
 
-def _is_in_vain(row: Row) -> bool:
-    return any(
-        not alert.visit_ms
+def _unanswered(row: Row) -> list[RowAlert]:
+    return [
+        alert
+        for alert in _serious(row)
+        if not alert.visit_ms
         and not alert.closed_by_teacher
         and not any(
             alert.start_ms <= at_ms <= alert.end_ms + ON_THE_WAY_MS for at_ms, _ in row.visits
         )
-        for alert in _serious(row)
-    )
+    ]
 
 
-def _totals(rows: list[Row]) -> lesson_pb2.LessonTotals:
+def _totals(rows: list[Row], is_over: bool) -> lesson_pb2.LessonTotals:
     stuck = [row for row in rows if row.alerts and _serious(row)]
+    unanswered = sum([bool(_unanswered(row)) for row in stuck])
     return lesson_pb2.LessonTotals(
         students=len(rows),
         minutes=sum([row.minutes.bit_count() for row in rows]),
@@ -166,11 +169,12 @@ def _totals(rows: list[Row]) -> lesson_pb2.LessonTotals:
         visits=sum([len(row.visits) for row in rows]),
         stuck=len(stuck),
         visited=sum([bool(row.visits) for row in rows]),
-        waited_in_vain=sum(map(_is_in_vain, stuck)),
+        waited_in_vain=unanswered,
+        not_reached=unanswered if is_over else 0,
     )
 
 
-def _add_student(lesson: lesson_pb2.Lesson, student_id: str, row: Row) -> None:
+def _add_student(lesson: lesson_pb2.Lesson, student_id: str, row: Row, is_over: bool) -> None:
     student = lesson.students.add(
         student_id=student_id,
         start_ms=row.first_ms,
@@ -182,6 +186,9 @@ def _add_student(lesson: lesson_pb2.Lesson, student_id: str, row: Row) -> None:
     )
     for time_ms, kind in row.visits:
         student.visits.add(time_ms=time_ms, kind=KINDS[kind])
+    if not row.alerts:
+        return
+    serious, unanswered = _serious(row), _unanswered(row)
     for alert in row.alerts:
         student.alerts.add(
             start_ms=alert.start_ms,
@@ -190,8 +197,11 @@ def _add_student(lesson: lesson_pb2.Lesson, student_id: str, row: Row) -> None:
             asked=alert.asked,
             visit_ms=alert.visit_ms,
             closed_by_teacher=alert.closed_by_teacher,
+            stuck=alert in serious,
+            unanswered=alert in unanswered,
         )
-    if row.alerts and (serious := _serious(row)):
-        student.stuck, student.waited_in_vain = True, _is_in_vain(row)
-        if waits_ms := [each.visit_ms - each.start_ms for each in serious if each.visit_ms]:
-            student.wait_ms = max(waits_ms)
+    student.stuck, student.waited_in_vain = bool(serious), bool(unanswered)
+    student.not_reached = bool(unanswered) and is_over
+    student.waiting = bool(unanswered) and not is_over
+    if waits_ms := [each.visit_ms - each.start_ms for each in serious if each.visit_ms]:
+        student.wait_ms = max(waits_ms)

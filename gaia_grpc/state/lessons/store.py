@@ -71,9 +71,9 @@ class LessonStore:
 
     # --- changes
 
-    def begin(self, classroom_id: str, time_ms: int) -> tuple[Book, Lesson]:
+    def begin(self, classroom_id: str, time_ms: int, *, lone: bool) -> tuple[Book, Lesson]:
         """Adds a lesson; the caller adds its first row."""
-        lesson = Lesson(time_ms, time_ms)
+        lesson = Lesson(time_ms, time_ms, lone=lone)
         return self._insert(classroom_id, lesson), lesson
 
     def _insert(self, classroom_id: str, lesson: Lesson) -> Book:
@@ -217,6 +217,7 @@ class LessonStore:
             lesson = Lesson(
                 each.start_ms, each.last_ms, each.ended_ms, each.incomplete, students, each.rows
             )
+            lesson.lone = each.lone
             book = self._insert(classroom_id, lesson)
             book.deleted_ms, book.break_ms = stored.deleted_ms, stored.break_ms
             book.deleted_school_id = stored.deleted_school_id
@@ -251,6 +252,7 @@ def _encode(book: Book) -> Iterator[bytes]:
                 incomplete=lesson.incomplete,
                 students=[places.setdefault(each, len(places)) for each in lesson.students],
                 rows=lesson.packed,
+                lone=lesson.lone,
             )
         stored.student_ids.extend(places)
         yield stored.SerializeToString(deterministic=True)

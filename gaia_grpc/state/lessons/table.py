@@ -11,9 +11,11 @@ from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2
 from gaia.lesson.v1 import lesson_pb2
 
+from gaia_grpc.state.alerts.episode_alerts import is_void
 from gaia_grpc.state.alerts.interventions import KINDS
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.commands import RECORDS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.detector.answers import HINT_TYPES
@@ -27,6 +29,7 @@ from gaia_grpc.state.detector.channels import (
 from gaia_grpc.state.detector.patterns import ASKED_FOR_HELP, Touched
 from gaia_grpc.state.lessons.book import Book
 from gaia_grpc.state.lessons.lesson import Lesson
+from gaia_grpc.state.lessons.lone_work import most_together, students_needed
 from gaia_grpc.state.lessons.queries import LessonQueries
 from gaia_grpc.state.lessons.row import MAX_ALERTS, MAX_VISITS, MINUTE_MS, Row, RowAlert
 from gaia_grpc.state.lessons.store import LessonStore, is_expired, retention_ms
@@ -42,6 +45,7 @@ MAX_LESSONS_A_BATCH: Final = 16
 LARGE_LESSON: Final = 500
 """A past lesson counts once more for each so many students."""
 LESSON_US: Final = 30
+ROW_US: Final = 5
 ALERT_DELAY_MS: Final = 300_000
 """An alert may be raised this long after its metrics, even if `lesson.silence` is shorter."""
 
@@ -101,7 +105,7 @@ class LessonTable:
         book = self.store.books.get(classroom_id)
         lesson = book.running(now_ms, self._silence_ms) if book else None
         row = self.store.row(book, lesson, student_id) if book and lesson else None
-        if lesson is None or row is None or touched is None:
+        if lesson is None or row is None or touched is None or lesson.lone:
             self._note_each(classroom_id, student_id, columns)
             return
         for column, (name, oldest_ms, newest_ms) in zip(columns, touched, strict=True):
@@ -151,7 +155,33 @@ class LessonTable:
             if row is not None:
                 _add_run(row, metrics[at:end])
                 found.last_ms = max(found.last_ms, metrics[end - 1][0])
+                found.lone = found.lone and self._is_lone(classroom_id, found)
             at = end
+
+    def _needed(self, classroom_id: str) -> int:
+        if self._context.feature_level < RECORDS_LEVEL:
+            return 1
+        return students_needed(self._classrooms.size_of(classroom_id))
+
+    def _is_lone(self, classroom_id: str, lesson: Lesson) -> bool:
+        needed, count = self._needed(classroom_id), len(lesson.students)
+        if count < needed:
+            return True
+        self._context.work.spent_us += count * ROW_US
+        return most_together(lesson.rows(range(count)), self._silence_ms) < needed
+
+    def take_back(self, classroom_id: str, student_id: str, name: str, time_ms: int) -> None:
+        """Takes one right or wrong answer out of its lesson. The minute at work stays."""
+        book = self.store.books.get(classroom_id)
+        lesson = book.last_begun(time_ms) if book else None
+        row = self.store.row(book, lesson, student_id) if book and lesson else None
+        if book is None or lesson is None or row is None or time_ms > row.last_ms:
+            return
+        self._weigh(lesson, book)
+        if name in SUCCESS_TYPES:
+            row.right = max(row.right - MICRO, 0)
+        else:
+            row.wrong = max(row.wrong - MICRO, 0)
 
     def _weigh(self, lesson: Lesson, book: Book) -> int:
         """Counts the work on a lesson; returns for how many lessons it counts."""
@@ -166,7 +196,7 @@ class LessonTable:
         book = self.store.books.get(classroom_id)
         lesson = book.lesson_of(time_ms, silence_ms) if book else None
         if book is None or lesson is None:
-            return self.store.begin(classroom_id, time_ms)
+            return self.store.begin(classroom_id, time_ms, lone=self._needed(classroom_id) > 1)
         if time_ms < lesson.start_ms:
             self.store.begin_earlier(book, lesson, time_ms)
         return book, lesson
@@ -186,6 +216,8 @@ class LessonTable:
                 lesson.incomplete = True
                 return
             row.alerts.append(RowAlert(number, start_ms, 0, alert.pattern == ASKED_FOR_HELP))
+        if is_void(alert):
+            row.alerts = [each for each in row.alerts if each.number != number or each.visit_ms]
         for known in row.alerts:
             if known.number == number:
                 known.severity = max(known.severity, alert.severity)
@@ -232,7 +264,9 @@ class LessonTable:
         book = self.store.books.get(classroom_id)
         lesson = book.running(context.now_ms, self._silence_ms) if book else None
         result = command_pb2.CommandResult(lesson_end=lesson_pb2.EndLessonResponse())
-        if book and lesson and not is_expired(context, lesson.start_ms, context.now_ms):
+        if lesson is None or lesson.lone:
+            return result
+        if book and not is_expired(context, lesson.start_ms, context.now_ms):
             students = [
                 each for each in lesson.students if sight is None or sight.sees(classroom_id, each)
             ]

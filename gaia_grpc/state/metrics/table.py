@@ -69,7 +69,7 @@ class MetricsTable:
         self.sources = Sources()
         self.events = Events()
         self._writer = WindowWriter(context, timelines, alerts, history, lessons)
-        self.record = self._writer.record
+        self.record, self.take_back = self._writer.record, self._writer.take_back
         self.commands: Mapping[str, CommandHandler] = {"publish_metrics": self.publish}
         self.queries: Mapping[str, QueryHandler] = WindowQueries(context, timelines).handlers
         self.parts: Sequence[Part] = (

@@ -22,6 +22,7 @@ from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import (
     HISTORY_LEVEL,
     RECORD_RIGHTS_LEVEL,
+    RECORDS_LEVEL,
 )
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.detector.features import WINDOW_MS as DETECTOR_WINDOW_MS
@@ -110,23 +111,28 @@ class WindowWriter:
             return None
         return self._store(batch, key, content, plan)
 
-    def record(self, classroom_id: str, events: Sequence[tuple[Key, str, int]]) -> None:
+    def record(
+        self, classroom_id: str, events: Sequence[tuple[Key, str, int]], *, moves: bool = False
+    ) -> None:
         """Adds live metrics with the value 1, each of (student, app), a type and a past time.
 
         A student who works in another classroom by now stays there, so such a metric only counts
-        for its lesson.
+        for its lesson. With `moves` it is the student's own work, which brings the student here.
         """
         self._history.begin_command()
         for key, metric_type, time_ms in events:
             offsets_ms = array("q", [time_ms - self._context.now_ms])
             columns = [DecodedColumn(metric_type, offsets_ms, array("q", [MICRO]))]
             window = self._timelines.live.windows.get(key)
+            batch = command_pb2.PackedBatch(
+                classroom_id=classroom_id, student_id=key[0], app_name=key[1]
+            )
             if (
-                (window is None or window.classroom_id in ("", classroom_id))
+                (moves or window is None or window.classroom_id in ("", classroom_id))
+                and (self._context.feature_level < RECORDS_LEVEL or self._has_room_for_app(batch))
                 and self._timelines.has_room(LIVE, key)
                 and self._has_room_for_types(LIVE, key, {metric_type})
             ):
-                batch = command_pb2.PackedBatch(classroom_id=classroom_id)
                 if self._context.work.is_bounded:
                     self._catch_up(batch, key)
                 fitted, plan = self._plan(batch, key, Fitted(columns, [], 0))
@@ -134,6 +140,19 @@ class WindowWriter:
             else:
                 self._lessons.note_batch(classroom_id, key[0], columns, None)
         self._lessons.store.tidy()
+
+    def take_back(self, classroom_id: str, key: Key, metric_type: str, time_ms: int) -> None:
+        """Removes a metric that `record` has added, wherever it is kept."""
+        window, is_packed = self._timelines.live.windows.get(key), True
+        if window is not None:
+            self._timelines.changing(window)
+            if window.remove_one(metric_type, time_ms):
+                is_packed = time_ms <= (window.packed_through_ms or 0)
+                window.version = self._context.index
+                self._context.touch(topics.classroom_metrics(LIVE, window.classroom_id))
+        if is_packed:
+            self._history.remove_one(key, metric_type, time_ms)
+        self._lessons.take_back(classroom_id, key[0], metric_type, time_ms)
 
     def evict_idle(self) -> None:
         """Drops some windows and timelines that have had no batch for long."""

@@ -129,6 +129,11 @@ class ClassroomTable:
         known = self._records.get(classroom_id)
         return () if known is None else known.teacher_ids + known.student_ids
 
+    def size_of(self, classroom_id: str) -> int:
+        """Returns the number of a classroom's students; 0 if it has no roster."""
+        record = self._records.get(classroom_id)
+        return 0 if record is None else len(record.student_ids)
+
     def classrooms_with(self, student_id: str) -> Sequence[str]:
         """Returns the ids of a student's classrooms, sorted; the caller must not change them."""
         return self._by_student.get(student_id, ())

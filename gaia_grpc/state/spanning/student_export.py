@@ -213,8 +213,8 @@ class StudentExport:
         return ""
 
     def _read_lessons(self, page: Page) -> str:
-        target = page.into.lessons
-        return self._copy(page, "list_lessons", "lessons", target, student_id=page.student_id)
+        selection = {"student_id": page.student_id, "with_lone_work": True}
+        return self._copy(page, "list_lessons", "lessons", page.into.lessons, **selection)
 
     def _read_answers(self, page: Page) -> str:
         after = _number(page.place)

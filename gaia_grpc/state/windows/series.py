@@ -6,7 +6,7 @@ from array import array
 from bisect import bisect_right
 from typing import TYPE_CHECKING, Final
 
-from gaia_grpc.state.windows.packing import ONES
+from gaia_grpc.state.windows.packing import MICRO, ONES
 
 if TYPE_CHECKING:
     from gaia_grpc.state.windows.rolling import RollingSum, Weights
@@ -76,6 +76,17 @@ class Series:
         del self.values[first:]
         self.times.extend(array("q", [time_ms for time_ms, _ in tail]))
         self.values.extend(array("q", [value for _, value in tail]))
+
+    def remove_one(self, time_ms: int) -> bool:
+        """Removes a metric of this time with the value 1; returns whether there was one."""
+        first, last = self.range(time_ms - 1, time_ms)
+        if MICRO not in self.values[first:last]:
+            return False
+        at = self.values.index(MICRO, first, last)
+        del self.times[at], self.values[at]
+        self.rolling.clear()
+        self._ones = 0
+        return True
 
     def cut(self, through_ms: int) -> None:
         """May drop metrics at or before `through_ms`; does so when that is worth the move."""

@@ -233,6 +233,22 @@ class StudentWindow:
             self.falls.add(times, values)
         self.accepted_total += len(times)
 
+    def remove_one(self, metric_type: str, time_ms: int) -> bool:
+        """Removes a metric with the value 1; returns whether the window had it."""
+        series = self.series.get(metric_type)
+        if series is None or not series.remove_one(time_ms):
+            return False
+        self._cached = None
+        self._drop_sums(metric_type)
+        if not series.times:
+            del self.series[metric_type]
+            self._named.clear()
+        return True
+
+    def _drop_sums(self, metric_type: str) -> None:
+        for key in [key for key in self.rolling if key[0] == metric_type]:
+            del self.rolling[key]
+
     def omit(self, metric_type: str, time_ms: int, count: int, reason: int, late_ms: int) -> None:
         """Adds missing metrics of one time; up to `late_ms` they would be late."""
         self._cached = None
@@ -256,8 +272,7 @@ class StudentWindow:
             if not series.times:
                 del self.series[metric_type]
                 self._named.clear()
-                for key in [key for key in self.rolling if key[0] == metric_type]:
-                    del self.rolling[key]
+                self._drop_sums(metric_type)
         self.omissions.cut(cut_ms)
 
     def series_of(self, names: tuple[str, ...]) -> Sequence[Series]:

@@ -120,12 +120,16 @@ class World:
         await self.do("RecordIntervention", token, kind="help", note=f"with {student}", **fields)
 
     async def _hold_lesson(self):
-        """Hidden records come before, between and after the others, by number and by id."""
+        """Hidden records come before, between and after the others, by number and by id.
+
+        Ana and ben are enough for a lesson, because one stays a lesson when others leave the class.
+        """
         hide = self.hidden
         for room, student, app, own in (
             ("6a", "cem", "math", False),
             ("5b", "abe", "math", False),
             ("5b", "ana", "math", True),
+            ("5b", "ben", "math", True),
             ("5b", "eli", "math", False),
             ("6a", "ana", "reader", False),
             ("5c", "joe", "math", True),
@@ -161,12 +165,15 @@ class World:
                     await self._measure(room, name, "art", ["correct"])
 
     async def _write_answers(self):
-        """Workers see the texts of all classrooms, but no id."""
+        """Workers see the texts of all classrooms, but no id.
+
+        Each classroom has its own app, since a hand-in would take a student's window along.
+        """
         hide = self.hidden
-        for room, students in (
-            (hide("6a"), ("ana", "cem")),
-            ("5b", ("abe", "ana", "ben", "eli")),
-            ("5c", ("joe", "zoe")),
+        for room, app, students in (
+            (hide("6a"), "essay", ("ana", "cem")),
+            ("5b", "quiz", ("abe", "ana", "ben", "eli")),
+            ("5c", "test", ("joe", "zoe")),
         ):
             self._asked.append(room)
             own = room in {TEACHER: ROSTERS, APP: ["5b"]}.get(self.role, ())
@@ -182,7 +189,7 @@ class World:
                     text = "so" if self.role == WORKER else name("so")
                     await self.do(
                         "SubmitAnswer", classroom_id=room, student_id=name(student),
-                        app_name="math", question_id=question, answer_key=question, text=text,
+                        app_name=app, question_id=question, answer_key=question, text=text,
                         deadline={"seconds": 3_600},
                     )  # fmt: skip
 

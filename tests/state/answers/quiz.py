@@ -19,8 +19,8 @@ PATIENT = (("session.degraded_after", "23h"), ("session.failed_after", "2d"))
 class Quiz(School):
     """It is open until `secure` is called."""
 
-    def __init__(self, *settings):
-        super().__init__(*PATIENT, *settings)
+    def __init__(self, *settings, **level):
+        super().__init__(*PATIENT, *settings, **level)
         self._keys = count()
         self.put()
         self.grader = self.register("grader", capacity=100)

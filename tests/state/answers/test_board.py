@@ -45,7 +45,7 @@ def test_five_answers_from_an_hour_ago_raise_nothing_and_count_for_their_time(qu
     assert (quiz.alerts(), counts(quiz.window())) == ([], {})
     [past] = quiz.ask(get_history={"student_id": "ana", "app_name": APP}).get_history.windows
     assert past.aggregate.window_start_ms < then_ms <= past.aggregate.window_end_ms
-    assert counts(past.aggregate) == {"error": 5, "hint": 1}
+    assert counts(past.aggregate) == {"error": 5, "hand_in": 5, "hint": 1}
     [lesson] = quiz.ask(list_lessons={"classroom_id": ROOM}).list_lessons.lessons
     assert (lesson.end_ms, lesson.totals.wrong) == (then_ms, 5)
 
@@ -102,7 +102,10 @@ def test_a_late_mark_does_not_take_a_student_back_from_another_classroom(quiz):
     ids = [quiz.submit() for _ in range(3)]
     quiz.publish([("correct", 1, quiz.now_ms)], classroom_id="6a")
     quiz.mark(WRONG, *ids)
-    assert (quiz.window().classroom_id, counts(quiz.window())) == ("6a", {"correct": 1})
+    assert (quiz.window().classroom_id, counts(quiz.window())) == (
+        "6a",
+        {"correct": 1, "hand_in": 3},
+    )
     assert quiz.alerts() == []
     [lesson] = quiz.ask(list_lessons={"classroom_id": ROOM}).list_lessons.lessons
     assert lesson.totals.wrong == 3

@@ -163,7 +163,7 @@ def test_repeated_and_stale_reports_book_store_and_record_nothing(quiz):
     booked = quiz.task(task.task_id)
     assert (booked.usage.input_tokens, booked.usage.cost_micros) == (70, 5)
     assert (booked.state, quiz.seen().verdict) == (task_pb2.TASK_STATE_COMPLETED, WRONG)
-    assert counts(quiz.window()) == {"error": 1}
+    assert counts(quiz.window()) == {"error": 1, "hand_in": 1}
 
 
 def test_a_teachers_mark_during_a_call_stays(quiz):
@@ -175,7 +175,7 @@ def test_a_teachers_mark_during_a_call_stays(quiz):
     assert (found.mark.verdict, found.mark.marker) == (CORRECT, answer_pb2.MARKER_TEACHER)
     assert (found.teacher_id, found.HasField("proposal")) == ("kim", False)
     assert quiz.task(task.task_id).usage.cost_micros == 5
-    assert counts(quiz.window()) == {"correct": 1}
+    assert counts(quiz.window()) == {"correct": 1, "hand_in": 1}
 
 
 def test_a_mark_spares_the_task_that_waits_and_undo_opens_the_answer(quiz):
@@ -192,10 +192,10 @@ def test_the_teacher_corrects_a_grader_and_undo_brings_its_mark_back(quiz):
     answer_id = quiz.graded(WRONG)
     quiz.mark(CORRECT, answer_id, quiz.graded(CORRECT, sure=False))
     assert (quiz.seen().verdict, quiz.seen().hint) == (CORRECT, "")
-    assert quiz.counts() == {"by_teacher": 2, "compared": 2, "agreed": 1}
+    assert quiz.counts() == {"by_teacher": 2, "compared": 2, "agreed": 1, "right": 2}
     quiz.mark(0, answer_id)
     assert (quiz.seen().verdict, quiz.seen().marker) == (WRONG, answer_pb2.MARKER_EMBEDDED)
-    assert counts(quiz.window()) == {"correct": 1, "error": 1}
+    assert counts(quiz.window()) == {"correct": 1, "error": 1, "hand_in": 2}
     refused = quiz.refuse(mark_answers=quiz.marks(CORRECT, answer_id, "w-000000000099"))
     assert (refused.reason, quiz.seen().verdict) == ("NOT_FOUND", WRONG)
 

@@ -90,8 +90,7 @@ class RandomLesson(Quiz):
                 assert not mark.verdict
             if mark.state == WAITING:
                 assert self.now_ms < each.submit_ms + 120_000
-            if mark.verdict:
-                self.recorded.setdefault(each.answer_id, (each.student_id, mark.verdict))
+            self.recorded[each.answer_id] = (each.student_id, mark.verdict)
         lessons = self.ask(list_lessons={"classroom_id": ROOM}).list_lessons.lessons
         verdicts = Counter(verdict for _, verdict in self.recorded.values())
         assert sum(each.totals.right for each in lessons) == verdicts[CORRECT]

@@ -135,7 +135,12 @@ def test_a_visit_soon_after_an_alert_has_ended_by_itself_was_worth_the_wait(afte
     work(log, "keypress")
     visit(log, "ana")
     [lesson] = lessons(log)
+    assert (lesson.students[0].waiting, lesson.students[0].not_reached) == (in_vain, False)
+    assert not lesson.totals.not_reached, "the teacher can still come"
+    end(log)
+    [lesson] = lessons(log)
     assert (lesson.students[0].waited_in_vain, lesson.totals.waited_in_vain) == (in_vain, in_vain)
+    assert (lesson.students[0].not_reached, lesson.totals.not_reached) == (in_vain, in_vain)
     assert lesson.totals.visited == 1
 
 

@@ -181,6 +181,7 @@ class AnswerCounts(_message.Message):
     BY_TEACHER_FIELD_NUMBER: _builtins.int
     COMPARED_FIELD_NUMBER: _builtins.int
     AGREED_FIELD_NUMBER: _builtins.int
+    RIGHT_FIELD_NUMBER: _builtins.int
     waiting: _builtins.int
     """Answers that wait for a worker."""
     open: _builtins.int
@@ -193,6 +194,8 @@ class AnswerCounts(_message.Message):
     """Those of by_teacher that had a proposal."""
     agreed: _builtins.int
     """Those of compared whose proposal had the teacher's verdict."""
+    right: _builtins.int
+    """Those of automatic and by_teacher whose mark is "correct"."""
     def __init__(
         self,
         *,
@@ -202,10 +205,11 @@ class AnswerCounts(_message.Message):
         by_teacher: _builtins.int = ...,
         compared: _builtins.int = ...,
         agreed: _builtins.int = ...,
+        right: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed", b"agreed", "automatic", b"automatic", "by_teacher", b"by_teacher", "compared", b"compared", "open", b"open", "waiting", b"waiting"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed", b"agreed", "automatic", b"automatic", "by_teacher", b"by_teacher", "compared", b"compared", "open", b"open", "right", b"right", "waiting", b"waiting"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -778,6 +782,8 @@ class GetMarkRequest(_message.Message):
     WAIT_FIELD_NUMBER: _builtins.int
     UNTIL_OPEN_FIELD_NUMBER: _builtins.int
     CONSISTENCY_FIELD_NUMBER: _builtins.int
+    MORE_KEYS_FIELD_NUMBER: _builtins.int
+    KNOWN_VERSION_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     student_id: _builtins.str
@@ -790,9 +796,17 @@ class GetMarkRequest(_message.Message):
     """The wait also ends when the answer is OPEN."""
     consistency: _common_pb2.Consistency.ValueType
     """Freshness of the answer; linearizable by default."""
+    known_version: _builtins.str
+    """The version of an earlier answer to the same keys. If set, the wait ends only when one of the
+    marks differs from that answer.
+    """
     @_builtins.property
     def wait(self) -> _duration_pb2.Duration:
         """Longest wait until the answer is MARKED; at most 60 s. Unset does not wait."""
+
+    @_builtins.property
+    def more_keys(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Keys of up to 20 more hand-ins of this student in this app, so that one call follows them all."""
 
     def __init__(
         self,
@@ -804,10 +818,12 @@ class GetMarkRequest(_message.Message):
         wait: _duration_pb2.Duration | None = ...,
         until_open: _builtins.bool = ...,
         consistency: _common_pb2.Consistency.ValueType = ...,
+        more_keys: _abc.Iterable[_builtins.str] | None = ...,
+        known_version: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["wait", b"wait"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "app_name", b"app_name", "classroom_id", b"classroom_id", "consistency", b"consistency", "student_id", b"student_id", "until_open", b"until_open", "wait", b"wait"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "app_name", b"app_name", "classroom_id", b"classroom_id", "consistency", b"consistency", "known_version", b"known_version", "more_keys", b"more_keys", "student_id", b"student_id", "until_open", b"until_open", "wait", b"wait"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -820,18 +836,28 @@ class GetMarkResponse(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     MARK_FIELD_NUMBER: _builtins.int
+    MORE_MARKS_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    version: _builtins.str
+    """Changes when one of these marks does."""
     @_builtins.property
     def mark(self) -> Global___Mark:
         """The mark."""
+
+    @_builtins.property
+    def more_marks(self) -> _containers.RepeatedCompositeFieldContainer[Global___Mark]:
+        """One mark for each of more_keys; it has no state if there is no such answer."""
 
     def __init__(
         self,
         *,
         mark: Global___Mark | None = ...,
+        more_marks: _abc.Iterable[Global___Mark] | None = ...,
+        version: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["mark", b"mark"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["mark", b"mark"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["mark", b"mark", "more_marks", b"more_marks", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -110,7 +110,8 @@ class AnswerServiceServicer(object):
 
     def PutQuestion(self, request, context):
         """PutQuestion creates or replaces a question. The text of one that has answers can't change.
-        Answers that the caller can't see do not count; a new text deletes them.
+        Answers that the caller can't see do not count; a new text deletes them. Other references, a
+        new rubric or a change of spelling_counts take back the workers' marks that they put in doubt.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -145,7 +146,7 @@ class AnswerServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def GetMark(self, request, context):
-        """GetMark reads the mark of an answer, and can wait for it.
+        """GetMark reads the mark of an answer, and can wait for it or for a correction.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -42,7 +42,8 @@ class AnswerServiceStub:
     def __new__(cls, channel: _aio.Channel) -> AnswerServiceAsyncStub: ...
     PutQuestion: _grpc.UnaryUnaryMultiCallable[_answer_pb2.PutQuestionRequest, _answer_pb2.PutQuestionResponse]
     """PutQuestion creates or replaces a question. The text of one that has answers can't change.
-    Answers that the caller can't see do not count; a new text deletes them.
+    Answers that the caller can't see do not count; a new text deletes them. Other references, a
+    new rubric or a change of spelling_counts take back the workers' marks that they put in doubt.
     """
     ListQuestions: _grpc.UnaryUnaryMultiCallable[_answer_pb2.ListQuestionsRequest, _answer_pb2.ListQuestionsResponse]
     """ListQuestions reads the questions of a classroom, sorted by id, a page at a time."""
@@ -53,7 +54,7 @@ class AnswerServiceStub:
     SubmitAnswer: _grpc.UnaryUnaryMultiCallable[_answer_pb2.SubmitAnswerRequest, _answer_pb2.SubmitAnswerResponse]
     """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it."""
     GetMark: _grpc.UnaryUnaryMultiCallable[_answer_pb2.GetMarkRequest, _answer_pb2.GetMarkResponse]
-    """GetMark reads the mark of an answer, and can wait for it."""
+    """GetMark reads the mark of an answer, and can wait for it or for a correction."""
     GetGradingWork: _grpc.UnaryUnaryMultiCallable[_answer_pb2.GetGradingWorkRequest, _answer_pb2.GetGradingWorkResponse]
     """GetGradingWork reads what a claimed task of the type gaia.grade or gaia.regrade asks for. It
     names no student, teacher or classroom.
@@ -87,7 +88,8 @@ class AnswerServiceAsyncStub(AnswerServiceStub):
     def __init__(self, channel: _aio.Channel) -> None: ...
     PutQuestion: _aio.UnaryUnaryMultiCallable[_answer_pb2.PutQuestionRequest, _answer_pb2.PutQuestionResponse]  # type: ignore[assignment]
     """PutQuestion creates or replaces a question. The text of one that has answers can't change.
-    Answers that the caller can't see do not count; a new text deletes them.
+    Answers that the caller can't see do not count; a new text deletes them. Other references, a
+    new rubric or a change of spelling_counts take back the workers' marks that they put in doubt.
     """
     ListQuestions: _aio.UnaryUnaryMultiCallable[_answer_pb2.ListQuestionsRequest, _answer_pb2.ListQuestionsResponse]  # type: ignore[assignment]
     """ListQuestions reads the questions of a classroom, sorted by id, a page at a time."""
@@ -98,7 +100,7 @@ class AnswerServiceAsyncStub(AnswerServiceStub):
     SubmitAnswer: _aio.UnaryUnaryMultiCallable[_answer_pb2.SubmitAnswerRequest, _answer_pb2.SubmitAnswerResponse]  # type: ignore[assignment]
     """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it."""
     GetMark: _aio.UnaryUnaryMultiCallable[_answer_pb2.GetMarkRequest, _answer_pb2.GetMarkResponse]  # type: ignore[assignment]
-    """GetMark reads the mark of an answer, and can wait for it."""
+    """GetMark reads the mark of an answer, and can wait for it or for a correction."""
     GetGradingWork: _aio.UnaryUnaryMultiCallable[_answer_pb2.GetGradingWorkRequest, _answer_pb2.GetGradingWorkResponse]  # type: ignore[assignment]
     """GetGradingWork reads what a claimed task of the type gaia.grade or gaia.regrade asks for. It
     names no student, teacher or classroom.
@@ -134,7 +136,8 @@ class AnswerServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_answer_pb2.PutQuestionResponse, _abc.Awaitable[_answer_pb2.PutQuestionResponse]]:
         """PutQuestion creates or replaces a question. The text of one that has answers can't change.
-        Answers that the caller can't see do not count; a new text deletes them.
+        Answers that the caller can't see do not count; a new text deletes them. Other references, a
+        new rubric or a change of spelling_counts take back the workers' marks that they put in doubt.
         """
 
     def ListQuestions(
@@ -170,7 +173,7 @@ class AnswerServiceServicer:
         request: _answer_pb2.GetMarkRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_answer_pb2.GetMarkResponse, _abc.Awaitable[_answer_pb2.GetMarkResponse]]:
-        """GetMark reads the mark of an answer, and can wait for it."""
+        """GetMark reads the mark of an answer, and can wait for it or for a correction."""
 
     def GetGradingWork(
         self,

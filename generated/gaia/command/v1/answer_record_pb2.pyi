@@ -276,12 +276,15 @@ class QuestionRecord(_message.Message):
     CONTENT_FIELD_NUMBER: _builtins.int
     UPDATE_MS_FIELD_NUMBER: _builtins.int
     REGRADE_IDS_FIELD_NUMBER: _builtins.int
+    STALE_TOKEN_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Its number, by which tasks and answers name it."""
     content: _builtins.bytes
     """The serialized PutQuestion."""
     update_ms: _builtins.int
     """When it last changed."""
+    stale_token: _builtins.int
+    """Claims up to this token began before its references last changed; 0 if none ran then."""
     @_builtins.property
     def regrade_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Its unfinished tasks of the type gaia.regrade, oldest first."""
@@ -293,10 +296,11 @@ class QuestionRecord(_message.Message):
         content: _builtins.bytes = ...,
         update_ms: _builtins.int = ...,
         regrade_ids: _abc.Iterable[_builtins.str] | None = ...,
+        stale_token: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["content", b"content", "number", b"number", "regrade_ids", b"regrade_ids", "update_ms", b"update_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["content", b"content", "number", b"number", "regrade_ids", b"regrade_ids", "stale_token", b"stale_token", "update_ms", b"update_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -322,6 +326,7 @@ class AnswerRecord(_message.Message):
     PROPOSAL_MS_FIELD_NUMBER: _builtins.int
     PROPOSAL_COUNTS_FIELD_NUMBER: _builtins.int
     TEACHER_MARK_FIELD_NUMBER: _builtins.int
+    METRIC_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Its number."""
     question: _builtins.int
@@ -341,11 +346,13 @@ class AnswerRecord(_message.Message):
     waiting: _builtins.bool
     """That task has not ended."""
     recorded: _builtins.bool
-    """A mark was recorded as a metric."""
+    """A mark became a metric below feature level 21. That metric stays as it is."""
     proposal_ms: _builtins.int
     """Its time."""
     proposal_counts: _builtins.bool
     """It counts unless a teacher has marked the answer."""
+    metric: _answer_pb2.Verdict.ValueType
+    """The verdict that its metric has, from feature level 21 on; unset if it has none."""
     @_builtins.property
     def proposal(self) -> _answer_pb2.Proposal:
         """A worker's mark; absent if there is none."""
@@ -371,10 +378,11 @@ class AnswerRecord(_message.Message):
         proposal_ms: _builtins.int = ...,
         proposal_counts: _builtins.bool = ...,
         teacher_mark: Global___TeacherMarkRecord | None = ...,
+        metric: _answer_pb2.Verdict.ValueType = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["proposal", b"proposal", "teacher_mark", b"teacher_mark"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "app_name", b"app_name", "number", b"number", "proposal", b"proposal", "proposal_counts", b"proposal_counts", "proposal_ms", b"proposal_ms", "question", b"question", "recorded", b"recorded", "student_id", b"student_id", "submit_ms", b"submit_ms", "task_id", b"task_id", "teacher_mark", b"teacher_mark", "text", b"text", "waiting", b"waiting"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "app_name", b"app_name", "metric", b"metric", "number", b"number", "proposal", b"proposal", "proposal_counts", b"proposal_counts", "proposal_ms", b"proposal_ms", "question", b"question", "recorded", b"recorded", "student_id", b"student_id", "submit_ms", b"submit_ms", "task_id", b"task_id", "teacher_mark", b"teacher_mark", "text", b"text", "waiting", b"waiting"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

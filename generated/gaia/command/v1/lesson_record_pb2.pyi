@@ -76,6 +76,7 @@ class LessonRecord(_message.Message):
     INCOMPLETE_FIELD_NUMBER: _builtins.int
     STUDENTS_FIELD_NUMBER: _builtins.int
     ROWS_FIELD_NUMBER: _builtins.int
+    LONE_FIELD_NUMBER: _builtins.int
     start_ms: _builtins.int
     """Time of the first metric."""
     last_ms: _builtins.int
@@ -86,6 +87,8 @@ class LessonRecord(_message.Message):
     """Whether a limit left something out."""
     rows: _builtins.bytes
     """One packed row for each of them; see state/lessons/row.py."""
+    lone: _builtins.bool
+    """Too few students have worked together for a lesson."""
     @_builtins.property
     def students(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """Positions of its students in student_ids, in the order of the ids."""
@@ -99,10 +102,11 @@ class LessonRecord(_message.Message):
         incomplete: _builtins.bool = ...,
         students: _abc.Iterable[_builtins.int] | None = ...,
         rows: _builtins.bytes = ...,
+        lone: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["ended_ms", b"ended_ms", "incomplete", b"incomplete", "last_ms", b"last_ms", "rows", b"rows", "start_ms", b"start_ms", "students", b"students"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ended_ms", b"ended_ms", "incomplete", b"incomplete", "last_ms", b"last_ms", "lone", b"lone", "rows", b"rows", "start_ms", b"start_ms", "students", b"students"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

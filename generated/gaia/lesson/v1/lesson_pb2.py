@@ -26,7 +26,7 @@ from gaia.alert.v1 import alert_pb2 as gaia_dot_alert_dot_v1_dot_alert__pb2
 from gaia.common.v1 import common_pb2 as gaia_dot_common_dot_v1_dot_common__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1bgaia/lesson/v1/lesson.proto\x12\x0egaia.lesson.v1\x1a\x19gaia/alert/v1/alert.proto\x1a\x1bgaia/common/v1/common.proto\"\xdf\x01\n\x06Lesson\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x10\n\x08start_ms\x18\x02 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x03 \x01(\x03\x12*\n\x05state\x18\x04 \x01(\x0e\x32\x1b.gaia.lesson.v1.LessonState\x12,\n\x06totals\x18\x05 \x01(\x0b\x32\x1c.gaia.lesson.v1.LessonTotals\x12/\n\x08students\x18\x06 \x03(\x0b\x32\x1d.gaia.lesson.v1.StudentLesson\x12\x12\n\nincomplete\x18\x07 \x01(\x08\"\xb6\x01\n\x0cLessonTotals\x12\x10\n\x08students\x18\x01 \x01(\x05\x12\x0f\n\x07minutes\x18\x02 \x01(\x05\x12\r\n\x05right\x18\x03 \x01(\x01\x12\r\n\x05wrong\x18\x04 \x01(\x01\x12\r\n\x05hints\x18\x05 \x01(\x01\x12\x0e\n\x06\x61lerts\x18\x06 \x01(\x05\x12\x0e\n\x06visits\x18\x07 \x01(\x05\x12\r\n\x05stuck\x18\x08 \x01(\x05\x12\x0f\n\x07visited\x18\t \x01(\x05\x12\x16\n\x0ewaited_in_vain\x18\n \x01(\x05\"\xa6\x02\n\rStudentLesson\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x10\n\x08start_ms\x18\x02 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x03 \x01(\x03\x12\x0f\n\x07minutes\x18\x04 \x01(\x05\x12\r\n\x05right\x18\x05 \x01(\x01\x12\r\n\x05wrong\x18\x06 \x01(\x01\x12\r\n\x05hints\x18\x07 \x01(\x01\x12+\n\x06\x61lerts\x18\x08 \x03(\x0b\x32\x1b.gaia.lesson.v1.LessonAlert\x12+\n\x06visits\x18\t \x03(\x0b\x32\x1b.gaia.lesson.v1.LessonVisit\x12\r\n\x05stuck\x18\n \x01(\x08\x12\x16\n\x0ewaited_in_vain\x18\x0b \x01(\x08\x12\x14\n\x07wait_ms\x18\x0c \x01(\x03H\x00\x88\x01\x01\x42\n\n\x08_wait_ms\"\x96\x01\n\x0bLessonAlert\x12\x10\n\x08start_ms\x18\x01 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x02 \x01(\x03\x12)\n\x08severity\x18\x03 \x01(\x0e\x32\x17.gaia.alert.v1.Severity\x12\r\n\x05\x61sked\x18\x04 \x01(\x08\x12\x10\n\x08visit_ms\x18\x05 \x01(\x03\x12\x19\n\x11\x63losed_by_teacher\x18\x06 \x01(\x08\",\n\x0bLessonVisit\x12\x0f\n\x07time_ms\x18\x01 \x01(\x03\x12\x0c\n\x04kind\x18\x02 \x01(\t\"\xce\x01\n\x12ListLessonsRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nstudent_id\x18\x02 \x01(\t\x12\x10\n\x08start_ms\x18\x03 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x04 \x01(\x03\x12\x13\n\x0btotals_only\x18\x05 \x01(\x08\x12\x11\n\tpage_size\x18\x06 \x01(\x05\x12\x12\n\npage_token\x18\x07 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x08 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"\x89\x01\n\x13ListLessonsResponse\x12\'\n\x07lessons\x18\x01 \x03(\x0b\x32\x16.gaia.lesson.v1.Lesson\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12\x14\n\x0cretention_ms\x18\x03 \x01(\x03\x12\x1a\n\x12\x64ropped_through_ms\x18\x04 \x01(\x03\"<\n\x10\x45ndLessonRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"G\n\x11\x45ndLessonResponse\x12\r\n\x05\x65nded\x18\x01 \x01(\x08\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03*\x80\x01\n\x0bLessonState\x12\x1c\n\x18LESSON_STATE_UNSPECIFIED\x10\x00\x12\x18\n\x14LESSON_STATE_RUNNING\x10\x01\x12\x16\n\x12LESSON_STATE_ENDED\x10\x02\x12!\n\x1dLESSON_STATE_ENDED_BY_TEACHER\x10\x03\x32\xb9\x01\n\rLessonService\x12V\n\x0bListLessons\x12\".gaia.lesson.v1.ListLessonsRequest\x1a#.gaia.lesson.v1.ListLessonsResponse\x12P\n\tEndLesson\x12 .gaia.lesson.v1.EndLessonRequest\x1a!.gaia.lesson.v1.EndLessonResponseB\x19Z\x17gaia/lesson/v1;lessonv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1bgaia/lesson/v1/lesson.proto\x12\x0egaia.lesson.v1\x1a\x19gaia/alert/v1/alert.proto\x1a\x1bgaia/common/v1/common.proto\"\xf2\x01\n\x06Lesson\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x10\n\x08start_ms\x18\x02 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x03 \x01(\x03\x12*\n\x05state\x18\x04 \x01(\x0e\x32\x1b.gaia.lesson.v1.LessonState\x12,\n\x06totals\x18\x05 \x01(\x0b\x32\x1c.gaia.lesson.v1.LessonTotals\x12/\n\x08students\x18\x06 \x03(\x0b\x32\x1d.gaia.lesson.v1.StudentLesson\x12\x12\n\nincomplete\x18\x07 \x01(\x08\x12\x11\n\tlone_work\x18\x08 \x01(\x08\"\xcb\x01\n\x0cLessonTotals\x12\x10\n\x08students\x18\x01 \x01(\x05\x12\x0f\n\x07minutes\x18\x02 \x01(\x05\x12\r\n\x05right\x18\x03 \x01(\x01\x12\r\n\x05wrong\x18\x04 \x01(\x01\x12\r\n\x05hints\x18\x05 \x01(\x01\x12\x0e\n\x06\x61lerts\x18\x06 \x01(\x05\x12\x0e\n\x06visits\x18\x07 \x01(\x05\x12\r\n\x05stuck\x18\x08 \x01(\x05\x12\x0f\n\x07visited\x18\t \x01(\x05\x12\x16\n\x0ewaited_in_vain\x18\n \x01(\x05\x12\x13\n\x0bnot_reached\x18\x0b \x01(\x05\"\xcc\x02\n\rStudentLesson\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x10\n\x08start_ms\x18\x02 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x03 \x01(\x03\x12\x0f\n\x07minutes\x18\x04 \x01(\x05\x12\r\n\x05right\x18\x05 \x01(\x01\x12\r\n\x05wrong\x18\x06 \x01(\x01\x12\r\n\x05hints\x18\x07 \x01(\x01\x12+\n\x06\x61lerts\x18\x08 \x03(\x0b\x32\x1b.gaia.lesson.v1.LessonAlert\x12+\n\x06visits\x18\t \x03(\x0b\x32\x1b.gaia.lesson.v1.LessonVisit\x12\r\n\x05stuck\x18\n \x01(\x08\x12\x16\n\x0ewaited_in_vain\x18\x0b \x01(\x08\x12\x14\n\x07wait_ms\x18\x0c \x01(\x03H\x00\x88\x01\x01\x12\x0f\n\x07waiting\x18\r \x01(\x08\x12\x13\n\x0bnot_reached\x18\x0e \x01(\x08\x42\n\n\x08_wait_ms\"\xb9\x01\n\x0bLessonAlert\x12\x10\n\x08start_ms\x18\x01 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x02 \x01(\x03\x12)\n\x08severity\x18\x03 \x01(\x0e\x32\x17.gaia.alert.v1.Severity\x12\r\n\x05\x61sked\x18\x04 \x01(\x08\x12\x10\n\x08visit_ms\x18\x05 \x01(\x03\x12\x19\n\x11\x63losed_by_teacher\x18\x06 \x01(\x08\x12\r\n\x05stuck\x18\x07 \x01(\x08\x12\x12\n\nunanswered\x18\x08 \x01(\x08\",\n\x0bLessonVisit\x12\x0f\n\x07time_ms\x18\x01 \x01(\x03\x12\x0c\n\x04kind\x18\x02 \x01(\t\"\xe6\x01\n\x12ListLessonsRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nstudent_id\x18\x02 \x01(\t\x12\x10\n\x08start_ms\x18\x03 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x04 \x01(\x03\x12\x13\n\x0btotals_only\x18\x05 \x01(\x08\x12\x11\n\tpage_size\x18\x06 \x01(\x05\x12\x12\n\npage_token\x18\x07 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x08 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\x12\x16\n\x0ewith_lone_work\x18\t \x01(\x08\"\x89\x01\n\x13ListLessonsResponse\x12\'\n\x07lessons\x18\x01 \x03(\x0b\x32\x16.gaia.lesson.v1.Lesson\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12\x14\n\x0cretention_ms\x18\x03 \x01(\x03\x12\x1a\n\x12\x64ropped_through_ms\x18\x04 \x01(\x03\"<\n\x10\x45ndLessonRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"G\n\x11\x45ndLessonResponse\x12\r\n\x05\x65nded\x18\x01 \x01(\x08\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03*\x80\x01\n\x0bLessonState\x12\x1c\n\x18LESSON_STATE_UNSPECIFIED\x10\x00\x12\x18\n\x14LESSON_STATE_RUNNING\x10\x01\x12\x16\n\x12LESSON_STATE_ENDED\x10\x02\x12!\n\x1dLESSON_STATE_ENDED_BY_TEACHER\x10\x03\x32\xb9\x01\n\rLessonService\x12V\n\x0bListLessons\x12\".gaia.lesson.v1.ListLessonsRequest\x1a#.gaia.lesson.v1.ListLessonsResponse\x12P\n\tEndLesson\x12 .gaia.lesson.v1.EndLessonRequest\x1a!.gaia.lesson.v1.EndLessonResponseB\x19Z\x17gaia/lesson/v1;lessonv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -34,26 +34,26 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'gaia.lesson.v1.lesson_pb2',
 if not _descriptor._USE_C_DESCRIPTORS:
   _globals['DESCRIPTOR']._loaded_options = None
   _globals['DESCRIPTOR']._serialized_options = b'Z\027gaia/lesson/v1;lessonv1'
-  _globals['_LESSONSTATE']._serialized_start=1495
-  _globals['_LESSONSTATE']._serialized_end=1623
+  _globals['_LESSONSTATE']._serialized_start=1632
+  _globals['_LESSONSTATE']._serialized_end=1760
   _globals['_LESSON']._serialized_start=104
-  _globals['_LESSON']._serialized_end=327
-  _globals['_LESSONTOTALS']._serialized_start=330
-  _globals['_LESSONTOTALS']._serialized_end=512
-  _globals['_STUDENTLESSON']._serialized_start=515
-  _globals['_STUDENTLESSON']._serialized_end=809
-  _globals['_LESSONALERT']._serialized_start=812
-  _globals['_LESSONALERT']._serialized_end=962
-  _globals['_LESSONVISIT']._serialized_start=964
-  _globals['_LESSONVISIT']._serialized_end=1008
-  _globals['_LISTLESSONSREQUEST']._serialized_start=1011
-  _globals['_LISTLESSONSREQUEST']._serialized_end=1217
-  _globals['_LISTLESSONSRESPONSE']._serialized_start=1220
-  _globals['_LISTLESSONSRESPONSE']._serialized_end=1357
-  _globals['_ENDLESSONREQUEST']._serialized_start=1359
-  _globals['_ENDLESSONREQUEST']._serialized_end=1419
-  _globals['_ENDLESSONRESPONSE']._serialized_start=1421
-  _globals['_ENDLESSONRESPONSE']._serialized_end=1492
-  _globals['_LESSONSERVICE']._serialized_start=1626
-  _globals['_LESSONSERVICE']._serialized_end=1811
+  _globals['_LESSON']._serialized_end=346
+  _globals['_LESSONTOTALS']._serialized_start=349
+  _globals['_LESSONTOTALS']._serialized_end=552
+  _globals['_STUDENTLESSON']._serialized_start=555
+  _globals['_STUDENTLESSON']._serialized_end=887
+  _globals['_LESSONALERT']._serialized_start=890
+  _globals['_LESSONALERT']._serialized_end=1075
+  _globals['_LESSONVISIT']._serialized_start=1077
+  _globals['_LESSONVISIT']._serialized_end=1121
+  _globals['_LISTLESSONSREQUEST']._serialized_start=1124
+  _globals['_LISTLESSONSREQUEST']._serialized_end=1354
+  _globals['_LISTLESSONSRESPONSE']._serialized_start=1357
+  _globals['_LISTLESSONSRESPONSE']._serialized_end=1494
+  _globals['_ENDLESSONREQUEST']._serialized_start=1496
+  _globals['_ENDLESSONREQUEST']._serialized_end=1556
+  _globals['_ENDLESSONRESPONSE']._serialized_start=1558
+  _globals['_ENDLESSONRESPONSE']._serialized_end=1629
+  _globals['_LESSONSERVICE']._serialized_start=1763
+  _globals['_LESSONSERVICE']._serialized_end=1948
 # @@protoc_insertion_point(module_scope)

@@ -64,6 +64,7 @@ class Lesson(_message.Message):
     TOTALS_FIELD_NUMBER: _builtins.int
     STUDENTS_FIELD_NUMBER: _builtins.int
     INCOMPLETE_FIELD_NUMBER: _builtins.int
+    LONE_WORK_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     start_ms: _builtins.int
@@ -75,6 +76,10 @@ class Lesson(_message.Message):
     incomplete: _builtins.bool
     """Whether a limit left something out: 2,000 students in a lesson, 50 alerts and 50 visits of a
     student, or late metrics of more than 16 lessons in one batch.
+    """
+    lone_work: _builtins.bool
+    """It is no lesson, since too few students worked together; see with_lone_work. It becomes one
+    when more join.
     """
     @_builtins.property
     def totals(self) -> Global___LessonTotals:
@@ -94,10 +99,11 @@ class Lesson(_message.Message):
         totals: Global___LessonTotals | None = ...,
         students: _abc.Iterable[Global___StudentLesson] | None = ...,
         incomplete: _builtins.bool = ...,
+        lone_work: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["totals", b"totals"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "end_ms", b"end_ms", "incomplete", b"incomplete", "start_ms", b"start_ms", "state", b"state", "students", b"students", "totals", b"totals"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "end_ms", b"end_ms", "incomplete", b"incomplete", "lone_work", b"lone_work", "start_ms", b"start_ms", "state", b"state", "students", b"students", "totals", b"totals"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -119,6 +125,7 @@ class LessonTotals(_message.Message):
     STUCK_FIELD_NUMBER: _builtins.int
     VISITED_FIELD_NUMBER: _builtins.int
     WAITED_IN_VAIN_FIELD_NUMBER: _builtins.int
+    NOT_REACHED_FIELD_NUMBER: _builtins.int
     students: _builtins.int
     """Number of students."""
     minutes: _builtins.int
@@ -138,7 +145,9 @@ class LessonTotals(_message.Message):
     visited: _builtins.int
     """Students who got a visit."""
     waited_in_vain: _builtins.int
-    """Students who waited in vain."""
+    """Students who are waiting or were not reached."""
+    not_reached: _builtins.int
+    """Students who were not reached; 0 while the lesson runs."""
     def __init__(
         self,
         *,
@@ -152,10 +161,11 @@ class LessonTotals(_message.Message):
         stuck: _builtins.int = ...,
         visited: _builtins.int = ...,
         waited_in_vain: _builtins.int = ...,
+        not_reached: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alerts", b"alerts", "hints", b"hints", "minutes", b"minutes", "right", b"right", "stuck", b"stuck", "students", b"students", "visited", b"visited", "visits", b"visits", "waited_in_vain", b"waited_in_vain", "wrong", b"wrong"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alerts", b"alerts", "hints", b"hints", "minutes", b"minutes", "not_reached", b"not_reached", "right", b"right", "stuck", b"stuck", "students", b"students", "visited", b"visited", "visits", b"visits", "waited_in_vain", b"waited_in_vain", "wrong", b"wrong"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -179,6 +189,8 @@ class StudentLesson(_message.Message):
     STUCK_FIELD_NUMBER: _builtins.int
     WAITED_IN_VAIN_FIELD_NUMBER: _builtins.int
     WAIT_MS_FIELD_NUMBER: _builtins.int
+    WAITING_FIELD_NUMBER: _builtins.int
+    NOT_REACHED_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
     start_ms: _builtins.int
@@ -196,11 +208,13 @@ class StudentLesson(_message.Message):
     stuck: _builtins.bool
     """Whether an alert was medium or above. A request for help is high."""
     waited_in_vain: _builtins.bool
-    """Whether such an alert got no visit, also not within 5 minutes after its end, and no teacher
-    closed it. In a running lesson the student may still be waiting.
-    """
+    """Whether an alert is unanswered: waiting or not_reached."""
     wait_ms: _builtins.int
     """Longest time from such an alert to its visit; unset if there was no such visit."""
+    waiting: _builtins.bool
+    """Whether an alert is unanswered in a running lesson, so that a teacher can still come."""
+    not_reached: _builtins.bool
+    """Whether an alert is unanswered, and the lesson is over."""
     @_builtins.property
     def alerts(self) -> _containers.RepeatedCompositeFieldContainer[Global___LessonAlert]:
         """Alerts and requests for help, oldest first."""
@@ -224,10 +238,12 @@ class StudentLesson(_message.Message):
         stuck: _builtins.bool = ...,
         waited_in_vain: _builtins.bool = ...,
         wait_ms: _builtins.int | None = ...,
+        waiting: _builtins.bool = ...,
+        not_reached: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_wait_ms", b"_wait_ms", "wait_ms", b"wait_ms"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_wait_ms", b"_wait_ms", "alerts", b"alerts", "end_ms", b"end_ms", "hints", b"hints", "minutes", b"minutes", "right", b"right", "start_ms", b"start_ms", "stuck", b"stuck", "student_id", b"student_id", "visits", b"visits", "wait_ms", b"wait_ms", "waited_in_vain", b"waited_in_vain", "wrong", b"wrong"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_wait_ms", b"_wait_ms", "alerts", b"alerts", "end_ms", b"end_ms", "hints", b"hints", "minutes", b"minutes", "not_reached", b"not_reached", "right", b"right", "start_ms", b"start_ms", "stuck", b"stuck", "student_id", b"student_id", "visits", b"visits", "wait_ms", b"wait_ms", "waited_in_vain", b"waited_in_vain", "waiting", b"waiting", "wrong", b"wrong"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__wait_ms: _TypeAlias = _typing.Literal["wait_ms"]  # noqa: Y015
     _WhichOneofArgType__wait_ms: _TypeAlias = _typing.Literal["_wait_ms", b"_wait_ms"]  # noqa: Y015
@@ -247,6 +263,8 @@ class LessonAlert(_message.Message):
     ASKED_FIELD_NUMBER: _builtins.int
     VISIT_MS_FIELD_NUMBER: _builtins.int
     CLOSED_BY_TEACHER_FIELD_NUMBER: _builtins.int
+    STUCK_FIELD_NUMBER: _builtins.int
+    UNANSWERED_FIELD_NUMBER: _builtins.int
     start_ms: _builtins.int
     """Time at which it was raised."""
     end_ms: _builtins.int
@@ -259,6 +277,12 @@ class LessonAlert(_message.Message):
     """Time of the first visit that named it, or came while it was open; 0 if there was none."""
     closed_by_teacher: _builtins.bool
     """Whether a teacher closed it."""
+    stuck: _builtins.bool
+    """Whether it makes the student count as stuck."""
+    unanswered: _builtins.bool
+    """Whether such an alert got no visit, also not within 5 minutes after its end, and no teacher
+    closed it.
+    """
     def __init__(
         self,
         *,
@@ -268,10 +292,12 @@ class LessonAlert(_message.Message):
         asked: _builtins.bool = ...,
         visit_ms: _builtins.int = ...,
         closed_by_teacher: _builtins.bool = ...,
+        stuck: _builtins.bool = ...,
+        unanswered: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["asked", b"asked", "closed_by_teacher", b"closed_by_teacher", "end_ms", b"end_ms", "severity", b"severity", "start_ms", b"start_ms", "visit_ms", b"visit_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["asked", b"asked", "closed_by_teacher", b"closed_by_teacher", "end_ms", b"end_ms", "severity", b"severity", "start_ms", b"start_ms", "stuck", b"stuck", "unanswered", b"unanswered", "visit_ms", b"visit_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -317,6 +343,7 @@ class ListLessonsRequest(_message.Message):
     PAGE_SIZE_FIELD_NUMBER: _builtins.int
     PAGE_TOKEN_FIELD_NUMBER: _builtins.int
     CONSISTENCY_FIELD_NUMBER: _builtins.int
+    WITH_LONE_WORK_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """Only lessons of this classroom."""
     student_id: _builtins.str
@@ -333,6 +360,8 @@ class ListLessonsRequest(_message.Message):
     """next_page_token of the page before; empty for the first page."""
     consistency: _common_pb2.Consistency.ValueType
     """Freshness of the answer; linearizable by default."""
+    with_lone_work: _builtins.bool
+    """Also lists the work outside lessons, such as homework."""
     def __init__(
         self,
         *,
@@ -344,10 +373,11 @@ class ListLessonsRequest(_message.Message):
         page_size: _builtins.int = ...,
         page_token: _builtins.str = ...,
         consistency: _common_pb2.Consistency.ValueType = ...,
+        with_lone_work: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency", "end_ms", b"end_ms", "page_size", b"page_size", "page_token", b"page_token", "start_ms", b"start_ms", "student_id", b"student_id", "totals_only", b"totals_only"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency", "end_ms", b"end_ms", "page_size", b"page_size", "page_token", b"page_token", "start_ms", b"start_ms", "student_id", b"student_id", "totals_only", b"totals_only", "with_lone_work", b"with_lone_work"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

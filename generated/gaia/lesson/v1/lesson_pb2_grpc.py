@@ -26,9 +26,10 @@ if _version_not_supported:
 
 
 class LessonServiceStub(object):
-    """LessonService reads the records of lessons. A lesson begins with the first live metric of a
-    classroom, and ends after lesson.silence without one, or at a teacher's word. Records are kept
-    for lesson.retention. Times are log time in milliseconds since 1970. It needs feature level 17.
+    """LessonService reads the records of lessons. A lesson begins when several students of a classroom
+    work together, by live metrics or written answers. It ends after lesson.silence without work, or
+    at a teacher's word. Records are kept for lesson.retention. Times are log time in milliseconds
+    since 1970. It needs feature level 17.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -54,9 +55,10 @@ class LessonServiceStub(object):
 
 
 class LessonServiceServicer(object):
-    """LessonService reads the records of lessons. A lesson begins with the first live metric of a
-    classroom, and ends after lesson.silence without one, or at a teacher's word. Records are kept
-    for lesson.retention. Times are log time in milliseconds since 1970. It needs feature level 17.
+    """LessonService reads the records of lessons. A lesson begins when several students of a classroom
+    work together, by live metrics or written answers. It ends after lesson.silence without work, or
+    at a teacher's word. Records are kept for lesson.retention. Times are log time in milliseconds
+    since 1970. It needs feature level 17.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -74,7 +76,7 @@ class LessonServiceServicer(object):
 
     def EndLesson(self, request, context):
         """EndLesson ends the running lesson of a classroom and closes its open alerts. Metrics of the
-        next 2 minutes still count for it; a later one begins a new lesson.
+        next 2 minutes still count for it; later ones are lone work, or a new lesson.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -102,9 +104,10 @@ def add_LessonServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class LessonService(object):
-    """LessonService reads the records of lessons. A lesson begins with the first live metric of a
-    classroom, and ends after lesson.silence without one, or at a teacher's word. Records are kept
-    for lesson.retention. Times are log time in milliseconds since 1970. It needs feature level 17.
+    """LessonService reads the records of lessons. A lesson begins when several students of a classroom
+    work together, by live metrics or written answers. It ends after lesson.silence without work, or
+    at a teacher's word. Records are kept for lesson.retention. Times are log time in milliseconds
+    since 1970. It needs feature level 17.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM

@@ -27,9 +27,10 @@ GRPC_GENERATED_VERSION: str
 GRPC_VERSION: str
 
 class LessonServiceStub:
-    """LessonService reads the records of lessons. A lesson begins with the first live metric of a
-    classroom, and ends after lesson.silence without one, or at a teacher's word. Records are kept
-    for lesson.retention. Times are log time in milliseconds since 1970. It needs feature level 17.
+    """LessonService reads the records of lessons. A lesson begins when several students of a classroom
+    work together, by live metrics or written answers. It ends after lesson.silence without work, or
+    at a teacher's word. Records are kept for lesson.retention. Times are log time in milliseconds
+    since 1970. It needs feature level 17.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -47,14 +48,15 @@ class LessonServiceStub:
     """
     EndLesson: _grpc.UnaryUnaryMultiCallable[_lesson_pb2.EndLessonRequest, _lesson_pb2.EndLessonResponse]
     """EndLesson ends the running lesson of a classroom and closes its open alerts. Metrics of the
-    next 2 minutes still count for it; a later one begins a new lesson.
+    next 2 minutes still count for it; later ones are lone work, or a new lesson.
     """
 
 @_typing.type_check_only
 class LessonServiceAsyncStub(LessonServiceStub):
-    """LessonService reads the records of lessons. A lesson begins with the first live metric of a
-    classroom, and ends after lesson.silence without one, or at a teacher's word. Records are kept
-    for lesson.retention. Times are log time in milliseconds since 1970. It needs feature level 17.
+    """LessonService reads the records of lessons. A lesson begins when several students of a classroom
+    work together, by live metrics or written answers. It ends after lesson.silence without work, or
+    at a teacher's word. Records are kept for lesson.retention. Times are log time in milliseconds
+    since 1970. It needs feature level 17.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -69,13 +71,14 @@ class LessonServiceAsyncStub(LessonServiceStub):
     """
     EndLesson: _aio.UnaryUnaryMultiCallable[_lesson_pb2.EndLessonRequest, _lesson_pb2.EndLessonResponse]  # type: ignore[assignment]
     """EndLesson ends the running lesson of a classroom and closes its open alerts. Metrics of the
-    next 2 minutes still count for it; a later one begins a new lesson.
+    next 2 minutes still count for it; later ones are lone work, or a new lesson.
     """
 
 class LessonServiceServicer:
-    """LessonService reads the records of lessons. A lesson begins with the first live metric of a
-    classroom, and ends after lesson.silence without one, or at a teacher's word. Records are kept
-    for lesson.retention. Times are log time in milliseconds since 1970. It needs feature level 17.
+    """LessonService reads the records of lessons. A lesson begins when several students of a classroom
+    work together, by live metrics or written answers. It ends after lesson.silence without work, or
+    at a teacher's word. Records are kept for lesson.retention. Times are log time in milliseconds
+    since 1970. It needs feature level 17.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -98,7 +101,7 @@ class LessonServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_lesson_pb2.EndLessonResponse, _abc.Awaitable[_lesson_pb2.EndLessonResponse]]:
         """EndLesson ends the running lesson of a classroom and closes its open alerts. Metrics of the
-        next 2 minutes still count for it; a later one begins a new lesson.
+        next 2 minutes still count for it; later ones are lone work, or a new lesson.
         """
 
 def add_LessonServiceServicer_to_server(servicer: LessonServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -1,0 +1,159 @@
+"""What hand-ins and marks do to metrics, lessons and alerts.
+
+A hand-in is the metric `hand_in`. The mark that counts is a second metric, dated at the hand-in: a
+teacher who marks a pile at once must not make a burst of errors. When the mark changes, that metric
+is taken back. So all that is made of metrics follows the marks, and has no rules of its own.
+
+Below feature level 21 only an answer's first mark becomes a metric, and stays.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import islice
+from typing import Final
+
+from gaia_grpc.state.alerts.table import AlertsTable
+from gaia_grpc.state.alerts.wrong_answers import Run
+from gaia_grpc.state.answers.record import CORRECT, WRONG, Answer
+from gaia_grpc.state.answers.store import AnswerStore
+from gaia_grpc.state.base.commands import RECORDS_LEVEL
+from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.base.work import Backlog, Item
+from gaia_grpc.state.lessons.table import LessonTable
+from gaia_grpc.state.metrics.table import MetricsTable
+
+RUN_ANSWERS: Final = 200
+"""A run of wrong answers is looked for among so many of a student's newest ones."""
+FOLLOW_US: Final = 60
+METRIC_TYPES: Final = {CORRECT: "correct", WRONG: "error"}
+HAND_IN: Final = "hand_in"
+TAKEN_BACK: Final = "-"
+"""Precedes the type of a metric that is to be removed."""
+
+
+class Effects:
+    """Its backlog has items of classroom, student and app, and perhaps a metric's type and time."""
+
+    def __init__(
+        self,
+        context: Context,
+        store: AnswerStore,
+        metrics: MetricsTable,
+        alerts: AlertsTable,
+        lessons: LessonTable,
+    ) -> None:
+        self._context = context
+        self._store = store
+        self._metrics = metrics
+        self._alerts = alerts
+        self._lessons = lessons
+        self.backlog = Backlog("changed_marks", context.work, context.timers, self._carry_out)
+
+    def follow_hand_in(self, answer: Answer) -> None:
+        """Counts a new answer as work."""
+        if self._context.feature_level >= RECORDS_LEVEL:
+            self.backlog.add([_item(answer, HAND_IN)])
+
+    def follow_marks(self, classroom_id: str, answers: Sequence[Answer]) -> None:
+        """Lets metrics and alerts follow the marks of these answers."""
+        if self._context.feature_level < RECORDS_LEVEL:
+            self._follow_first_marks(classroom_id, answers)
+            return
+        changed = [each for each in answers if not each.recorded and each.metric != each.verdict]
+        # All go before any comes, so that no moment in between raises an alert.
+        items = [
+            _item(each, TAKEN_BACK + METRIC_TYPES[each.metric]) for each in changed if each.metric
+        ]
+        items += [_item(each, METRIC_TYPES[each.verdict]) for each in changed if each.verdict]
+        withdrawn = {
+            (each.student_id, each.app_name): str(each.submit_ms)
+            for each in sorted(changed, key=lambda each: -each.number)
+            if each.metric == WRONG
+        }
+        for answer in changed:
+            with self._store.changing(answer):
+                answer.metric = answer.verdict
+        items += [(classroom_id, *key, "", withdrawn.get(key, "0")) for key in _keys(answers)]
+        self.backlog.add(items)
+
+    def follow_deletion(self, classroom_id: str, answers: Sequence[Answer]) -> None:
+        """Lets the alert wrong_answers follow deleted answers. Their metrics stay."""
+        self._follow_runs(classroom_id, answers, ())
+
+    def _follow_first_marks(self, classroom_id: str, answers: Sequence[Answer]) -> None:
+        first = [each for each in answers if not each.recorded and each.verdict]
+        for answer in first:
+            with self._store.changing(answer):
+                answer.recorded = True
+        if self._context.work.is_bounded:
+            marks = [_item(each, METRIC_TYPES[each.verdict]) for each in first]
+        else:
+            marks = []
+            events = [
+                ((each.student_id, each.app_name), METRIC_TYPES[each.verdict], each.submit_ms)
+                for each in first
+            ]
+            self._metrics.record(classroom_id, events)
+        self._follow_runs(classroom_id, answers, marks)
+
+    def _follow_runs(
+        self, classroom_id: str, answers: Sequence[Answer], before: Sequence[Item]
+    ) -> None:
+        if self._context.work.is_bounded:
+            self.backlog.add([*before, *[(classroom_id, *key) for key in _keys(answers)]])
+            return
+        for key in _keys(answers):
+            self._follow_run(classroom_id, key, 0)
+
+    def _carry_out(
+        self, classroom_id: str, student_id: str, app_name: str, kind: str = "", time: str = "0"
+    ) -> None:
+        """Adds or removes a metric; without one, updates the student's alerts."""
+        self._context.work.spent_us += FOLLOW_US
+        key, time_ms = (student_id, app_name), int(time)
+        if kind.startswith(TAKEN_BACK):
+            self._metrics.take_back(classroom_id, key, kind.removeprefix(TAKEN_BACK), time_ms)
+        elif kind:
+            self._metrics.record(classroom_id, [(key, kind, time_ms)], moves=kind == HAND_IN)
+        else:
+            self._follow_run(classroom_id, key, time_ms)
+
+    def _follow_run(self, classroom_id: str, key: tuple[str, str], withdrawn_ms: int) -> None:
+        if withdrawn_ms:
+            self._alerts.reconsider(key, withdrawn_ms)
+        run = self._run_of(classroom_id, *key)
+        # A teacher who has ended the lesson marks the rest in an empty room.
+        if run is None or not self._lessons.was_ended(classroom_id, run.last_ms):
+            self._alerts.wrong_answers.follow(classroom_id, key, run, withdrawn_ms)
+
+    def _run_of(self, classroom_id: str, student_id: str, app_name: str) -> Run | None:
+        """Returns the last run of wrong answers that is recent, and that no right one follows.
+
+        An answer without a mark interrupts a run, but does not end an earlier one.
+        """
+        settings = self._context.settings
+        needed = settings.integer("alert.wrong_answers")
+        window_ms = settings.milliseconds("alert.wrong_answers_window")
+        times: list[int] = []
+        most = RUN_ANSWERS if self._context.work.is_bounded else None
+        for answer in islice(reversed(self._store.of_student(student_id)), most):
+            if answer.submit_ms + window_ms <= self._context.now_ms:
+                break
+            if (answer.question.classroom_id, answer.app_name) != (classroom_id, app_name):
+                continue
+            if answer.verdict == CORRECT:
+                break
+            times = [*times, answer.submit_ms] if answer.verdict == WRONG else []
+            if len(times) == needed:
+                return Run(needed, times[0], answer.submit_ms + window_ms)
+        return None
+
+
+def _item(answer: Answer, kind: str) -> Item:
+    ids = answer.question.classroom_id, answer.student_id, answer.app_name
+    return (*ids, kind, str(answer.submit_ms))
+
+
+def _keys(answers: Sequence[Answer]) -> list[tuple[str, str]]:
+    return list(dict.fromkeys([(each.student_id, each.app_name) for each in answers]))
