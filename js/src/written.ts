@@ -10,12 +10,13 @@ import { within } from "./wait.js";
 const SERVICE = "gaia.answer.v1.AnswerService";
 /** Proxies end a request that is silent for 30 s or more. */
 const WAIT_S = 25;
-/** A pass allows 4, and a browser has 6 connections to a host for all its tabs. */
+/** A pass allows 4, the watch takes one, and a browser has 6 connections to a host. */
 const MAX_WAITS = 2;
 const POLL_MS = 10_000;
-/** A mark is read again after each of these pauses, because the teacher may correct it. */
-const RECHECKS_MS = [5, 10, 20, 40, 80, 160, 320, 640].map((seconds) => seconds * 1000);
-const RECHECKED_MS = 3_600_000;
+/** A page that was left open stops asking for corrections of answers that are this old. */
+const WATCHED_MS = 12 * 3_600_000;
+/** Marks that come within this time, as after a reload, begin one watch. */
+const GATHER_MS = 300;
 const MAX_RECOVERED = 20;
 /** A held key repeats sooner than this, and a grader may be faster than the key. */
 const REPEAT_MS = 2_000;
@@ -50,6 +51,14 @@ interface Followed extends HandIn {
   answer: WrittenAnswer;
   /** Gets the first mark, or the refusal. */
   resolve?: (answer: WrittenAnswer) => void;
+  /** It has had a mark, which the teacher may correct or take back. */
+  isWatched?: boolean;
+}
+
+interface Marks {
+  mark: Mark;
+  moreMarks?: Mark[];
+  version?: string;
 }
 
 /** The last call of `handIn` for a question. */
@@ -70,6 +79,7 @@ export class Written {
   /** Hand-ins go one after the other, so that the cluster counts attempts in their order. */
   private sending: Promise<unknown> = Promise.resolve();
   private waits = 0;
+  private watching?: AbortController;
   private closed = false;
 
   constructor(
@@ -152,7 +162,7 @@ export class Written {
     return one;
   }
 
-  private keep({ answer: _, resolve: __, ...handIn }: Followed): void {
+  private keep({ answer: _, resolve: __, isWatched: ___, ...handIn }: Followed): void {
     save(handIn);
   }
 
@@ -181,14 +191,12 @@ export class Written {
       }
       // The first read after a reload must not wait: the page knows no state yet.
       let mayWait = Boolean(one.resolve);
-      for (const pauseMs of [...RECHECKS_MS, 0]) {
-        do {
-          await this.insist(one, () => this.read(one, mayWait));
-          mayWait = true;
-        } while (one.answer.state !== "marked" && (one.resolve || this.isNewest(one)));
-        if (!pauseMs || !this.isNewest(one) || Date.now() - one.madeAtMs > RECHECKED_MS) return;
-        await this.pause(pauseMs);
-      }
+      do {
+        await this.insist(one, () => this.read(one, mayWait));
+        mayWait = true;
+      } while (one.answer.state !== "marked" && (one.resolve || this.isNewest(one)));
+      one.isWatched = true;
+      void this.watch();
     } catch (error) {
       this.refuse(one, asProblem(error));
     }
@@ -212,23 +220,76 @@ export class Written {
   }
 
   private async read(one: Followed, mayWait: boolean): Promise<void> {
-    const { state: before } = one.answer;
-    const wantsWait = mayWait && before !== "marked";
-    const waits = wantsWait && this.waits < MAX_WAITS;
+    const waits = mayWait && this.waits < MAX_WAITS;
     const request = {
       answerKey: one.key,
       wait: waits ? `${WAIT_S}s` : undefined,
-      untilOpen: before === "waiting",
+      untilOpen: one.answer.state === "waiting",
     };
     this.waits += Number(waits);
-    const { mark } = await this.call<{ mark: Mark }>(
-      "GetMark",
-      request,
-      (answer) => answer.mark,
-    ).finally(() => {
-      this.waits -= Number(waits);
-    });
-    const state = mark.state?.replace("ANSWER_STATE_", "").toLowerCase() as WrittenAnswer["state"];
+    const { mark } = await this.call<Marks>("GetMark", request, (answer) => answer.mark).finally(
+      () => {
+        this.waits -= Number(waits);
+      },
+    );
+    this.take(one, mark, !mayWait);
+    const { state } = one.answer;
+    if (mayWait && !waits && state !== "marked")
+      await this.pause(state === "open" ? POLL_MS : POLL_MS / 10);
+  }
+
+  /** Waits for corrections of all marks with one call. It replaces the watch before it. */
+  private async watch(): Promise<void> {
+    this.watching?.abort();
+    this.watching = new AbortController();
+    const { signal } = this.watching;
+    let knownVersion: string | undefined;
+    let pauseMs = GATHER_MS;
+    for (let failures = 0; ; ) {
+      await this.pause(pauseMs);
+      const [first, ...more] = this.watched();
+      if (!first || signal.aborted || this.closed) return;
+      pauseMs = GATHER_MS;
+      // A tab that nobody sees leaves its connection to the others.
+      if (typeof document !== "undefined" && document.hidden) continue;
+      const wait = knownVersion && `${WAIT_S}s`;
+      const request = {
+        answerKey: first.key,
+        moreKeys: more.map(({ key }) => key),
+        knownVersion,
+        wait,
+      };
+      try {
+        const found = await this.call<Marks>("GetMark", request, (each) => each.mark, signal);
+        this.take(first, found.mark);
+        for (const [at, one] of more.entries()) this.take(one, found.moreMarks?.[at]);
+        [knownVersion, failures] = [found.version, 0];
+        if (!knownVersion) pauseMs = POLL_MS; // an older cluster can't wait for a correction
+      } catch (error) {
+        const problem = asProblem(error);
+        if (signal.aborted || problem.reason === "CLOSED") return;
+        if (problem.needsPass) this.outbox.dropPass();
+        if (problem.reason === "NOT_FOUND") this.refuse(first, problem);
+        else if (isFinal(problem)) return;
+        else pauseMs = pauseAfter(++failures, problem);
+      }
+    }
+  }
+
+  private watched(): Followed[] {
+    const isRecent = (one: Followed) => Date.now() - one.madeAtMs < WATCHED_MS;
+    const found = this.followed.filter((one) => one.isWatched && this.isNewest(one));
+    return found.filter(isRecent).slice(-MAX_RECOVERED).reverse();
+  }
+
+  /** Tells the listeners of a mark, if it is news. */
+  private take(one: Followed, mark: Mark | undefined, isNews = false): void {
+    if (!mark) return;
+    if (!mark.state) {
+      this.refuse(one, new Problem("NOT_FOUND", "the answer was deleted"));
+      return;
+    }
+    const state = mark.state.replace("ANSWER_STATE_", "").toLowerCase() as WrittenAnswer["state"];
     const markedBy = mark.marker?.replace("MARKER_", "").toLowerCase() as WrittenAnswer["markedBy"];
     const verdict = markedBy && { correct: mark.verdict === "VERDICT_CORRECT", markedBy };
     const { questionId, attemptsLeft } = one;
@@ -241,25 +302,26 @@ export class Written {
       message: "",
       ...verdict,
     };
-    if (!mayWait || JSON.stringify(next) !== JSON.stringify(one.answer)) {
+    if (isNews || JSON.stringify(next) !== JSON.stringify(one.answer)) {
       one.answer = next;
       this.tell(one, {});
     }
-    if (wantsWait && !waits && state !== "marked")
-      await this.pause(state === "open" ? POLL_MS : POLL_MS / 10);
   }
 
   private async call<Answer>(
     name: string,
     request: unknown,
     isValid: (answer: Partial<Answer>) => unknown,
+    signal?: AbortSignal,
   ) {
     const { text: pass } = await this.outbox.getPass();
     const abort = new AbortController();
     const stop = () => abort.abort();
     this.stops.add(stop);
+    signal?.addEventListener("abort", stop);
     try {
       this.checkOpen();
+      if (signal?.aborted) stop();
       const waitMs = name === "GetMark" ? WAIT_S * 1000 : 0;
       const method = `${SERVICE}/${name}`;
       const answer = await call({ url: this.url, method, pass, waitMs, abort }, request, isValid);
@@ -267,6 +329,7 @@ export class Written {
       return answer;
     } finally {
       this.stops.delete(stop);
+      signal?.removeEventListener("abort", stop);
     }
   }
 

@@ -57,6 +57,7 @@ async def fetch(
     *,
     method: str = "POST",
     headers: Mapping[str, str] | None = None,
+    patience_s: float = PATIENCE_S,
 ) -> Answer:
     """Makes one request. A body that is not bytes is sent as JSON."""
     sent = {"Content-Type": "application/json"}
@@ -66,7 +67,7 @@ async def fetch(
     data = body if as_it_is else json.dumps(body).encode()
 
     def ask() -> Answer:
-        connection = http.client.HTTPConnection(web.address, timeout=PATIENCE_S)
+        connection = http.client.HTTPConnection(web.address, timeout=patience_s)
         try:
             connection.request(method, path, data, {**sent, **(headers or {})})
             answer = connection.getresponse()

@@ -7,6 +7,7 @@ import pytest
 from gaia.access.v1 import access_pb2
 
 from gaia_grpc.web.access import load_tokens
+from gaia_grpc.web.doors.holders import WAITS_A_HOLDER
 from gaia_grpc.web.doors.passes import Pass, Seal
 from gaia_grpc.web.doors.permits import ANSWERS as SERVICE
 from tests.support.doors import fetch, open_doors
@@ -20,8 +21,8 @@ HAND_IN = {"questionId": "q", "answerKey": "k", "text": "it is cold"}
 async def test_a_pass_hands_in_and_reads_only_its_own_mark(secure):
     async with open_doors(secure=secure) as doors:
 
-        def call(name, body, token):
-            return fetch(doors.web, f"/api{SERVICE}{name}", body, token)
+        def call(name, body, token, **options):
+            return fetch(doors.web, f"/api{SERVICE}{name}", body, token, **options)
 
         app, client = await doors.add_class("5b", "ana", "ben"), doors.client
         await client.questions.put("5b", "q", "Why does ice float?", ["less dense"], hint="density")
@@ -41,6 +42,19 @@ async def test_a_pass_hands_in_and_reads_only_its_own_mark(secure):
         await client.answers.mark("5b", [answer_id], correct=False)
         mark = (await waiting).json["mark"]
         assert (mark["verdict"], mark["hint"]) == ("VERDICT_WRONG", "density")
+
+        # Waits that a page has left must not use up those of its pass.
+        again = {"answerKey": "k", "wait": "60s", "knownVersion": (await waiting).json["version"]}
+        for _ in range(WAITS_A_HOLDER):
+            with pytest.raises(TimeoutError):
+                await call("GetMark", again, ana, patience_s=0.2)
+        async with asyncio.timeout(30):  # those waits would last longer
+            while (await call("GetMark", {**again, "wait": "0.01s"}, ana)).status != 200:
+                pass
+        corrected = asyncio.create_task(call("GetMark", again, ana))
+        assert not (await asyncio.wait([corrected], timeout=0.2))[0]
+        await client.answers.mark("5b", [answer_id], correct=True)
+        assert (await corrected).json["mark"]["verdict"] == "VERDICT_CORRECT"
 
         assert (await call("GetMark", {"answerKey": "k"}, ben)).refusal == (404, "NOT_FOUND")
         for field in ("studentId", "classroomId", "appName"):

@@ -197,11 +197,12 @@ class _Rpc:
             if wait_s:
                 caller.call.count_wait()
             # A pass from an LMS has no token, and this stub adds that of the process.
-            return await call(
+            answer = call(
                 lambda peer: getattr(peer.answers, self._info.name),
                 request,
                 before_attempt=Attempts(caller.call).count,
             )
+            return await (_while_connected(exchange, answer) if wait_s else answer)
         except GaiaError as error:
             if isinstance(error, OutcomeUnknownError) and not named:
                 raise CallError(UnrepeatableError(error.message, metadata=error.metadata)) from None
@@ -325,6 +326,19 @@ def _read(caller: Caller, unparsed: Unparsed) -> Awaitable[Any]:
         return unparsed.message()
     check_objects(unparsed.data)
     return caller.call.parse(unparsed.read)
+
+
+async def _while_connected(exchange: Exchange, answer: Awaitable[Any]) -> Any:
+    """Ends a wait whose page has left it, so that it takes none of the holder's few."""
+    waiting, leaving = asyncio.ensure_future(answer), asyncio.ensure_future(exchange.receive())
+    try:
+        await asyncio.wait((waiting, leaving), return_when=asyncio.FIRST_COMPLETED)
+        if not waiting.done() and leaving.result()["type"] == "http.disconnect":
+            raise ConnectError(Code.CANCELED, "the caller has gone")
+        return await waiting
+    finally:
+        waiting.cancel()
+        leaving.cancel()
 
 
 async def _receive(unread: list[Message], exchange: Exchange) -> Message:

@@ -121,7 +121,7 @@ CALLS: Final = {
         GetMarkRequest.DESCRIPTOR,
         {
             **_IDS,
-            **_free("answer_key", "until_open", "consistency"),
+            **_free("answer_key", "until_open", "consistency", "more_keys", "known_version"),
             "wait": _free("seconds", "nanos"),
         },
     ),
