@@ -10,7 +10,7 @@ from __future__ import annotations
 import asyncio
 import random
 import time
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
 from gaia.alert.v1 import alert_pb2
@@ -22,6 +22,7 @@ LESSON_S = 1_500
 """Length of the lesson before the begin."""
 NEXT_TROUBLE_S = (20.0, 60.0)
 FLUSH_INTERVAL_S = 1.0
+WRITERS = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,27 +65,35 @@ PAST_TROUBLE: Mapping[str, tuple[float, Answers, Mood]] = {
 }
 
 
+def writers_of(room: Room) -> list[str]:
+    """Returns some students who have no part in the planned trouble."""
+    return [name for name, given in room.students.items() if given not in PAST_TROUBLE][-WRITERS:]
+
+
 class LiveClass:
     """One class. `begin` sends the lesson so far, `run` goes on with it."""
 
-    def __init__(self, client: Client, room: Room, seed: int = 1) -> None:
-        """Does no I/O."""
+    def __init__(
+        self, client: Client, room: Room, seed: int = 1, writers: Collection[str] = ()
+    ) -> None:
+        """Does no I/O. The `writers` send no metrics; they only hand in written answers."""
         self._client = client
         self._room = room
         self._seed = seed
         self._random = random.Random(f"gaia-live:{seed}:{room.classroom_id}")
+        self._senders = [name for name in room.students if name not in writers]
         self._moods = dict.fromkeys(room.students, AT_WORK)
         self._changed = {name: asyncio.Event() for name in room.students}
 
     async def begin(self) -> None:
         """Sends the lesson so far."""
         now_ms = time.time_ns() // 1_000_000
-        await asyncio.gather(*(self._send_past(name, now_ms) for name in self._room.students))
+        await asyncio.gather(*(self._send_past(name, now_ms) for name in self._senders))
 
     async def run(self) -> None:
         """Goes on until it is cancelled."""
         async with asyncio.TaskGroup() as group:
-            for name in self._room.students:
+            for name in self._senders:
                 group.create_task(self._attend(name))
             group.create_task(self._make_trouble())
             group.create_task(self._notice_visits())
@@ -141,7 +150,7 @@ class LiveClass:
     async def _make_trouble(self) -> None:
         while True:
             await asyncio.sleep(self._random.uniform(*NEXT_TROUBLE_S))
-            well = [name for name in self._room.students if self.is_at_work(name)]
+            well = [name for name in self._senders if self.is_at_work(name)]
             if well:
                 self._set_mood(self._random.choice(well), self._random.choice(TROUBLES))
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import asyncio
 import random
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
+from dataclasses import replace
 
 from gaia_grpc.classroom.invented import MATHS, READING, TEACHER, Room
 from gaia_grpc.classroom.papers import TOPICS, Paper, write_papers
@@ -22,15 +23,25 @@ SHARE_HANDED_IN = 0.8
 MARKED_BEFORE = 4
 """One fewer than the grader needs, so that the visitor sees it begin."""
 NEXT_ANSWER_S = (4.0, 20.0)
+NEXT_TRY_S = (70.0, 150.0)
+TRIES = 6
 
 
 class Quiz:
     """The questions of one class. `begin` hands in the answers so far, `run` the others."""
 
     def __init__(
-        self, client: Client, room: Room, is_at_work: Callable[[str], bool], seed: int = 1
+        self,
+        client: Client,
+        room: Room,
+        is_at_work: Callable[[str], bool],
+        seed: int = 1,
+        writers: Collection[str] = (),
     ) -> None:
-        """Does no I/O. Only students who are at work answer, so that the quiet ones stay so."""
+        """Does no I/O. Only students who are at work answer, so that the quiet ones stay so.
+
+        The `writers` do nothing else, so they answer first, and then try again and again.
+        """
         self._client = client
         self._room = room
         self._is_at_work = is_at_work
@@ -41,10 +52,14 @@ class Quiz:
             [each for each in papers if each.question_id == question_id]
             for question_id in QUESTIONS[room.classroom_id]
         )
+        self._first.sort(key=lambda each: each.student_id not in writers)
+        self._writers = writers
+        self._asked: list[Paper] = []
+        """The papers for the newest question."""
 
     async def begin(self) -> None:
         """Asks the first question, hands in most answers, and marks a few as the teacher."""
-        await self._ask(self._first[0])
+        await self._ask(self._first)
         papers = [each for each in self._first if self._is_at_work(each.student_id)]
         early = papers[: round(len(papers) * SHARE_HANDED_IN)]
         self._first = papers[len(early) :]
@@ -57,11 +72,20 @@ class Quiz:
 
     async def run(self) -> None:
         """Returns when all have answered both questions."""
-        await self._trickle(self._first)
-        await self._ask(self._second[0])
-        await self._trickle(self._second)
+        async with asyncio.TaskGroup() as group:
+            for student_id in self._writers:
+                group.create_task(self._try_again(student_id))
+            await self._trickle(self._first)
+            await self._ask(self._second)
+            await self._trickle(self._second)
 
-    async def _ask(self, paper: Paper) -> None:
+    async def _try_again(self, student_id: str) -> None:
+        for _ in range(TRIES):
+            await asyncio.sleep(self._random.uniform(*NEXT_TRY_S))
+            await self._hand_in(replace(self._random.choice(self._asked), student_id=student_id))
+
+    async def _ask(self, papers: Sequence[Paper]) -> None:
+        paper = papers[0]
         topic = paper.topic
         await self._client.questions.put(
             self._room.classroom_id,
@@ -70,6 +94,7 @@ class Quiz:
             [topic.reference],
             hint=topic.hint,
         )
+        self._asked = list(papers)
 
     async def _trickle(self, papers: Sequence[Paper]) -> None:
         for paper in papers:
