@@ -189,19 +189,11 @@ async def test_the_end_of_a_lesson_is_no_failure_of_the_network(page):
 
 
 @pytest.mark.parametrize(
-    ("state", "worked_ago_ms", "has_ended"),
-    [
-        ("RUNNING", 9 * MINUTE_MS, False),
-        ("ENDED", 20 * MINUTE_MS, True),
-        ("ENDED", 1_000, False),  # the next lesson, which the record does not have yet
-        ("ENDED", MINUTE_MS, True),  # by now the record would have it, if it were work
-        ("ENDED_BY_TEACHER", 1_000, True),
-    ],
+    ("state", "has_ended"), [("RUNNING", False), ("ENDED", True), ("ENDED_BY_TEACHER", True)]
 )
-async def test_only_the_record_ends_a_lesson(page, state, worked_ago_ms, has_ended):
+async def test_only_the_record_ends_a_lesson(page, state, has_ended):
     record = {"lesson": {"state": f"LESSON_STATE_{state}", "endMs": str(NOW_MS - 20 * MINUTE_MS)}}
-    students = [student("a", "work", activeAt=NOW_MS - worked_ago_ms)]
-    assert bool(await call(page, "students", "endedLesson", record, students, NOW_MS)) == has_ended
+    assert bool(await call(page, "students", "endedLesson", record)) == has_ended
 
 
 async def test_only_answers_before_the_last_five_minutes_are_a_past(page):

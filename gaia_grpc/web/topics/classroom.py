@@ -13,12 +13,12 @@ from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.common.metric_kinds import metric_kind
 from gaia_grpc.errors import FailedPreconditionError, NotFoundError
-from gaia_grpc.web.feeds import Feed, Shape, insist, repeat
+from gaia_grpc.web.feeds import Feed, Shape, insist, poll, repeat
 from gaia_grpc.web.messages import plain
 from gaia_grpc.web.pulse import LogClock
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.classrooms import closed_schools
-from gaia_grpc.web.topics.lessons import read_latest
+from gaia_grpc.web.topics.lessons import is_running, on_marks, read_last_work, read_latest
 from gaia_grpc.web.topics.seats import read_seats
 
 WATCH_INTERVAL_S = 2.0
@@ -66,7 +66,11 @@ class ClassroomFeed(Feed):
         self._classroom_id = classroom_id
         self._clock = clock
         self._roster: Sequence[str] = ()
+        self._has_roster = False
         self._lessons: dict[str, dict[str, Any]] = {}
+        self._updates = 0
+        self._may_begin = False
+        """Whether new work might begin a lesson."""
 
     async def run(self) -> None:
         async with asyncio.TaskGroup() as group:
@@ -80,6 +84,8 @@ class ClassroomFeed(Feed):
             self.complete()
             group.create_task(repeat(POLL_INTERVAL_S, *often))
             group.create_task(repeat(LESSON_INTERVAL_S, self._read_lessons))
+            marked = (self._read_windows, self._read_record, self._read_lessons)
+            group.create_task(on_marks(self._client, self._classroom_id, *marked))
 
     async def _follow_windows(self, first: asyncio.Event) -> None:
         updates = self._client.metrics.watch_classroom(
@@ -88,25 +94,35 @@ class ClassroomFeed(Feed):
         async for update in updates:
             for each in update.aggregates:
                 self._clock.observe(each.window_end_ms)
-            records = {
-                f"{each.student_id}\n{each.app_name}": with_kinds(each)  # no id holds a newline
-                for each in update.aggregates
-            }
+            self._updates += 1
+            records = _by_window(update.aggregates)
             if update.complete or update.resync:
                 self.replace("aggregates", records)
                 first.set()
             else:
+                if records and self._may_begin:
+                    await poll(self._read_record)
                 self.put("aggregates", records)
+
+    async def _read_windows(self) -> None:
+        """Reads the windows before the watch is due."""
+        updates = self._updates
+        request = metrics_pb2.ListAggregatesRequest(
+            classroom_id=self._classroom_id, page_size=1_000, with_answers=True, consistency=LOCAL
+        )
+        page = await self._client.call(lambda peer: peer.metrics.ListAggregates, request)
+        if updates == self._updates:  # or the watch may have brought newer ones
+            self.put("aggregates", _by_window(page.aggregates))
 
     async def _read_classroom(self) -> None:
         try:
             answer = await self._client.classrooms.get(self._classroom_id, consistency=LOCAL)
         except NotFoundError:
-            self._roster = ()
+            self._roster, self._has_roster = (), False
             self.replace("classroom", {})  # metrics may name a class that nobody has made
             self.replace("names", {})
             return
-        self._roster = answer.classroom.student_ids
+        self._roster, self._has_roster = answer.classroom.student_ids, True
         record, school_id = plain(answer.classroom), answer.classroom.school_id
         if school_id and school_id in await closed_schools(self._client):
             record["school_left"] = True
@@ -120,6 +136,7 @@ class ClassroomFeed(Feed):
 
     async def _read_record(self) -> None:
         record = await read_latest(self._client, self._classroom_id, LOCAL)
+        self._may_begin = bool(record["retention_ms"]) and not is_running(record)
         self.put("record", {self._classroom_id: record})
 
     async def _read_lessons(self) -> None:
@@ -147,7 +164,14 @@ class ClassroomFeed(Feed):
             for each, lesson in self._lessons.items()
             if each in self._roster and lesson["last_ms"] > request.start_ms
         }
+        # A hand-in is work, but no input of the detector.
+        worked_ms = await read_last_work(self._client, self._classroom_id, request.start_ms)
         self._lessons = moved | count_answers(found, now_ms)
+        for student_id, at_ms in worked_ms.items():
+            if self._has_roster and student_id not in (*self._roster, *self._lessons):
+                continue
+            known = self._lessons.get(student_id) or _last_hour(now_ms, 0, activity=[0] * STEPS)
+            self._lessons[student_id] = known | {"last_ms": max(known["last_ms"], at_ms)}
         self.replace("lessons", self._lessons)
 
     async def _read_visits(self) -> None:
@@ -163,6 +187,11 @@ class ClassroomFeed(Feed):
             if read == VISITS_READ:
                 break
         self.replace("visits", found)
+
+
+def _by_window(aggregates: Iterable[metrics_pb2.Aggregate]) -> dict[str, dict[str, Any]]:
+    # No id holds a newline.
+    return {f"{each.student_id}\n{each.app_name}": with_kinds(each) for each in aggregates}
 
 
 def with_kinds(aggregate: metrics_pb2.Aggregate) -> dict[str, Any]:
@@ -200,10 +229,10 @@ def count_answers(
             name: [round(amount / MICRO) for amount in student[name]] for name in ("right", "wrong")
         }
         shown = answers if any(map(any, answers.values())) else {"activity": student["activity"]}
-        found[student_id] = {
-            "step_ms": STEP_MS,
-            "end_ms": (first + STEPS) * STEP_MS,
-            "last_ms": last_ms[student_id],
-            **shown,
-        }
+        found[student_id] = _last_hour(now_ms, last_ms[student_id], **shown)
     return found
+
+
+def _last_hour(now_ms: int, last_ms: int, **steps: list[int]) -> dict[str, Any]:
+    end_ms = (now_ms // STEP_MS + 1) * STEP_MS
+    return {"step_ms": STEP_MS, "end_ms": end_ms, "last_ms": last_ms, **steps}

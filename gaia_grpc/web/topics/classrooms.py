@@ -11,9 +11,12 @@ from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.web.feeds import Feed, Shape, repeat
 from gaia_grpc.web.messages import plain
 from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.topics.lessons import is_running, read_latest
 
 POLL_INTERVAL_S = 5.0
 MOST_CLASSROOMS = 1_000
+WINDOWS_READ = 10
+"""The first student alone may be silent in a lesson."""
 
 
 async def closed_schools(client: Client) -> set[str]:
@@ -24,8 +27,8 @@ async def closed_schools(client: Client) -> set[str]:
 
 
 class ClassroomsFeed(Feed):
-    """Classes in the order of their ids. `active` names those of one teacher that have measurements
-    in the window."""
+    """Classes in the order of their ids. `active` names those of one teacher that have a lesson,
+    and measurements in the window."""
 
     sections: ClassVar[Mapping[str, Shape]] = {
         "classrooms": Shape.LIST,
@@ -66,7 +69,10 @@ class ClassroomsFeed(Feed):
         answer = await self._client.call(
             lambda peer: peer.metrics.ListAggregates,
             metrics_pb2.ListAggregatesRequest(
-                classroom_id=classroom_id, page_size=1, consistency=LOCAL
+                classroom_id=classroom_id, page_size=WINDOWS_READ, consistency=LOCAL
             ),
         )
-        return any(metric.count for each in answer.aggregates for metric in each.metrics)
+        if not any(metric.count for each in answer.aggregates for metric in each.metrics):
+            return False
+        record = await read_latest(self._client, classroom_id, LOCAL)
+        return is_running(record) or not record["retention_ms"]

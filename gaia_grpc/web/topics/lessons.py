@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from abc import abstractmethod
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
+from contextlib import suppress
 from datetime import tzinfo
 from typing import Any, ClassVar
 from zoneinfo import ZoneInfo
@@ -12,22 +14,54 @@ from zoneinfo import ZoneInfo
 from gaia.lesson.v1.lesson_pb2 import (
     LESSON_STATE_RUNNING,
     Lesson,
+    LessonState,
     ListLessonsRequest,
     ListLessonsResponse,
 )
 
 from gaia_grpc.client import LINEARIZABLE, LOCAL, Client
 from gaia_grpc.client.resources import Consistency
-from gaia_grpc.errors import FailedPreconditionError, NotFoundError, UnimplementedError
-from gaia_grpc.files.lesson_tables import student_table
+from gaia_grpc.errors import FailedPreconditionError, GaiaError, NotFoundError, UnimplementedError
+from gaia_grpc.files.lesson_tables import in_words, student_table
 from gaia_grpc.files.spreadsheets import csv_text
-from gaia_grpc.web.feeds import Feed, Shape, insist, repeat
+from gaia_grpc.web.feeds import Feed, Shape, insist, poll, repeat
 from gaia_grpc.web.messages import Request, plain
 from gaia_grpc.web.signin.names import Names
 
 MOST_ROWS = 50_000
 """Most records of students in a term: 330 school days of 25 students with 6 lessons a day."""
 DAY_MS = 86_400_000
+MARKS_PAUSE_S = 0.5
+PAUSE_A_READ = 4
+"""After a read that a mark has caused, the feed rests so many times as long as the read took."""
+WATCH_AGAIN_S = 30.0
+
+
+async def on_marks(
+    client: Client, classroom_id: str, *reads: Callable[[], Awaitable[None]]
+) -> None:
+    """Reads after each hand-in and mark in a class, so that a teacher need not wait for a poll."""
+    news = asyncio.Event()
+
+    async def watch() -> None:
+        while True:
+            # Who may not read answers, or has an older cluster, is left with the polls.
+            with suppress(GaiaError):
+                async for update in client.answers.watch(classroom_id):
+                    if update.questions:
+                        news.set()
+            await asyncio.sleep(WATCH_AGAIN_S)
+
+    watching = asyncio.create_task(watch())
+    try:
+        while await news.wait():
+            news.clear()
+            begin_s = time.monotonic()
+            for read in reads:
+                await poll(read)
+            await asyncio.sleep(max(MARKS_PAUSE_S, PAUSE_A_READ * (time.monotonic() - begin_s)))
+    finally:
+        watching.cancel()
 
 
 async def _read_page(client: Client, **selection: Any) -> ListLessonsResponse:
@@ -66,6 +100,24 @@ async def read_latest(
     return _record(page, lesson)
 
 
+def is_running(record: Mapping[str, Any]) -> bool:
+    """Returns whether the lesson of the section `record` runs."""
+    return (record["lesson"] or {}).get("state") == LessonState.Name(LESSON_STATE_RUNNING)
+
+
+async def read_last_work(client: Client, classroom_id: str, since_ms: int) -> dict[str, int]:
+    """Returns when each student last worked, in a lesson or not, if that is after a time."""
+    lessons, _ = await _read_all(
+        client, classroom_id=classroom_id, start_ms=since_ms, with_lone_work=True, consistency=LOCAL
+    )
+    return {
+        each.student_id: each.end_ms
+        for lesson in reversed(lessons)
+        for each in lesson.students
+        if each.minutes and each.end_ms > since_ms
+    }
+
+
 def _record(page: ListLessonsResponse, lesson: Lesson | None) -> dict[str, Any]:
     return {
         "retention_ms": page.retention_ms,
@@ -95,16 +147,21 @@ class _RecordsFeed(Feed):
         self._client = client
         self._classroom_id = classroom_id
         self._names = names
+        self._reading = asyncio.Lock()
+        """Without it an older read might end last."""
 
     async def run(self) -> None:
         await insist(self._read)
         self.complete()
-        await asyncio.sleep(self.interval_s)
-        await repeat(self.interval_s, self._read)
+        async with asyncio.TaskGroup() as group:
+            group.create_task(on_marks(self._client, self._classroom_id, self._read))
+            await asyncio.sleep(self.interval_s)
+            await repeat(self.interval_s, self._read)
 
     async def _read(self) -> None:
         classroom, names = await _read_roster(self._client, self._classroom_id, self._names)
-        await self._read_records()
+        async with self._reading:
+            await self._read_records()
         self.replace("classroom", {self._classroom_id: classroom} if classroom else {})
         self.replace("names", names)
 
@@ -152,13 +209,17 @@ class LessonFeed(_RecordsFeed):
 
 
 class TermFeed(_RecordsFeed):
-    """All lessons of a class, or of one student in it. The browser adds them up by its own days."""
+    """All lessons of a class, or of one student in it, and the work outside them.
+
+    The browser adds them up by its own days.
+    """
 
     sections: ClassVar[Mapping[str, Shape]] = {
         "classroom": Shape.ONE,
         "names": Shape.BY_KEY,
         "kept": Shape.ONE,
         "lessons": Shape.LIST,
+        "lone_work": Shape.LIST,
     }
     interval_s = 30.0
 
@@ -168,11 +229,16 @@ class TermFeed(_RecordsFeed):
 
     async def _read_records(self) -> None:
         lessons, page = await _read_all(
-            self._client, classroom_id=self._classroom_id, student_id=self._student_id
+            self._client,
+            classroom_id=self._classroom_id,
+            student_id=self._student_id,
+            with_lone_work=True,
         )
         is_cut = bool(page.next_page_token or page.dropped_through_ms)
         self.put("kept", {"": {"retention_ms": page.retention_ms, "is_cut": is_cut}})
-        self.replace("lessons", {str(each.start_ms): _compact(each) for each in lessons})
+        for section, is_lone in (("lessons", False), ("lone_work", True)):
+            own = [each for each in lessons if each.lone_work == is_lone]
+            self.replace(section, {str(each.start_ms): _compact(each) for each in own})
 
 
 def _compact(lesson: Lesson) -> dict[str, Any]:
@@ -182,10 +248,11 @@ def _compact(lesson: Lesson) -> dict[str, Any]:
         "end_ms": lesson.end_ms,
         "running": lesson.state == LESSON_STATE_RUNNING,
         "incomplete": lesson.incomplete,
+        "waiting": [each.student_id for each in lesson.students if each.waiting],
         "students": [
             (
                 each.student_id, each.minutes, each.right, each.wrong, each.hints, each.stuck,
-                each.waited_in_vain, each.wait_ms if each.HasField("wait_ms") else None,
+                each.not_reached, each.wait_ms if each.HasField("wait_ms") else None,
                 [visit.kind for visit in each.visits],
             )
             for each in lesson.students
@@ -197,19 +264,22 @@ async def export_lessons(client: Client, request: Request, names: Names) -> dict
     """Returns the fields of the answer to `export_lessons`: `csv`, and whether it `is_cut`."""
     classroom_id = request.text("classroom_id", required=True)
     zone, decimal_comma = _zone(request.text("time_zone")), request.flag("decimal_comma")
+    with_lone_work, words = request.flag("with_lone_work"), request.texts_by_key("words")
     lessons, page = await _read_all(
         client,
         classroom_id=classroom_id,
         student_id=request.text("student_id"),
         start_ms=request.time_ms("start_ms"),
         end_ms=request.time_ms("end_ms"),
+        with_lone_work=with_lone_work,
         consistency=LINEARIZABLE,
     )
     _, known = await _read_roster(client, classroom_id, names)
 
     def write() -> str:
         full = {student_id: each["name"] for student_id, each in known.items()}
-        return csv_text(*student_table(lessons, full, zone), decimal_comma=decimal_comma)
+        table = student_table(lessons, full, zone, with_lone_work=with_lone_work)
+        return csv_text(*in_words(*table, words), decimal_comma=decimal_comma)
 
     # A whole term takes some tenths of a second, in which alerts must go on.
     return {"csv": await asyncio.to_thread(write), "is_cut": bool(page.next_page_token)}

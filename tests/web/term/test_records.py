@@ -121,7 +121,8 @@ async def test_a_stuck_student_counts_once_and_nobody_waits_in_vain_before_the_e
     }"""
     async with school.open("/about") as kim:
         ended, ticks = await kim.page.evaluate(script, {"students": rows, "running": False})
-        running, _ = await kim.page.evaluate(script, {"students": rows, "running": True})
+        rows = [rows[0], ["b", *row(4_000, False)[1:]], ["c", *row(None, False)[1:]], rows[3]]
+        running, _ = await kim.page.evaluate(script, {"students": rows, "waiting": ["b", "c"]})
     assert (ended, running) == ([4, 1, 2, 1, 2_000], [4, 1, 0, 3, 2_000])
     assert ticks == [[0, 1, 2], [0, 1, 2, 3], [0, 5, 10], [0, 100, 200, 300]]
 

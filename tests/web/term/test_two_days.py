@@ -217,7 +217,7 @@ async def read_the_term(page, students):
 
     await page.get_by_role("link", name="Ben Ott").click()
     await expect_tiles(page, "2", share(students.total(both, ["ben"])), "1", "1")
-    await expect(page.locator(".help dd")).to_contain_text(["Encouraged, after", "Waited in vain"])
+    await expect(page.locator(".help dd")).to_contain_text(["Encouraged, after", "Not reached"])
     minutes = [str(students.done[day]["ben"]["minutes"]) for day in both]
     await expect(page.locator(".plot").nth(1).locator("li b")).to_have_text(minutes)
     assert "Ben" not in await page.title()

@@ -46,10 +46,11 @@ export function Page({ socket, state, go }) {
   return html`<main class="plain">
     <h1>${words.title}</h1>
     ${found.length
-      ? html`<ul id="classes">
+      ? html`<ul id="classes" class="cards">
           ${found.map(
             (each) => html`<li key=${classAddress(each.classroomId, each.cell)}>
               <a href=${classAddress(each.classroomId, each.cell)}>${each.label}</a>
+              ${each.studentIds && html`<span class="soft">${words.students(each.studentIds.length)}</span>`}
               ${(each.cell === cell ? active.value : each.active).has(each.classroomId) && html`<mark>${words.lessonNow}</mark>`}
             </li>`,
           )}

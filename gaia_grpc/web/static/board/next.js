@@ -9,7 +9,7 @@ import { Ended, Ending, Outcome, Still } from "./end.js";
 import { nameOf } from "./names.js";
 import { arrange, isTogether, notSeen } from "./queue.js";
 import { reasons, sentence } from "./reasons.js";
-import { isIn, isPresent, isWorking } from "./students.js";
+import { isIn, isPresent, isWorking, worksAfter } from "./students.js";
 import { go, later, noNeed, noting, tellAll } from "./visits.js";
 import { Unsent, VisitOf } from "./visit.js";
 
@@ -22,6 +22,7 @@ export function Next({ socket, students, ended, stillAt, rowOf, onShown }) {
   const own = students.filter((each) => (each.state === "with" && each.who === me.value) || each.id === noted);
 
   const isOver = Boolean(ended || stillAt);
+  const alone = ended ? students.filter((each) => worksAfter(each, ended) && isWorking(each, time.value)) : [];
   const together = !isOver && isTogether(students);
   if (!together) memory.isSplit = false;
   const asOne = together && !memory.isSplit;
@@ -43,6 +44,7 @@ export function Next({ socket, students, ended, stillAt, rowOf, onShown }) {
     <${Unsent} />
     <h1 id="next">${ended ? words.lastLesson : words.next}</h1>
     ${ended && html`<${Ended} lesson=${ended} />`}
+    ${alone.length > 0 && html`<p class="alone">${words.alone(alone.map((each) => nameOf(each.id)))}</p>`}
     ${stillAt > 0 && html`<${Still} at=${stillAt} />`}
     ${isOver && rows.length > 0 && html`<p>${words.stillOpen}</p>`}
     ${asOne && html`<${Class} socket=${socket} open=${together} students=${students} onSplit=${() => (memory.isSplit = true)} />`}
@@ -113,14 +115,13 @@ function Class({ socket, open, students, onSplit }) {
 }
 
 function Calm({ students }) {
-  const present = students.filter(isPresent).length;
   const working = students.filter((each) => isWorking(each, time.value)).length;
   const unseen = notSeen(students, time.value).map((each) => nameOf(each.id));
   const [title, text] = !students.length
     ? [words.noStudents, words.noStudentsHelp]
     : !students.some(isIn)
       ? [words.noStart, words.noStartHelp]
-      : [words.calm, working === present ? words.allAtWork(present) : words.someAtWork(working, present)];
+      : [words.calm, working === students.length ? words.allAtWork(working) : words.someAtWork(working, students.length)];
   return html`<div class="first">
     <h2 class="said">${title}</h2>
     <p class="why">${text} ${working > 0 && unseen.length > 0 && words.notVisited(unseen)}</p>

@@ -61,7 +61,7 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   const students = isKnown ? read(classroomId) : [];
   const ids = students.map((each) => each.id);
   useLayoutEffect(() => void (inRoom.value = ids), [ids.join("\n")]);
-  const ended = isKnown ? endedLesson(room.value.record, students, time.value) : null;
+  const ended = isKnown ? endedLesson(room.value.record) : null;
   const stillAt = ended ? 0 : findStill(students, time.value);
   useSound();
   useWakeLock(!ended && !stillAt && students.some(isIn));
@@ -147,7 +147,7 @@ function Tabs({ classroomId, className }) {
       const isOpen = address === classAddress(classroomId);
       const count = isOpen || tab.isLost ? 0 : waiting(tab);
       return html`<a key=${address} href=${address} aria-current=${isOpen ? "page" : null}>
-        ${tab.isLost ? words.lostTab(tab.label) : tab.label}${count > 0 && html`<b><span class="unseen">${words.mayNeedHelp} </span>${count}</b>`}
+        <span class="label">${tab.isLost ? words.lostTab(tab.label) : tab.label}</span>${count > 0 && html`<b><span class="unseen">${words.mayNeedHelp} </span>${count}</b>`}
       </a>`;
     })}
   </nav>`;

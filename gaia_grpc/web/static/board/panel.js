@@ -62,10 +62,11 @@ function Away({ id }) {
 }
 
 function Facts({ student }) {
-  const { right, wrong, rightAt, earlier, lesson: hour } = student;
+  const { right, wrong, handIns, rightAt, earlier, lesson: hour } = student;
   const sinceRight = rightAt ? words.duration(time.value - rightAt) : hour?.right?.some(Boolean) && !right ? words.overFive : null;
   const rows = [
-    [words.wrongAnswers, right + wrong ? words.ofAll(wrong, right + wrong) : words.noAnswers],
+    [words.handIns, handIns > 0 && String(handIns)],
+    [words.wrongAnswers, right + wrong ? words.ofAll(wrong, right + wrong) : handIns ? words.noneMarked : words.noAnswers],
     [words.wrongEarlier, earlier && words.ofAll(earlier.wrong, earlier.all)],
     [words.sinceRight, sinceRight],
     [words.hintsTaken, String(student.hints)],

@@ -8,7 +8,7 @@ import { me, options, time } from "./data.js";
 import { icon, strip } from "./draw.js";
 import { nameOf } from "./names.js";
 import { planOf, savePlan } from "./seats.js";
-import { isIn, isPresent, isWorking } from "./students.js";
+import { isIn, isPresent, isWorking, worksAfter } from "./students.js";
 
 const SIGNS = { asked: "hand", quiet: "pause", gone: "off", with: "person", seen: "check", visited: "check", noted: "clock" };
 const SPARE = 6; // free places after the last seat, while seats are moved
@@ -71,8 +71,8 @@ export function Room({ socket, classroomId, students, openId, ended, stillAt, lo
                 classroomId=${classroomId}
                 student=${byId.get(id)}
                 isOpen=${id === openId}
-                state=${seatState(byId.get(id), tookPart.get(id), stillAt > 0)}
-                hasStrip=${hasStrips}
+                state=${seatState(byId.get(id), ended, tookPart.get(id), stillAt > 0)}
+                hasStrip=${hasStrips || (ended && !options.value.namesOnly && worksAfter(byId.get(id), ended))}
               />`,
       )}
     </ul>
@@ -80,7 +80,10 @@ export function Room({ socket, classroomId, students, openId, ended, stillAt, lo
 }
 
 // When all have stopped, no single seat has lost its signal. `row` is the student's in a lesson that has ended.
-function seatState({ state }, row, isStill) {
+function seatState(student, ended, row, isStill) {
+  const { state } = student;
+  if (ended && worksAfter(student, ended)) return state === "work" ? "alone" : state;
+  if (ended && !row && state === "gone") return "over";
   if (row && ["work", "seen", "quiet", "gone", "blank"].includes(state)) return row.inVain ? "waited" : row.visits.length ? "visited" : "over";
   return isStill && ["quiet", "gone"].includes(state) ? "still" : state;
 }

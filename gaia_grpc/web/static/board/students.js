@@ -10,11 +10,11 @@ const MUTE_MS = 5 * MINUTE_MS; // an acknowledgement or a visit mutes an alert f
 const TOGETHER_MS = 30000;
 const STEP_MS = 30000; // of the cluster's answers over time
 const STEPS = 10;
-const POLLED_MS = 15000; // the record of a lesson may be this much behind the answers
 const GROUP = 4; // fewer students who fall silent together are chance
 const LEAST_EARLIER = 10; // fewer answers are no past to compare with
 
 const ASKED = "asked_for_help"; // the pattern of such alerts
+const HAND_IN = "hand_in"; // the metric of a written answer
 const URGENCY = { SEVERITY_CRITICAL: "now", SEVERITY_HIGH: "soon", SEVERITY_MEDIUM: "look" };
 
 // Most urgent first. Only these states stand in the list "Who next".
@@ -25,14 +25,14 @@ export const timeOfRecord = (timestamp) => (timestamp ? Date.parse(timestamp) : 
 // Adds up the windows of one student in all apps. The cluster counts the answers, and the server says
 // of what `kind` each metric type is.
 export function addUp(aggregates, now) {
-  const sum = { right: 0, wrong: 0, hints: 0, rightAt: 0, activeAt: 0, signalAt: 0, app: "" };
+  const sum = { right: 0, wrong: 0, hints: 0, handIns: 0, rightAt: 0, activeAt: 0, signalAt: 0, app: "" };
   for (const { appName, metrics = [], answers } of aggregates) {
     answers?.right?.forEach((count, at) => {
       if ((Number(answers.firstStep ?? 0) + at + 1) * STEP_MS <= now - WINDOW_MS) return;
       sum.right += count;
       sum.wrong += answers.wrong[at];
     });
-    for (const { kind, count, sum: amount = 0, mean = 0, lastTimeMs } of metrics) {
+    for (const { metricType, kind, count, sum: amount = 0, mean = 0, lastTimeMs } of metrics) {
       const at = Number(lastTimeMs ?? 0);
       if (!Number(count ?? 0)) continue;
       if (at > sum.signalAt) [sum.signalAt, sum.app] = [at, appName];
@@ -40,6 +40,7 @@ export function addUp(aggregates, now) {
       const isRight = kind === "accuracy" ? (mean > 1 ? mean / 100 : mean) > 0.5 : kind === "right" && amount > 0;
       if (isRight) sum.rightAt = Math.max(sum.rightAt, at);
       if (kind === "hint") sum.hints += amount;
+      if (metricType === HAND_IN) sum.handIns += Number(count);
       if (kind !== "pause") sum.activeAt = Math.max(sum.activeAt, at);
     }
   }
@@ -132,13 +133,11 @@ export const isPresent = (student) => !["away", "blank"].includes(student.state)
 export const isIn = (student) => isPresent(student) && student.state !== "gone";
 export const isWorking = (student, now) => isPresent(student) && now - student.activeAt < QUIET_MS;
 
-// Returns the lesson of the cluster's `record` if it has ended, and nobody has begun the next one.
-export function endedLesson({ lesson }, students, now) {
-  if (!lesson || lesson.state === "LESSON_STATE_RUNNING") return null;
-  // After the teacher's word, students still finish their answers.
-  const goesOn = (each) => each.activeAt > Number(lesson.endMs) && now - each.activeAt < POLLED_MS;
-  return lesson.state === "LESSON_STATE_ENDED" && students.some(goesOn) ? null : lesson;
-}
+// Returns the lesson of the cluster's `record` if it has ended. Only the cluster says when the next begins.
+export const endedLesson = ({ lesson }) => (lesson && lesson.state !== "LESSON_STATE_RUNNING" ? lesson : null);
+
+// Returns whether a student is in an app, and has worked there after a lesson that has ended.
+export const worksAfter = (student, ended) => isIn(student) && student.activeAt > Number(ended.endMs);
 
 // Returns when the last app sent something, if all are silent since; 0 otherwise. That may be the end,
 // a break or the network. A few students may all be thinking, so they get longer.

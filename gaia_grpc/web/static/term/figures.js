@@ -1,32 +1,30 @@
-// Adds up records of lessons. Nothing here draws. A row is one student in one lesson.
+// Adds up records of lessons. Nothing here draws, and only the cluster judges. A row is one student in
+// one lesson.
 const BY_DAY = 28; // a time of up to so many days has a column a day, a longer one a column a week
-const SERIOUS = ["SEVERITY_MEDIUM", "SEVERITY_HIGH", "SEVERITY_CRITICAL"];
 export const FEW_ANSWERS = 10; // a share of fewer says little
 
 // Returns the rows of a lesson in the cluster's JSON, where zeros are missing and times are texts.
 export const rowsOf = (lesson) =>
   (lesson.students ?? []).map((each) => ({
     id: each.studentId, minutes: each.minutes ?? 0, right: each.right ?? 0, wrong: each.wrong ?? 0, hints: each.hints ?? 0,
-    stuck: Boolean(each.stuck), inVain: Boolean(each.waitedInVain), wait: "waitMs" in each ? Number(each.waitMs) : null,
+    stuck: Boolean(each.stuck), inVain: Boolean(each.notReached), waiting: Boolean(each.waiting),
+    wait: "waitMs" in each ? Number(each.waitMs) : null,
     kinds: (each.visits ?? []).map((visit) => visit.kind),
     start: Number(each.startMs), end: Number(each.endMs),
     visits: (each.visits ?? []).map(({ timeMs, kind }) => ({ at: Number(timeMs), kind })),
     alerts: (each.alerts ?? [])
-      .filter((alert) => SERIOUS.includes(alert.severity))
+      .filter((alert) => alert.stuck)
       .map((alert) => ({
         start: Number(alert.startMs), end: Number(alert.endMs ?? 0), visitAt: Number(alert.visitMs ?? 0),
-        asked: Boolean(alert.asked),
-        inVain: Boolean(each.waitedInVain) && !alert.visitMs && !alert.closedByTeacher,
+        asked: Boolean(alert.asked), unanswered: Boolean(alert.unanswered),
       })),
   }));
 
 // Returns a lesson of the topic `term`, with rows that know their lesson's `at`.
-export const lessonOf = ({ start_ms: start, end_ms: end, running, incomplete, students }) => ({
+export const lessonOf = ({ start_ms: start, end_ms: end, running, incomplete, waiting = [], students }) => ({
   start, end, running, incomplete,
   rows: students.map(([id, minutes, right, wrong, hints, stuck, inVain, wait, kinds]) => ({
-    id, minutes, right, wrong, hints, stuck, wait, kinds, at: start,
-    // In a running lesson somebody may still come.
-    inVain: inVain && !running, waiting: inVain && running,
+    id, minutes, right, wrong, hints, stuck, inVain, wait, kinds, at: start, waiting: waiting.includes(id),
   })),
 });
 

@@ -26,7 +26,8 @@ export function useRecords(socket, request) {
       if (message.type === "error") return setFound({ key, refusal: message.message });
       const names = { ...(message.type === "snapshot" ? {} : known.names), ...message.names };
       const lessons = merge(known.lessons, message, message.lessons?.map(lessonOf), (each) => each.start);
-      known = { ...known, ...message, key, names, lessons };
+      const lone = merge(known.lone, message, message.lone_work?.map(lessonOf), (each) => each.start);
+      known = { ...known, ...message, key, names, lessons, lone };
       served.value = names;
       inRoom.value = known.classroom?.studentIds ?? [];
       setFound(known);
@@ -66,19 +67,20 @@ export function Frame({ Body, found, state, ...others }) {
 
 export const Nothing = ({ title, text }) => html`<header class="title"><div><h1>${title}</h1><p>${text}</p></div></header>`;
 
-// The heading of a page. `selection` has the fields of its export, and `children` further buttons.
-export function Title({ socket, title, text, selection, children }) {
+// The heading of a page. `selection` has the fields of its export, `file` the parts of that file's name,
+// and `children` further buttons.
+export function Title({ socket, title, text, selection, file, children }) {
   const [step, setStep] = useState({});
   const save = async () => {
     setStep({ isBusy: true });
     try {
       const { csv, is_cut: isCut } = await socket.act({
-        do: "export_lessons", ...selection,
+        do: "export_lessons", ...selection, words: { ...board.kinds, yes: words.yes, no: words.no },
         time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
         decimal_comma: (0.5).toLocaleString(navigator.language).includes(","),
       });
       const href = URL.createObjectURL(new Blob([csv], { type: "text/csv;charset=utf-8" }));
-      const name = ["lessons", selection.classroom_id, selection.student_id].filter(Boolean).join("-");
+      const name = [words.lessons, ...file].join(" - ").replace(/\.$/, "");
       Object.assign(document.createElement("a"), { href, download: `${name}.csv` }).click();
       setTimeout(() => URL.revokeObjectURL(href), SAVE_MS);
       setStep({ note: isCut && words.cut });

@@ -3,7 +3,7 @@ import { icon } from "../board/draw.js";
 import { fullNameOf } from "../board/names.js";
 import { lessonAddress, termAddress } from "../cell.js";
 import { html } from "../html.js";
-import { fullDateOf, term as words, timeOf } from "../words.js";
+import { dateOf, fullDateOf, term as words, timeOf } from "../words.js";
 import { rowsOf, sumOf } from "./figures.js";
 import { Count, Frame, Nothing, Table, Tiles, Title, useRecords } from "./frame.js";
 import { inNameOrder, kindOf, Summary } from "./summary.js";
@@ -23,13 +23,13 @@ function Body({ found, socket, classroomId, className }) {
   const sum = sumOf(rows);
   const step = (at, sign, text) => html`<a class="button" href=${lessonAddress(classroomId, at)}>${icon(sign)} <span>${text}</span></a>`;
   return html`
-    <${Title} socket=${socket} title=${fullDateOf(start)} selection=${{ classroom_id: classroomId, start_ms: start, end_ms: end }}
+    <${Title} socket=${socket} title=${fullDateOf(start)} file=${[className, dateOf(start)]} selection=${{ classroom_id: classroomId, start_ms: start, end_ms: end }}
       text=${`${className}, ${isRunning ? words.runningSince(timeOf(start)) : `${timeOf(start)}–${timeOf(end)}`}`}>
       ${hasEarlier && step(start - 1, "back", words.earlier)}${later > 0 && step(later, "on", words.later)}
     <//>
     <${Tiles} figures=${[
       [words.tookPart, words.count(sum.present), words.ofStudents(new Set([...roster, ...rows.map((each) => each.id)]).size)],
-      [words.rightAnswers, sum.share === null ? "–" : words.percent(sum.share), words.of(sum.answers)],
+      [words.rightAnswers, sum.share === null ? "–" : words.percent(sum.share), sum.answers > 0 && words.of(sum.answers)],
       [words.stuck, words.count(sum.stuck), !isRunning && sum.stuck > 0 && words.inVainCount(sum.inVain)],
       [words.gotHelp, words.count(sum.visited), sum.wait !== null && words.usuallyAfter(sum.wait)],
     ]} />
@@ -37,7 +37,7 @@ function Body({ found, socket, classroomId, className }) {
       <div class="card"><${Summary} lesson=${lesson} roster=${roster} /></div>
       <${Students} classroomId=${classroomId} rows=${rows} start=${start} end=${end} />
     </div>
-    <footer class="soft"><p>${words.meaning} ${words.revised}</p></footer>`;
+    <footer class="soft"><p>${words.meaning} ${words.written} ${words.revised}</p></footer>`;
 }
 
 function Students({ classroomId, rows, start, end: lastAnswer }) {
@@ -49,7 +49,7 @@ function Students({ classroomId, rows, start, end: lastAnswer }) {
   const way = (row) => [
     row.minutes > 0 && span("worked", row.start, row.end, `${timeOf(row.start)}–${timeOf(row.end)}`),
     ...row.alerts.map((each) =>
-      span(each.inVain ? "inVain" : "waited", each.start, each.visitAt || each.end || end, (each.asked ? words.askedAt : words.stuckAt)(timeOf(each.start)))),
+      span(each.unanswered ? "inVain" : "waited", each.start, each.visitAt || each.end || end, (each.asked ? words.askedAt : words.stuckAt)(timeOf(each.start)))),
     ...row.visits.map(({ at, kind }) => span("came", at, at, words.visitAt(kindOf(kind), timeOf(at)))),
   ];
   const axis = html`<span class="times">${[start, (start + end) / 2, end].map((at) => html`<span>${timeOf(at)}</span>`)}</span>`;

@@ -72,5 +72,5 @@ export function Weeks({ classroomId, lessons, work: [workTitle, work] }) {
 export const Notes = ({ kept, lessons }) => html`<footer class="soft">
   ${kept.is_cut && html`<p>${words.cut}</p>`}
   ${lessons.some((each) => each.incomplete) && html`<p>${words.incomplete}</p>`}
-  <p>${words.meaning} ${words.keptFor(kept.retention_ms)}</p>
+  <p>${words.meaning} ${words.written} ${words.keptFor(kept.retention_ms)}</p>
 </footer>`;

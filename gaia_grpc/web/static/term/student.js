@@ -6,6 +6,7 @@ import { html } from "../html.js";
 import { rangeOf, term as words, timeOf, weekdayDateOf } from "../words.js";
 import { allRows } from "./figures.js";
 import { Frame, Nothing, Tiles, Title, useRecords } from "./frame.js";
+import { LoneWork } from "./lone.js";
 import { Choice, Notes, usePeriods, Weeks } from "./periods.js";
 import { MinutesPlot, SharePlot, StuckPlot } from "./plots.js";
 import { kindOf } from "./summary.js";
@@ -20,16 +21,17 @@ export function Page({ parts: [classroomId, studentId], socket, state }) {
 function Body({ found, socket, classroomId, className, studentId }) {
   const time = usePeriods(found);
   const name = fullNameOf(studentId);
-  if (!time) return html`<${Nothing} title=${name} text=${words.noLessonsIn(className)} />`;
+  if (!time) return html`<${Nothing} title=${name} text=${words.noLessonsIn(className)} /><${LoneWork} found=${found} />`;
   const { lessons, periods, byWeek, sum } = time;
   return html`
-    <${Title} socket=${socket} title=${name} selection=${{ classroom_id: classroomId, student_id: studentId, start_ms: time.from }}
+    <${Title} socket=${socket} title=${name} selection=${{ classroom_id: classroomId, student_id: studentId, start_ms: time.from, with_lone_work: true }}
+      file=${[className, name]}
       text=${`${className}, ${rangeOf(lessons.at(-1).start, lessons[0].start)}`}>
       <${Choice} time=${time} />
     <//>
     <${Tiles} figures=${[
       [words.lessons, words.count(sum.present), words.minutes(sum.minutes)],
-      [words.rightAnswers, sum.share === null ? "–" : words.percent(sum.share), words.of(sum.answers)],
+      [words.rightAnswers, sum.share === null ? "–" : words.percent(sum.share), sum.answers > 0 && words.of(sum.answers)],
       [words.visits, words.count(sum.visits), sum.wait !== null && words.usuallyAfter(sum.wait)],
       [words.inVain, words.count(sum.inVain), words.ofTimesStuck(sum.stuck)],
     ]} />
@@ -40,6 +42,7 @@ function Body({ found, socket, classroomId, className, studentId }) {
       <${Help} classroomId=${classroomId} rows=${allRows(lessons).filter((each) => each.stuck || each.kinds.length)} />
     </div>
     <${Weeks} classroomId=${classroomId} lessons=${lessons} work=${[words.minutesAtWork, (each) => each.minutes]} />
+    <${LoneWork} found=${found} from=${time.from} />
     <${Notes} kept=${found.kept} lessons=${lessons} />`;
 }
 

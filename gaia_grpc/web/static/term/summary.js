@@ -1,4 +1,4 @@
-// Who waited in vain, who got help, and who got no visit in one lesson.
+// Who was not reached, who got help, and who got no visit in one lesson.
 import { fullNameOf, nameOf } from "../board/names.js";
 import { termAddress } from "../cell.js";
 import { html } from "../html.js";
@@ -8,6 +8,8 @@ import { rowsOf } from "./figures.js";
 export const kindOf = (kind) => board.kinds[kind] ?? kind;
 export const inNameOrder = (rows) => [...rows].sort((a, b) => byName(fullNameOf(a.id), fullNameOf(b.id)));
 
+const isUnanswered = (row) => row.inVain || row.waiting;
+const once = (lines) => [...new Set(lines)]; // two alerts may begin in one minute
 const began = (alert) => (alert.asked ? words.askedAt : words.stuckAt)(timeOf(alert.start));
 
 function visitText(row, { at, kind }) {
@@ -34,10 +36,10 @@ export function Summary({ lesson, roster }) {
   const names = (name, title, found) =>
     group(name, title, found, html`<p class="soft">${found.map((each) => nameOf(each.id)).join(", ")}</p>`);
   return html`<div class="summary">
-    ${cases("in-vain", isRunning ? words.waiting : words.inVain, rows.filter((each) => each.inVain), (row) =>
-      row.alerts.filter((each) => each.inVain).map(began))}
+    ${cases("in-vain", isRunning ? words.waiting : words.inVain, rows.filter(isUnanswered), (row) =>
+      once(row.alerts.filter((each) => each.unanswered).map(began)))}
     ${cases("helped", words.gotHelp, rows.filter((each) => each.visits.length), (row) => row.visits.map((each) => visitText(row, each)))}
-    ${cases("closed", words.closed, rows.filter((each) => each.stuck && !each.inVain && !each.visits.length), (row) => row.alerts.map(began))}
+    ${cases("closed", words.closed, rows.filter((each) => each.stuck && !isUnanswered(each) && !each.visits.length), (row) => once(row.alerts.map(began)))}
     ${names("unvisited", words.noVisit, rows.filter((each) => !each.visits.length))}
     ${names("absent", words.noWork, inNameOrder(roster.filter((id) => !known.has(id)).map((id) => ({ id }))))}
     ${lesson.incomplete && html`<p class="soft">${words.incomplete}</p>`}

@@ -7,6 +7,7 @@ import { html } from "../html.js";
 import { dateOf, rangeOf, term as words } from "../words.js";
 import { allRows, sumOf } from "./figures.js";
 import { Count, Frame, Nothing, Table, Tiles, Title, useRecords } from "./frame.js";
+import { LoneWork } from "./lone.js";
 import { Choice, Notes, usePeriods, Weeks } from "./periods.js";
 import { outcomesIn, SharePlot, Strip, StuckPlot } from "./plots.js";
 import { inNameOrder } from "./summary.js";
@@ -19,17 +20,18 @@ export function Page({ parts: [classroomId], socket, state }) {
 function Body({ found, socket, classroomId, className }) {
   const time = usePeriods(found);
   const students = useMemo(() => time && studentsOf(time, found.classroom?.studentIds ?? []), [time]);
-  if (!time) return html`<${Nothing} title=${className} text=${words.noLessons} />`;
+  if (!time) return html`<${Nothing} title=${className} text=${words.noLessons} /><${LoneWork} found=${found} />`;
   const { lessons, periods, byWeek, sum } = time;
   const unvisited = students.filter((each) => each.sum.present && !each.sum.visits).length;
   return html`
-    <${Title} socket=${socket} title=${className} selection=${{ classroom_id: classroomId, start_ms: time.from }}
+    <${Title} socket=${socket} title=${className} selection=${{ classroom_id: classroomId, start_ms: time.from, with_lone_work: true }}
+      file=${[className]}
       text=${html`${words.lessonCount(lessons.length)}, ${rangeOf(lessons.at(-1).start, lessons[0].start)}
         ${" "}<a class="on-screen" href=${lessonAddress(classroomId, lessons[0].start)}>${words.newest}</a>`}>
       <${Choice} time=${time} />
     <//>
     <${Tiles} figures=${[
-      [words.rightAnswers, sum.share === null ? "–" : words.percent(sum.share), words.of(sum.answers)],
+      [words.rightAnswers, sum.share === null ? "–" : words.percent(sum.share), sum.answers > 0 && words.of(sum.answers)],
       [words.inVain, words.count(sum.inVain), words.ofTimesStuck(sum.stuck)],
       [words.usualWait, sum.wait === null ? "–" : words.wait(sum.wait), sum.wait !== null && words.median],
       [words.withoutVisit, words.count(unvisited), words.ofStudents(students.filter((each) => each.sum.present).length)],
@@ -40,6 +42,7 @@ function Body({ found, socket, classroomId, className }) {
     </div>
     <${Students} classroomId=${classroomId} students=${students} periods=${periods} byWeek=${byWeek} />
     <${Weeks} classroomId=${classroomId} lessons=${lessons} work=${[words.perLesson, (each, count) => Math.round(each.present / count)]} />
+    <${LoneWork} found=${found} from=${time.from} />
     <${Notes} kept=${found.kept} lessons=${lessons} />`;
 }
 
