@@ -20,6 +20,7 @@ from gaia_grpc.state.answers.store import AnswerStore
 from gaia_grpc.state.base.commands import RECORDS_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.work import Backlog, Item
+from gaia_grpc.state.detector.features import WINDOW_MS
 from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.table import MetricsTable
 
@@ -66,15 +67,19 @@ class Effects:
             _item(each, TAKEN_BACK + METRIC_TYPES[each.metric]) for each in changed if each.metric
         ]
         items += [_item(each, METRIC_TYPES[each.verdict]) for each in changed if each.verdict]
-        withdrawn = {
-            (each.student_id, each.app_name): str(each.submit_ms)
-            for each in sorted(changed, key=lambda each: -each.number)
-            if each.metric == WRONG
-        }
+        # The earliest of each student, and the earliest that the detector's window still has.
+        withdrawn: dict[tuple[str, str], dict[bool, str]] = {}
+        for each in sorted(changed, key=lambda each: each.number):
+            if each.metric == WRONG:
+                is_recent = each.submit_ms > self._context.now_ms - WINDOW_MS
+                own = withdrawn.setdefault((each.student_id, each.app_name), {})
+                own.setdefault(is_recent, str(each.submit_ms))
         for answer in changed:
             with self._store.changing(answer):
                 answer.metric = answer.verdict
-        items += [(classroom_id, *key, "", withdrawn.get(key, "0")) for key in _keys(answers)]
+        for key in _keys(answers):
+            times = [time for _, time in sorted(withdrawn.get(key, {}).items())]
+            items += [(classroom_id, *key, "", time) for time in times or ["0"]]
         self.backlog.add(items)
 
     def follow_deletion(self, classroom_id: str, answers: Sequence[Answer]) -> None:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from functools import cache
 
 import pytest
+from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.files.lesson_tables import student_table
 from gaia_grpc.state.metrics.answer_steps import ANSWER_STEP_MS
@@ -16,7 +17,9 @@ from tests.state.snapshot_checks import check_frozen, check_restored
 from tests.web import statements
 
 LONG = os.environ.get("GAIA_LONG")
-pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", range(30 if LONG else 1))]
+SEEDS = range(30) if LONG else [16]
+"""In week 16 one call corrects an old mark, and a recent one on which an alert rests."""
+pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", SEEDS)]
 MINUTE, HOUR, DAY = 60_000, 3_600_000, 86_400_000
 WAYS = {
     "ana": ["hand_in"],
@@ -244,10 +247,11 @@ class Week(Quiz):
         assert +history == self.since(start_ms) - self.since(closed_ms)
 
     def check_alerts(self):
-        """Who only writes has an alert only with three wrong answers."""
+        """Who only writes is on the teacher's list only with three wrong answers."""
         wrong = self.since(self.now_ms - 15 * MINUTE - 5_000)
         for alert in self.alerts():
-            if not alert.resolved_at_ms and WAYS[alert.student_id] == ["hand_in"]:
+            is_listed = not alert.resolved_at_ms and alert.severity >= alert_pb2.SEVERITY_MEDIUM
+            if is_listed and WAYS[alert.student_id] == ["hand_in"]:
                 assert wrong[alert.student_id, "error"] >= 3, alert.pattern
 
 
