@@ -45,7 +45,7 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
     ("request.retention", "duration", "15m", "1s", "1d",
      "How long the outcome of a request_id is kept."),
     ("request.ingress_retention", "duration", "60s", "1s", "1d",
-     "The same for an id that a peer assigned to a call that came alone and had none."),
+     "The same for an id that a peer assigned because the caller gave none."),
     ("request.max_entries", "int", "1000000", "1", "10000000",
      "Most outcomes that are kept; further requests are refused and none is evicted."),
     # --- metrics
