@@ -54,7 +54,7 @@ async def test_graders_and_teachers_are_among_the_calls_of_each_student(world):
     proposal = {"answer_id": ids["ana"], "proposal": {"verdict": 1, "marker": 2}}
     await world.do("ReportMarks", "w1", **claim, marks=[proposal])
     for _ in range(3):
-        key = {"student_id": "ana", "app_name": "math", "answer_key": "why"}
+        key = {"student_id": "ana", "app_name": "quiz", "answer_key": "why"}
         await world.do("GetMark", "tablets", classroom_id="5b", **key)
     await world.do("PutSeats", "kim", classroom_id="5b", seats=[{"student_id": "ben"}])
     await world.do("EndLesson", "kim", classroom_id="5c")

@@ -131,7 +131,7 @@ async def _connect(stack: AsyncExitStack, web: WebProcess) -> Browser:
 
 
 async def _hold_past_lesson(bed: Bed, student_id: str) -> None:
-    """Gives the class of the ten a question, and a lesson of a week ago."""
+    """Gives the class of the ten a question, and a record of a week ago."""
     await bed.client.questions.put(ROOM, costly.QUESTION, "Why does ice float?", ["It is lighter."])
     batch = metrics_pb2.MetricBatch(
         source_id="last-week", source_epoch=1, sequence=1, sent_at_ms=now_ms(),
@@ -144,8 +144,8 @@ async def _hold_past_lesson(bed: Bed, student_id: str) -> None:
 
 
 async def _past_lessons(bed: Bed) -> list[lesson_pb2.Lesson]:
-    """Returns the lessons of the ten that began before all that a pass may still send."""
-    request = lesson_pb2.ListLessonsRequest(classroom_id=ROOM, page_size=1_000)
+    """Returns the records of the ten that began before all that a pass may still send."""
+    request = lesson_pb2.ListLessonsRequest(classroom_id=ROOM, page_size=1_000, with_lone_work=True)
     page = await bed.client.call(lambda peer: peer.lessons.ListLessons, request)
     before_ms = now_ms() - 90 * costly.MINUTE_MS
     return [each for each in page.lessons if each.start_ms < before_ms]
