@@ -62,6 +62,12 @@ class Proposal(NamedTuple):
         points = tuple(sent.points)
         return cls(sent.verdict, sent.sure, sent.hint, chance, points, sent.marker, sent.grader)
 
+    @property
+    def is_guess(self) -> bool:
+        """Whether the embedded grader had too little ground for it, so that nobody is shown it."""
+        has_grounds = self.sure or self.chance_micro is not None
+        return self.marker == answer_pb2.MARKER_EMBEDDED and not has_grounds
+
     def message(self) -> answer_pb2.Proposal:
         return answer_pb2.Proposal(**self._asdict())
 
@@ -175,7 +181,7 @@ class Answer:
     def counted_as(self) -> tuple[str, ...]:
         """The fields of `AnswerCounts` that count it."""
         names = (self.standing, "right") if self.verdict == CORRECT else (self.standing,)
-        if self.teacher_mark is None or self.proposal is None:
+        if self.teacher_mark is None or self.proposal is None or self.proposal.is_guess:
             return names
         agreed = self.teacher_mark.verdict == self.proposal.verdict
         return (*names, "compared", "agreed") if agreed else (*names, "compared")

@@ -190,12 +190,15 @@ def test_a_mark_spares_the_task_that_waits_and_undo_opens_the_answer(quiz):
 
 def test_the_teacher_corrects_a_grader_and_undo_brings_its_mark_back(quiz):
     answer_id = quiz.graded(WRONG)
-    quiz.mark(CORRECT, answer_id, quiz.graded(CORRECT, sure=False))
+    unsure, guessed = quiz.submit(), quiz.submit()
+    quiz.report(quiz.take(), CORRECT, unsure, sure=False, chance_micro=850_000)
+    quiz.report(quiz.take(), CORRECT, guessed, sure=False)
+    quiz.mark(CORRECT, answer_id, unsure, guessed)
     assert (quiz.seen().verdict, quiz.seen().hint) == (CORRECT, "")
-    assert quiz.counts() == {"by_teacher": 2, "compared": 2, "agreed": 1, "right": 2}
+    assert quiz.counts() == {"by_teacher": 3, "compared": 2, "agreed": 1, "right": 3}
     quiz.mark(0, answer_id)
     assert (quiz.seen().verdict, quiz.seen().marker) == (WRONG, answer_pb2.MARKER_EMBEDDED)
-    assert counts(quiz.window()) == {"correct": 1, "error": 1, "hand_in": 2}
+    assert counts(quiz.window()) == {"correct": 2, "error": 1, "hand_in": 3}
     refused = quiz.refuse(mark_answers=quiz.marks(CORRECT, answer_id, "w-000000000099"))
     assert (refused.reason, quiz.seen().verdict) == ("NOT_FOUND", WRONG)
 

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { options } from "../board/data.js";
 import { html } from "../html.js";
 import { answers as words, board, common } from "../words.js";
-import { Card, kindOf, meantBy, UsualHint } from "./card.js";
+import { Card, hasProposal, kindOf, meantBy, UsualHint } from "./card.js";
 import { isByTeacher, isMarked, isMine, useMarks } from "./data.js";
 import { isOpen, Open, useLayout } from "./open.js";
 import { cardsOf, shown } from "./piles.js";
@@ -93,7 +93,7 @@ function useKeys(act) {
 }
 
 function Head({ question, answers, onEdit }) {
-  const checked = answers.filter((each) => isMine(each) && each.proposal);
+  const checked = answers.filter((each) => isMine(each) && hasProposal(each));
   const agreed = checked.filter((each) => each.proposal.verdict === each.mark.verdict).length;
   const count = (verdict) => answers.filter((each) => each.mark.verdict === verdict).length;
   const parts = { correct: count("VERDICT_CORRECT"), wrong: count("VERDICT_WRONG"), unmarked: count(undefined) };

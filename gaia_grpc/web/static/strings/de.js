@@ -599,7 +599,7 @@ export const answers = {
   moreReferences: (count) => `und ${count} weitere`,
   edit: "Ändern",
   parts: { correct: (count) => `${count} richtig`, wrong: (count) => `${count} falsch`, unmarked: (count) => `${count} zu bewerten` },
-  agreed: (count, all) => `Der Vorschlag stimmte bei ${count} von ${plural(all, "Bewertung", "Bewertungen")} mit Ihnen überein.`,
+  agreed: (count, all) => `Der Vorschlag stimmte in ${count} von ${plural(all, "Fall", "Fällen")} mit Ihnen überein.`,
   notCompared: "Sie haben noch keinen Vorschlag geprüft.",
   onlyYou: "Nur Ihre Bewertungen zählen.",
 

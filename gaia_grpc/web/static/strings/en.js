@@ -614,7 +614,7 @@ export const answers = {
   moreReferences: (count) => `and ${count} more`,
   edit: "Edit",
   parts: { correct: (count) => `${count} right`, wrong: (count) => `${count} wrong`, unmarked: (count) => `${count} to mark` },
-  agreed: (count, all) => `The proposal agreed with ${count} of your ${plural(all, "mark", "marks")}.`,
+  agreed: (count, all) => `The proposal agreed with you in ${count} of ${plural(all, "case", "cases")}.`,
   notCompared: "You have checked no proposal yet.",
   onlyYou: "Only your marks count.",
 

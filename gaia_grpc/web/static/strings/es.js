@@ -600,7 +600,7 @@ export const answers = {
   moreReferences: (count) => `y ${count} más`,
   edit: "Editar",
   parts: { correct: (count) => `${count} bien`, wrong: (count) => `${count} mal`, unmarked: (count) => `${count} por corregir` },
-  agreed: (count, all) => `La propuesta coincidió contigo en ${count} de ${plural(all, "corrección", "correcciones")}.`,
+  agreed: (count, all) => `La propuesta coincidió contigo en ${count} de ${plural(all, "caso", "casos")}.`,
   notCompared: "Aún no has revisado ninguna propuesta.",
   onlyYou: "Solo cuentan tus correcciones.",
 

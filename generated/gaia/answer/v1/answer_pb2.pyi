@@ -191,7 +191,7 @@ class AnswerCounts(_message.Message):
     by_teacher: _builtins.int
     """Answers whose mark is a teacher's."""
     compared: _builtins.int
-    """Those of by_teacher that had a proposal."""
+    """Those of by_teacher that had a proposal, other than a guess of the embedded grader."""
     agreed: _builtins.int
     """Those of compared whose proposal had the teacher's verdict."""
     right: _builtins.int
