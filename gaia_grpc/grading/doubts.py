@@ -207,8 +207,9 @@ def _only_adds_fillers(one: Exact, other: Exact) -> bool:
 
 def _has_other_accents(exact: Exact, known: Sequence[Reading]) -> bool:
     """Whether a word is new, but a known one if accents are dropped."""
-    words = {word for each in known for word in each.exact.parts}
-    new = exact.parts.keys() - words
+    # With the fillers, for `el` and `él`.
+    words = {word for each in known for word in each.exact.sequence}
+    new = set(exact.sequence) - words
     if all(map(str.isascii, words | new)):
         return False
     return not set(map(plain, new)).isdisjoint(map(plain, words))

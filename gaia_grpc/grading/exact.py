@@ -25,6 +25,9 @@ STOPS = frozenset(".。।\u06d4\u0589።។")
 PAUSES = STOPS | frozenset(",;、،")
 PROSE = frozenset("!?¡¿'\"„“”«»")
 """Punctuation beside a word; signs elsewhere, as in `5!` and `f'`."""
+UNIT_LINKS = frozenset({"per", "pro", "por", "square", "cubic"})
+"""A unit goes on after them: `60 km per hour`, `12 square metres`."""
+UNIT_POWERS = frozenset({"squared", "cubed", "cuadrado", "cuadrados", "cúbico", "cúbicos"})
 
 _NUMBER = re.compile(
     r"(?<![\d.,/])[1-9]\d{0,2}(?: \d{3})+(?![\d/]|[.,]\d)"  # 16 000
@@ -71,11 +74,7 @@ class Exact:
             (part, repeat) for part, count in self.parts.items() for repeat in range(count)
         )
         """`parts` as a set, which is quicker to compare."""
-        self.formula = tuple(
-            NAMES.get(token, token)
-            for before, token, after in _with_neighbours(meant)
-            if _is_of_formula(before, token, after)
-        )
+        self.formula = tuple(NAMES.get(token, token) for token in _formula(meant))
         """Its numbers and signs with their units and variables, in their order."""
 
     @property
@@ -108,7 +107,10 @@ def _tokens(text: str) -> Iterator[str]:
     for found in _NUMBER.finditer(text):
         yield from _words_and_signs(text[done : found.start()])
         number, done = found[0].replace(" ", ""), found.end()
-        if number.count(",") > 1 and not _THOUSANDS.fullmatch(number):  # 2,3,5 is a list
+        before, after = text[: found.start()].rstrip()[-1:], text[done:].lstrip()[:1]
+        is_pair = before in ("(", "[") and after in (")", "]")  # (2,10) is not (2,1)
+        # 2,3,5 is a list.
+        if (is_pair or number.count(",") > 1) and not _THOUSANDS.fullmatch(number):
             yield from map(decimal, re.split("(,)", number))
         else:
             yield decimal(number)
@@ -128,6 +130,15 @@ def _with_neighbours(tokens: Sequence[str]) -> Iterator[tuple[str, str, str]]:
 def _is_punctuation(before: str, token: str, after: str) -> bool:
     beside_a_word = any(is_word(each) and len(each) > 1 for each in (before, after))
     return token in PAUSES or (token in PROSE and beside_a_word and not is_number(before))
+
+
+def _formula(tokens: Sequence[str]) -> Iterator[str]:
+    is_in = False
+    for before, token, after in _with_neighbours(tokens):
+        goes_on = before in UNIT_LINKS or token in UNIT_LINKS or token in UNIT_POWERS
+        is_in = (is_in and goes_on) or _is_of_formula(before, token, after)
+        if is_in:
+            yield token
 
 
 def _is_of_formula(before: str, token: str, after: str) -> bool:

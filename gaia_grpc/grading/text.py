@@ -32,6 +32,7 @@ COMMON = _words(
 )
 NEGATIONS = _words(
     "no not never none nothing cannot without neither dont doesnt didnt isnt arent wasnt cant wont "
+    "werent hasnt havent hadnt couldnt wouldnt shouldnt mustnt neednt aint "
     "nicht nichts nie niemals nein ohne weder kein keine keinen keinem keiner keines keins "
     "ni nunca nada nadie jamas tampoco sin ningun ninguna ninguno"
 )

@@ -101,6 +101,8 @@ def test_case_spaces_and_a_final_stop_count_only_if_spelling_does(question, refe
         ("12", "1 2", False),
         ("21/2", "2 1/2", False),
         ("2.3", "2, 3", False),
+        ("(2,1)", "(2,10)", False),
+        ("[0,5]", "[0, 5]", True),
         ("0.3", "0.3...", False),
         ("210", "2¹⁰", False),
         ("5", "5!", False),
@@ -110,6 +112,33 @@ def test_case_spaces_and_a_final_stop_count_only_if_spelling_does(question, refe
 )
 def test_texts_are_equal_only_where_no_reader_could_doubt_it(one, other, equal):
     assert EmbeddedGrader(Question("What is it?", [one])).grade(other).sure == equal
+
+
+LAMP = "The current flows because the switch is closed and the circuit is complete"
+CAR = "The car travels 60 km per hour on the road to town"
+GARDEN = "The area of the garden is 12 square metres in total"
+
+
+@pytest.mark.parametrize(
+    ("reference", "answer"),
+    [
+        (LAMP, LAMP.replace("flows", "couldnt flow")),
+        (LAMP, "the current hasnt flowed since the switch is closed and the circuit is complete"),
+        (CAR, "The car travels 60 km on the road to town"),
+        (CAR, "it travels 60 km per minute on the road to the town today"),
+        (GARDEN, "the total area of the garden is 12 square kilometres overall"),
+    ],
+)
+def test_a_negation_without_its_apostrophe_and_a_unit_of_several_words_are_read(reference, answer):
+    grader = taught("What did you find?", reference, ["no idea", "magic"])
+    assert grader.grade(answer).chance is None
+    assert grader.grade(f"that is because {reference}").sure
+
+
+def test_a_small_word_that_lacks_its_accent_is_no_filler():
+    grader = taught("Traduce: he spoke with his dad", "Él habló con su papá", ["hola", "no sé"])
+    grader.learn(Marked("habló con su papá", True))
+    assert grader.grade("El habló con su papá").chance is None
 
 
 def test_a_teacher_who_tells_cases_apart_is_followed():
