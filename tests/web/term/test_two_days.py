@@ -158,7 +158,7 @@ async def second_day(page, students, wait_ms):
     # The token has ended in the night. The provider still knows the teacher.
     await page.get_by_role("link", name="Sign in").click()
     await page.get_by_role("link", name="Class 5b").click()
-    await expect(page.locator(".said")).to_contain_text("The lesson ended yesterday at")
+    await expect(page.locator(".said")).to_contain_text("The lesson ended yesterday; last work at")
     await expect(page.locator(".first .why")).to_have_text("2 of 4 were stuck.")
     await expect(page.locator("#room")).to_have_text("4 of 6 took part")
     await expect_summary(
@@ -179,7 +179,7 @@ async def second_day(page, students, wait_ms):
     await visit_student(page, "Ben", "Encouraged")
     await page.get_by_role("button", name="End the lesson").click()
     await page.get_by_role("button", name="End it now").click()
-    await expect(page.locator(".said")).to_contain_text("The lesson ended at")
+    await expect(page.locator(".said")).to_contain_text("The lesson is over; last work at")
     await expect_summary(page, in_vain=["Cem"], helped=["Ben"])
     await expect(page.locator(".next .row")).to_have_count(0)
     await check_access(page)
