@@ -220,6 +220,11 @@ class AlertsTable:
         """Returns the alert. Raises `Refused` (NOT_FOUND)."""
         return self._store.existing(alert_id).message()
 
+    def kept(self, number: int) -> alert_pb2.Alert | None:
+        """Returns an alert, or None if it was dropped."""
+        record = self._store.get(number)
+        return None if record is None else record.message()
+
     def timelines_of(self, student_id: str) -> list[str]:
         """Returns the timelines on which a student has alerts, sorted."""
         return sorted({each.message().timeline_id for each in self._store.of_student(student_id)})

@@ -9,9 +9,14 @@ Below feature level 21 only an answer's first mark becomes a metric, and stays.
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Sequence
+from functools import partial
 from itertools import islice
+from operator import attrgetter
 from typing import Final
+
+from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.alerts.wrong_answers import Run
@@ -20,7 +25,9 @@ from gaia_grpc.state.answers.store import AnswerStore
 from gaia_grpc.state.base.commands import RECORDS_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.work import Backlog, Item
+from gaia_grpc.state.detector.error_patterns import EXCESSIVE_ERRORS, REPEATED_ERRORS
 from gaia_grpc.state.detector.features import WINDOW_MS
+from gaia_grpc.state.detector.patterns import STRUGGLE_GROUP, WRONG_ANSWERS
 from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.table import MetricsTable
 
@@ -119,10 +126,50 @@ class Effects:
         key, time_ms = (student_id, app_name), int(time)
         if kind.startswith(TAKEN_BACK):
             self._metrics.take_back(classroom_id, key, kind.removeprefix(TAKEN_BACK), time_ms)
+            if kind == TAKEN_BACK + METRIC_TYPES[WRONG]:
+                is_groundless = partial(self._is_groundless, app_name, time_ms)
+                self._lessons.drop_ended_alerts(classroom_id, student_id, time_ms, is_groundless)
         elif kind:
             self._metrics.record(classroom_id, [(key, kind, time_ms)], moves=kind == HAND_IN)
         else:
             self._follow_run(classroom_id, key, time_ms)
+
+    def _is_groundless(
+        self, app_name: str, withdrawn_ms: int, alert: alert_pb2.Alert, wrong: int
+    ) -> bool:
+        """Whether an alert that has ended needed the wrong answer of this time.
+
+        The errors of its window may be gone, so the `wrong` ones of its whole lesson stand for them.
+        """
+        if alert.app_name != app_name:
+            return False
+        if alert.pattern == WRONG_ANSWERS:
+            return not self._had_run(alert)
+        return (
+            alert.pattern in (REPEATED_ERRORS, EXCESSIVE_ERRORS, STRUGGLE_GROUP)
+            and withdrawn_ms > alert.detected_at_ms - WINDOW_MS
+            and wrong < self._context.settings.integer("alert.repeated_errors")
+        )
+
+    def _had_run(self, alert: alert_pb2.Alert) -> bool:
+        """Whether the marks of today show a run of wrong answers in the time of an ended alert."""
+        settings, answers = self._context.settings, self._store.of_student(alert.student_id)
+        from_ms = alert.detected_at_ms - settings.milliseconds("alert.wrong_answers_window")
+        first = bisect_right(answers, from_ms, key=attrgetter("submit_ms"))
+        end = bisect_right(answers, alert.resolved_at_ms, key=attrgetter("submit_ms"))
+        if end - first > RUN_ANSWERS:
+            return True
+        self._context.work.spent_us += end - first
+        length = 0
+        for answer in answers[first:end]:
+            if (answer.question.classroom_id, answer.app_name) == (
+                alert.classroom_id,
+                alert.app_name,
+            ):
+                length = length + 1 if answer.verdict == WRONG else 0
+                if length == settings.integer("alert.wrong_answers"):
+                    return True
+        return False
 
     def _follow_run(self, classroom_id: str, key: tuple[str, str], withdrawn_ms: int) -> None:
         if withdrawn_ms:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from array import array
 from bisect import bisect_left
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2
@@ -46,6 +46,7 @@ LARGE_LESSON: Final = 500
 """A past lesson counts once more for each so many students."""
 LESSON_US: Final = 30
 ROW_US: Final = 5
+ALERT_US: Final = 20
 ALERT_DELAY_MS: Final = 300_000
 """An alert may be raised this long after its metrics, even if `lesson.silence` is shorter."""
 
@@ -182,6 +183,27 @@ class LessonTable:
             row.right = max(row.right - MICRO, 0)
         else:
             row.wrong = max(row.wrong - MICRO, 0)
+
+    def drop_ended_alerts(
+        self,
+        classroom_id: str,
+        student_id: str,
+        time_ms: int,
+        is_groundless: Callable[[alert_pb2.Alert, int], bool],
+    ) -> None:
+        """Drops the alerts that ended unanswered after a wrong answer which no longer counts.
+
+        `is_groundless` gets each, and the wrong answers that the student still has in the lesson.
+        """
+        book = self.store.books.get(classroom_id)
+        lesson = book.last_begun(time_ms) if book else None
+        row = self.store.row(book, lesson, student_id) if book and lesson else None
+        for known in list(row.alerts) if row else ():
+            if row and known.end_ms >= time_ms and not (known.visit_ms or known.closed_by_teacher):
+                self._context.work.spent_us += ALERT_US
+                alert = self._alerts.kept(known.number)
+                if alert is not None and is_groundless(alert, row.wrong // MICRO):
+                    row.alerts.remove(known)
 
     def _weigh(self, lesson: Lesson, book: Book) -> int:
         """Counts the work on a lesson; returns for how many lessons it counts."""

@@ -46,6 +46,43 @@ def test_alerts_that_a_slip_has_raised_end_with_it_and_leave_nobody_stuck(quiz, 
     assert quiz.standing() == []
 
 
+@pytest.mark.parametrize(
+    ("apart_ms", "count", "corrected", "is_stuck"),
+    [
+        (90_000, 3, 0, False),
+        (1_000, 3, 2, False),
+        (90_000, 5, 2, False),
+        (90_000, 4, 0, True),
+        (90_000, 4, 3, True),
+        (1_000, 5, 2, True),
+    ],
+)
+def test_a_correction_in_the_evening_leaves_only_alerts_that_still_have_a_ground(
+    quiz, apart_ms, count, corrected, is_stuck
+):
+    ids = []
+    for _ in range(count):
+        quiz.advance(apart_ms)
+        ids.append(quiz.graded(WRONG))
+    quiz.do(end_lesson={"classroom_id": ROOM})
+    quiz.advance(5 * 3_600_000)
+    assert record(quiz).waited_in_vain
+    quiz.mark(CORRECT, ids[corrected])
+    assert (record(quiz).stuck, record(quiz).waited_in_vain) == (is_stuck, is_stuck)
+    check_restored(quiz.entries, len(quiz.entries) - 1)
+
+
+def test_a_correction_leaves_a_request_for_help_and_an_alert_that_got_a_visit(quiz):
+    ids = [quiz.graded(WRONG) for _ in range(3)]
+    quiz.do(put_classroom={"classroom_id": ROOM, "student_ids": ["ana"]})
+    quiz.do(record_intervention={"student_id": "ana", "teacher_id": "kim", "kind": "help"})
+    quiz.publish([("help", 1, quiz.now_ms)])
+    quiz.do(end_lesson={"classroom_id": ROOM})
+    before = record(quiz).alerts
+    quiz.mark(CORRECT, *ids)
+    assert (record(quiz).alerts, {each.asked for each in before}) == (before, {False, True})
+
+
 def test_a_correction_leaves_an_alert_that_holds_without_it(quiz):
     answer_id = quiz.graded(WRONG)
     quiz.errors(0, 0, 0)
