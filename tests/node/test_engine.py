@@ -302,3 +302,18 @@ async def test_reads_that_come_during_a_round_share_the_next(tmp_path, monkeypat
         cluster.network.heal()
         await asyncio.gather(*reads)
         assert engine._reads._rounds - before == 2
+
+
+async def test_a_resting_follower_needs_no_tick_to_apply_the_last_entry(tmp_path, monkeypatch):
+    async with running(LocalCluster(tmp_path)) as cluster:
+        leader = await cluster.leader()
+        driver = cluster.drivers[leader]
+        follower = next(each for name, each in cluster.drivers.items() if name != leader)
+        monkeypatch.setattr(engine_of(follower), "_on_tick", lambda: None)
+        for value in "456":
+            await driver.propose(
+                change_setting("task.max_retries", value, value), timeout_s=PATIENCE_S
+            )
+            assert await read_setting(follower, "task.max_retries") == value
+        await driver.propose(enqueue(0), timeout_s=PATIENCE_S)
+        await cluster.agree()
