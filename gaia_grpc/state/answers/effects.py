@@ -139,7 +139,7 @@ class Effects:
     ) -> bool:
         """Whether an alert that has ended needed the wrong answer of this time.
 
-        The errors of its window may be gone, so the `wrong` ones of its whole lesson stand for them.
+        The errors of its window may be gone, so the `wrong` ones of its lesson stand for them.
         """
         if alert.app_name != app_name:
             return False

@@ -100,7 +100,9 @@ async def test_as_the_teacher_marks_others_are_marked_and_the_app_gets_each_verd
         assert automatic >= 5
         await page.reload()
         await expect(page.locator("#automatic")).to_have_text(f"Marked automatically {automatic}")
-        await expect(page.locator(".agreed")).to_contain_text(f"of your {30 - automatic} marks")
+        [question] = [each async for each in client.questions.list("5a")]
+        agreed = f"in {question.counts.agreed} of {question.counts.compared} case"
+        await expect(page.locator(".agreed")).to_contain_text(agreed)
 
         # The teacher has the last word.
         card = page.locator(".automatic .answer").first
