@@ -155,7 +155,7 @@ race: setup ## run the tests in Python's debug mode, with very frequent thread s
 	  PYTHONPATH="$(CURDIR)/tests/support/race" $(PY) -X dev -W error $(ALL_TESTS) $(ARGS)
 
 long: setup ## run the long versions of tests, which do not fit into CI
-	@GAIA_LONG=1 $(PY) $(ALL_TESTS) $$(grep -rlE --include='test_*.py' --exclude-dir=services 'GAIA_LONG|mark\.long' tests | sort) \
+	@GAIA_LONG=1 $(PY) $(ALL_TESTS) $$(grep -rlE --include='test_*.py' --exclude-dir=services 'GAIA_LONG|mark\.long|import few' tests | sort) \
 	  tests/services $(ARGS)
 	@$(if $(ARGS),,$(MAKE) transports)
 

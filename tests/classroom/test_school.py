@@ -62,6 +62,7 @@ def test_the_demo_command_starts_its_own_peers(
     assert {row["ok"] for row in report["rows"]} == {True}
 
 
+@pytest.mark.long
 def test_the_demo_command_tells_what_it_does(
     cluster3: Cluster, capsys: pytest.CaptureFixture[str]
 ) -> None:

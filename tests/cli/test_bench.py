@@ -187,6 +187,7 @@ def test_a_school_grows_and_each_new_students_alert_reaches_the_own_board(tmp_pa
 
 
 @pytest.mark.benchmark
+@pytest.mark.long
 def test_ten_expensive_passes_cost_no_request_for_help_no_leader_and_no_past_lesson(tmp_path):
     assert main(["bench", "--quick", "--only", "passes", "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]

@@ -99,6 +99,7 @@ def gaia(cluster: str, *arguments: str) -> str:
 
 
 @pytest.mark.e2e
+@pytest.mark.long
 def test_a_second_run_goes_on_with_the_same_data(tmp_path: Path) -> None:
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path / "data"), "--no-web")
@@ -241,6 +242,7 @@ def whose(address, token):
 
 
 @pytest.mark.e2e
+@pytest.mark.long
 def test_a_cluster_on_jetstream_keeps_its_engine_and_data(tmp_path: Path) -> None:
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path / "my dätä"), "--no-web")

@@ -95,6 +95,7 @@ def test_its_units_start_and_init_keeps_what_is_there(release, machine):
     assert_school_works(machine, facts)
 
 
+@pytest.mark.long
 def test_a_new_machine_is_restored_from_its_backup_folder(release, machine):
     facts = unpack_machine(release, machine)
     before = own_files(machine)

@@ -26,6 +26,7 @@ from tests.compat.releases import (
 )
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import NOBODY_IS_LOST, PATIENT
+from tests.support.quick_run import few
 
 pytestmark = pytest.mark.e2e
 
@@ -124,7 +125,7 @@ def assert_nothing_is_lost(cluster, rounds):
     assert len({each["token"] for each in rounds}) == 1
 
 
-@pytest.mark.parametrize("release", releases_with("api.tar.xz"))
+@pytest.mark.parametrize("release", few(releases_with("api.tar.xz")[::-1], 1))
 def test_peers_are_upgraded_one_by_one_under_an_app_of_the_release(release, tmp_path):
     code, answers = tmp_path / "code", read_json(HERE / release / "answers.json")
     for archive in (HERE / release / "api.tar.xz", program_of(HERE / release)):

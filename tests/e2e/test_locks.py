@@ -156,6 +156,7 @@ async def test_a_lock_taken_from_its_holder_is_told_to_it(client: Client) -> Non
         await block()
 
 
+@pytest.mark.long
 async def test_a_lock_that_is_renewed_outlives_its_lease(client: Client) -> None:
     """The lease is long enough that a slow machine renews it in time."""
     async with client.locks.hold("long", owner="ann", lease=3) as lock:
@@ -219,6 +220,7 @@ async def _done(order: list[str], count: int) -> bool:
 
 
 @pytest.mark.embedded_only
+@pytest.mark.long
 async def test_b17_a_lease_over_three_leader_changes_ends_within_its_bounds(
     cluster3: Cluster, client: Client
 ) -> None:
@@ -228,7 +230,8 @@ async def test_b17_a_lease_over_three_leader_changes_ends_within_its_bounds(
     leader. So the lease ends later by real time, but on time by log time. A restarted lease would
     end later than the first change and a whole lease.
     """
-    lease_s, first_change_s = 10.0, 4.0
+    # The changes must be over before the lease is. Otherwise the heir may wait at a paused peer.
+    lease_s, first_change_s = 24.0, 8.0
     await cluster3.aio.heal()
 
     async def inherit() -> tuple[lock_pb2.Lock, float]:

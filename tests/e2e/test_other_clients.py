@@ -53,6 +53,7 @@ def node_modules() -> Path:
     return CACHE / "node_modules"
 
 
+@pytest.mark.long
 async def test_a_node_client_works_with_nothing_but_the_proto_files(
     cluster3: Cluster, client3: Client, node_modules: Path
 ) -> None:

@@ -100,6 +100,7 @@ async def test_a_rolling_upgrade_fails_no_request_and_raises_the_feature_level()
 
 
 @pytest.mark.parametrize("how", ["terminate", "kill"])
+@pytest.mark.long
 async def test_a_wait_whose_caller_is_gone_keeps_nothing_from_those_that_are_there(
     how: str,
 ) -> None:

@@ -169,6 +169,7 @@ async def test_task_fifty_tasks_ten_concurrent_claimers_no_double_claim(
 
 
 @pytest.mark.embedded_only
+@pytest.mark.long
 async def test_task_retries_come_after_1_2_and_4_seconds_over_a_failover(
     cluster3: Cluster, client3: Client
 ) -> None:

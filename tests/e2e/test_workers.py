@@ -185,6 +185,7 @@ def check_counters(counters: list[dict[str, Any]], tasks: int) -> None:
     assert tasks - unsure <= completed <= tasks, counters
 
 
+@pytest.mark.long
 async def test_complaint_4_a_worker_that_was_paused_completes_nothing_that_passed_on(
     short_cluster: Cluster,
 ) -> None:

@@ -26,6 +26,7 @@ from tests.support.local_cluster import (
     until,
 )
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 
 SETTING = "task.claim_timeout"
 FIRST = 10_000
@@ -102,7 +103,7 @@ async def disturb(cluster: LocalCluster, history: History, random: Random, round
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.parametrize("seed", [1, 2])
+@pytest.mark.parametrize("seed", few([1, 2], 1))
 async def test_read_sees_all_that_was_acknowledged_before_it(tmp_path: Path, seed: int) -> None:
     random = Random(seed)
     async with running(LocalCluster(tmp_path)) as cluster:

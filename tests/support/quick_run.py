@@ -39,6 +39,14 @@ WORKERS = 3
 THE_REST = "These were the quick tests. `pytest --all` adds the slow ones; `make test` runs CI."
 
 
+def few(values, count):
+    """Returns parameters of which CI runs only the first `count`, and `make long` all."""
+    return [
+        pytest.param(value, marks=[pytest.mark.long] if place >= count else [])
+        for place, value in enumerate(values)
+    ]
+
+
 def pytest_addoption(parser):
     parser.addoption("--all", action="store_true", help="run the slow tests too")
 

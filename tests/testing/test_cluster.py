@@ -40,6 +40,7 @@ def test_a_cluster_goes_away_with_everything() -> None:
     cluster.stop()
 
 
+@pytest.mark.long
 def test_a_cluster_starts_on_other_ports_where_one_is_taken(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -27,6 +27,7 @@ async def put_class(site: Site, classroom: str, *students: str, name: str = "") 
     )
 
 
+@pytest.mark.long
 async def test_an_undone_note_is_never_sent(site: Site) -> None:
     await put_class(site, "undo", "ula")
     await raise_alert(site.client, "ula", "undo")

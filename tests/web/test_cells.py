@@ -82,6 +82,7 @@ async def test_a_teacher_has_classes_in_two_cells(
                 await expect(page.locator("h1")).to_have_text("This page needs its link")
 
 
+@pytest.mark.long
 async def test_one_replica_of_two_is_enough_and_nobody_leads(browser: Browser) -> None:
     async with serve_peer() as peer:
         members = tuple(replace(each, client_address="") for each in peer.node.status().members[:2])

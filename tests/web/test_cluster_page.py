@@ -73,6 +73,7 @@ async def test_failures_of_one_kind_are_tried_again_together(site: Site) -> None
     assert states == [task_pb2.TASK_STATE_PENDING] * 3
 
 
+@pytest.mark.long
 async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
     client, wicked = site.client, "<img src=x onerror=document.title='broken'> ü"
     task_id = (await client.tasks.enqueue("essay", wicked.encode(), account="oak")).task_id

@@ -241,6 +241,7 @@ async def test_a_removed_app_is_told_so(doors):
     assert (await send(doors.web, [answer("hal"), answer("hal")], token)).status == 401
 
 
+@pytest.mark.long
 async def test_the_operator_sees_by_app_what_arrived_and_why_not(doors, browser):
     from playwright.async_api import expect
 

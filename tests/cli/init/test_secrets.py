@@ -53,6 +53,7 @@ def test_a_key_that_is_given_again_must_open_the_folder(machines, quick_keys):
 
 
 @pytest.mark.e2e
+@pytest.mark.long
 def test_an_interrupted_adoption_ends_no_token(machines, monkeypatch):
     def fail(*_):
         raise StartupError("no majority")

@@ -22,6 +22,7 @@ from tests.chaos.linearizability import NEVER, Operation, Verdict, check
 from tests.chaos.models import setting_model
 from tests.support.local_cluster import enqueue
 from tests.support.memory_stream import Faults, StreamServers
+from tests.support.quick_run import few
 from tests.support.stream_cell import StreamCell, running_cell
 from tests.support.virtual_time import VirtualClock, in_virtual_time
 
@@ -110,7 +111,7 @@ def without_repetitions(servers: StreamServers) -> StateMachine:
 
 
 @pytest.mark.uncounted
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", few(range(20), 8))
 @in_virtual_time
 async def test_histories_are_linearizable_and_no_fault_changes_the_state(seed: int) -> None:
     cell = drawn_cell(seed)

@@ -31,6 +31,7 @@ from tests.state.snapshot_checks import (
     timers,
     whole,
 )
+from tests.support.quick_run import few
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -129,7 +130,7 @@ def test_a_snapshot_is_what_it_was_at_its_index_whatever_is_applied(name: str, s
 @pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("name", LOGS)
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", few(range(3), 1))
 def test_a_snapshot_may_be_taken_as_late_as_one_likes(name: str, seed: int) -> None:
     # Every record that one of the commands changes is copied before its turn.
     entries = entries_of(name, seed)
@@ -140,7 +141,7 @@ def test_a_snapshot_may_be_taken_as_late_as_one_likes(name: str, seed: int) -> N
 @pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("name", LOGS)
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", few(range(3), 1))
 def test_a_restored_machine_goes_on_as_the_other_does(name: str, seed: int) -> None:
     entries = entries_of(name, seed)
     for begin_at in range(1, len(entries) + 1, max(1, len(entries) // 9)):

@@ -15,6 +15,7 @@ from gaia_grpc.state.lessons import lesson as lesson_module
 from tests.state.access.school import with_class
 from tests.state.metrics.lessons import ROOM, Lesson
 from tests.state.snapshot_checks import check_frozen, check_restored, whole
+from tests.support.quick_run import few
 
 MINUTE, HOUR, DAY = 60_000, 3_600_000, 86_400_000
 
@@ -145,7 +146,7 @@ def test_a_visit_soon_after_an_alert_has_ended_by_itself_was_worth_the_wait(afte
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(5))
+@pytest.mark.parametrize("seed", few(range(5), 2))
 def test_each_figure_is_right_however_late_the_batches_come(seed):
     draw, log = random.Random(seed), Lesson()
     first_ms, held, done = log.now_ms, [], []

@@ -26,11 +26,12 @@ from tests.state.snapshots import (
     step,
     whole_snapshot,
 )
+from tests.support.quick_run import few
 
 ROOT = Path(__file__).resolve().parents[3]
 TIMEOUT_S = 50
 pytestmark = pytest.mark.uncounted
-LOGS = ["mixed-0", "mixed-1", "mixed-2", "scenario-0", "scenario-1"]
+LOGS = ["mixed-0", "scenario-0", "mixed-1", "mixed-2", "scenario-1"]
 
 
 @cache
@@ -109,7 +110,7 @@ def test_pieces_of_a_window_that_changes_between_them(monkeypatch: pytest.Monkey
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", LOGS)
+@pytest.mark.parametrize("name", few(LOGS, 2))
 def test_a_restored_machine_goes_on_as_if_it_never_was(name: str) -> None:
     entries, seen = log(name), history(name)
     for first in range(1, len(entries), 113):

@@ -233,6 +233,7 @@ async def test_teacher_and_student_launch_in_a_frame_and_the_alert_has_the_name(
         await expect(board.locator(".seat mark")).to_have_text("Zacharias")
 
 
+@pytest.mark.long
 async def test_a_frame_without_cookie_and_storage_offers_a_tab_where_the_storage_is_enough(school):
     async def go_on_without_cookies(shown):
         await expect(shown.get_by_role("button", name="Go on")).to_be_visible()

@@ -68,6 +68,7 @@ async def school(tmp_path_factory):
         yield SimpleNamespace(client=doors.client, web=web, open=open_page)
 
 
+@pytest.mark.long
 async def test_a_long_term_has_a_column_a_week_and_a_holiday_is_a_gap(school):
     async with school.open("/term/2026%2F5b") as kim:
         page, plot = kim.page, kim.page.locator(".plot").first
