@@ -270,6 +270,7 @@ class Channel:
         except BaseException:
             if connection in self.connections:
                 connection.abort()
+                connection.connection_lost(None)  # uvloop doesn't tell that if it was cancelled
             raise
         return connection
 

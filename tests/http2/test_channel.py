@@ -10,6 +10,7 @@ from contextlib import asynccontextmanager
 import grpc
 import pytest
 import structlog
+import uvloop
 from grpc import ChannelConnectivity, StatusCode
 
 from gaia_grpc.client.rpc_errors import UNREACHABLE, to_gaia_error
@@ -309,3 +310,17 @@ async def test_a_cancelled_upload_does_not_look_complete_to_a_task_of_its_handle
         call.cancel()
         await asyncio.wait(readers)
         assert readers[0].cancelled()
+
+
+@pytest.mark.parametrize("steps", range(8))
+def test_a_channel_closes_at_each_step_of_connecting_on_uvloop(steps):
+    async def close_early():
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            channel = open_channel(NGHTTP2, f"127.0.0.1:{silent.getsockname()[1]}", ())
+            channel.get_state(try_to_connect=True)
+            for _ in range(steps):
+                await asyncio.sleep(0)
+            await asyncio.wait_for(channel.close(), PATIENCE_S)
+            assert not channel.connections
+
+    uvloop.run(close_early())
