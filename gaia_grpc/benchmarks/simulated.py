@@ -26,6 +26,8 @@ PUBLISH = ("/gaia.metrics.v1.MetricsService/PublishMetrics",)
 CLOCK_MS = 1_700_000_000_000
 """A live metric is placed by its age, so the device's clock may stand still."""
 TIMEOUT_MS = 30_000
+OPTIONS = tuple((dict(CHANNEL_OPTIONS) | {"grpc.min_reconnect_backoff_ms": 60_000}).items())
+"""Their handshakes wait for one loop. In the SDK's 5 s all would give up, and begin anew."""
 
 
 @cache
@@ -74,7 +76,7 @@ class Device:
         if (credentials := self._credentials) is not None:
             tls = ClientTls(credentials.ca, credentials.server_name)
             metadata.append((HEADER, f"Bearer {credentials.token}"))
-        self._channel = open_channel(cheapest_transport(), self._address, CHANNEL_OPTIONS, tls)
+        self._channel = open_channel(cheapest_transport(), self._address, OPTIONS, tls)
         stub: Any = batch_pb2_grpc.BatchServiceStub(self._channel)
         self._stream = stub.StreamCalls(metadata=tuple(metadata), wait_for_ready=True)
         self._reading = asyncio.create_task(self._read(greeted := asyncio.Event()))
