@@ -83,6 +83,7 @@ async def test_a_node_client_works_with_nothing_but_the_proto_files(
     assert (await client3.tasks.get(task_id)).task.result == b"A"
 
 
+@pytest.mark.long
 async def test_a_node_app_repeats_its_batches_after_a_leader_kill_and_they_count_once(
     cluster3: Cluster, client3: Client, node_modules: Path
 ) -> None:

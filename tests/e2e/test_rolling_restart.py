@@ -57,6 +57,7 @@ class Load:
         await asyncio.gather(*self._tasks)
 
 
+@pytest.mark.long
 async def test_a_rolling_upgrade_fails_no_request_and_raises_the_feature_level() -> None:
     # The peers report the level of the first release.
     level = 3

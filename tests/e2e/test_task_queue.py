@@ -247,6 +247,7 @@ async def test_task_claim_expires_and_the_late_completion_is_refused(client: Cli
     assert (found.result, found.retry_count) == (b"in time", 1)
 
 
+@pytest.mark.long
 async def test_task_claim_that_is_extended_is_kept(client: Client) -> None:
     """It lasts longer than the timeout of a claim."""
     await client.tasks.enqueue("long")

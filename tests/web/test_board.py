@@ -72,6 +72,7 @@ async def test_text_of_users_stays_text(site: Site) -> None:
         assert await kim.page.title() == wicked
 
 
+@pytest.mark.long
 async def test_a_covered_page_names_nobody(site: Site) -> None:
     await put_class(site, "cover", "cleo", "carl")
     await raise_alert(site.client, "cleo", "cover")

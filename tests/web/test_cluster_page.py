@@ -113,6 +113,7 @@ async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
         await expect(page.locator("h1")).to_have_text("There is no task t-000000999999")
 
 
+@pytest.mark.long
 async def test_a_long_pause_and_a_spent_budget_are_to_look_at(site: Site) -> None:
     client = site.client
     await client.limits.put("acme", requests_per_minute=120)

@@ -119,6 +119,7 @@ async def run_client(doors, browser, site, script, code, auth, student):
             return result, (await alerts.next(timeout=PATIENCE_S)).alert
 
 
+@pytest.mark.long
 async def test_tincanjs_raises_an_alert_with_a_pass(doors, browser, other_site):
     found = await doors.get_pass(await doors.add_class("1a", "ana", "ben"), "ana", "1a")
     script = "tincanjs/build/tincan-min.js"

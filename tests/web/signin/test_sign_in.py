@@ -138,6 +138,7 @@ async def test_a_teacher_signs_in_and_sees_only_own_classes_with_names(school):
         assert await socket.closed_with() == 4401
 
 
+@pytest.mark.long
 async def test_others_are_refused_with_a_sentence_and_may_try_another_account(school):
     async with new_browser(school, f"{school.web.origin}/signin") as page:
         for email, sentence in (

@@ -180,10 +180,10 @@ async def test_a_card_says_that_a_proposal_is_unsure_and_shows_no_guess(school):
         for text, source in sources.items():
             card = kim.page.locator(".answer", has_text=text)
             await expect(card.locator(".source")).to_have_text(source)
-        for left, text in zip((2, 1, 0), sources, strict=True):
-            card = kim.page.locator(".to-mark .answer", has_text=text)
-            await card.get_by_role("button", name="Right").click()
-            await expect(kim.page.locator(".to-mark .answer")).to_have_count(left)
+        for text in sources:
+            await kim.page.locator(".answer", has_text=text).locator(".correct").click()
+        await expect_marks(school.client, "5f", CORRECT, CORRECT, CORRECT)
+        await kim.page.reload()
         await expect(kim.page.locator(".agreed")).to_contain_text("in 1 of 1 case")
 
 
