@@ -15,6 +15,7 @@ import tempfile
 from collections.abc import Iterable, Mapping
 from contextlib import closing
 from dataclasses import dataclass
+from itertools import chain, zip_longest
 from pathlib import Path
 from typing import Any
 
@@ -146,7 +147,7 @@ class LogRecord:
         """Returns for each operation the indexes at which it is in the log."""
         found: dict[Identity, list[int]] = {}
         for index in sorted(self.content):
-            for command in self.commands(index):
+            for command in chain.from_iterable(map(calls_of, self.commands(index))):
                 for identity in command_identities(command):
                     found.setdefault(identity, []).append(index)
         return found
@@ -161,14 +162,22 @@ def _entries(database: Path) -> list[Stored]:
     return [Stored(*row) for row in rows]
 
 
+def calls_of(command: command_pb2.Command) -> list[command_pb2.Command]:
+    """Returns merged calls as the commands that they stand for, and any other command itself."""
+    if not command.HasField("merged_calls"):
+        return [command]
+    calls, merged = [], command.merged_calls
+    for body, request_id in zip_longest(merged.bodies, merged.request_ids, fillvalue=""):
+        calls.append(command_pb2.Command.FromString(body))
+        calls[-1].request_id = request_id
+    return calls
+
+
 def command_identities(command: command_pb2.Command) -> list[Identity]:
     """Returns the fields that identify the operations in a command."""
     if command.request_id and not command.ingress_assigned:
         return [("request", command.request_id)]
     match command.WhichOneof("body"):
-        case "merged_calls":
-            calls = map(command_pb2.Command.FromString, command.merged_calls.bodies)
-            return [identity for call in calls for identity in command_identities(call)]
         case "extend_claim":
             extend = command.extend_claim
             return [("extend", extend.task_id, extend.claim_token, extend.checkpoint.decode())]

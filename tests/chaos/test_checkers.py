@@ -13,6 +13,7 @@ from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.state.base.commands import MERGING_LEVEL
 from gaia_grpc.state.machine import StateMachine
 from tests.chaos.caller import SETTING, milliseconds
 from tests.chaos.end_checks import (
@@ -230,18 +231,20 @@ def test_a_repeated_command_is_no_new_value() -> None:
     fails(story.checks()["reads"], "saw ('v3', None)")
 
 
-def test_commands_that_share_an_entry_are_told_apart() -> None:
+@pytest.mark.parametrize("is_merged", [False, True])
+def test_commands_that_share_an_entry_are_told_apart(is_merged: bool) -> None:
     story = Story()
     spec = command_pb2.TaskSpec(task_type="job", affinity="general")
     enqueue = command_pb2.EnqueueTasks(tasks=[spec])
-    story.add(
-        bundle=command_pb2.Bundle(
-            commands=[
-                command_pb2.Command(request_id=name, enqueue_tasks=enqueue).SerializeToString()
-                for name in ("first", "second")
-            ]
-        )
-    )
+    names = ("first", "second")
+    if is_merged:
+        story.add(raise_feature_level={"level": MERGING_LEVEL})
+        bodies = [command_pb2.Command(enqueue_tasks=enqueue).SerializeToString()] * 2
+        fields = {"request_ids": names, "digests": [b"d"] * 2, "numbers": [0] * 2}
+        story.add(merged_calls=command_pb2.MergedCalls(bodies=bodies, **fields))
+    else:
+        commands = [command_pb2.Command(request_id=name, enqueue_tasks=enqueue) for name in names]
+        story.add(bundle={"commands": [each.SerializeToString() for each in commands]})
     story._call("enqueue_task", "p2", {"payload": "p2"}, {"task_id": "t-000000000002"}, "first")
     story._call("enqueue_task", "p3", {"payload": "p3"}, {"task_id": "t-000000000003"}, "second")
     checks = story.checks()

@@ -20,7 +20,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.state.machine import StateMachine
 from tests.chaos.caller import SETTING, milliseconds
 from tests.chaos.history import Call, History, Outcome
-from tests.chaos.log_record import Identity, LogRecord, command_identities
+from tests.chaos.log_record import Identity, LogRecord, calls_of, command_identities
 
 
 @dataclass(slots=True)
@@ -139,7 +139,10 @@ def replay(record: LogRecord, hash_index: int) -> Replay:
         result = command_pb2.CommandResult.FromString(machine.apply(index, entry.kind, entry.data))
         parts = result.bundle.results
         each = [command_pb2.CommandResult.FromString(part) for part in parts] or [result]
-        results[index] = list(zip(record.commands(index), each, strict=False))
+        results[index] = []
+        for command, own in zip(record.commands(index), each, strict=False):
+            merged = [command_pb2.CommandResult.FromString(part) for part in own.merged.results]
+            results[index] += zip(calls_of(command), merged or [own], strict=False)
         # Nobody can read the state between two commands of an entry.
         keys = [key for applied in results[index] for key in _registers_of(*applied)]
         for key in dict.fromkeys(keys):
