@@ -16,7 +16,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvalidArgumentError
 
 FIRST_LEVEL = 1
-FEATURE_LEVEL = 21
+FEATURE_LEVEL = 23
 """The highest level that this version understands. What each one brings:
 
     2  locks
@@ -41,6 +41,8 @@ FEATURE_LEVEL = 21
    19  long skips of log time erase nothing at first, and can be taken back (catching_up.py)
    20  bounds on what one caller can cost the others, and schools whose people stay apart
    21  records that follow hand-ins and marks, and budgets that tell reserved from spent money
+   22  sets of questions, codes and holds of students who join, and classes that a teacher makes
+   23  an LMS that registers itself, and answers that are reported together
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -99,6 +101,10 @@ RECORDS_LEVEL: Final = 21
 """A hand-in is work, a record follows its marks, and lone work starts no lesson."""
 MONEY_LEVEL: Final = 21
 """Tasks wait while money is only reserved, and an operator can correct the sum."""
+SETS_LEVEL: Final = 22
+"""Questions come in sets, students join by a code, and teachers make classes."""
+LMS_LEVEL: Final = 23
+"""The cluster keeps what an LMS says of itself, and answers of one report are no burst."""
 
 # A command gets the next level when it is first implemented. Below that level, apply must answer as
 # older versions did: UNIMPLEMENTED if the contract had the command at level 1 already.
