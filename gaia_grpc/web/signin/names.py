@@ -99,7 +99,7 @@ class People:
     students: dict[str, Name] = field(default_factory=dict)
     teachers: dict[str, Name] = field(default_factory=dict)
     by_email: dict[str, str] = field(default_factory=dict)
-    """The ids of those who could be teachers, by their addresses in lower case."""
+    """The ids of those who could be teachers, by their addresses and user names in lower case."""
 
 
 def read_people(path: Path, id_column: str = "") -> People:
@@ -172,7 +172,7 @@ def _gather(rows: Iterable[tuple[str, str, str, Row]]) -> People:
         rows_of[person_id] += 1
         if word(row["enabledUser"]) != "false":
             for column in _EMAIL:
-                if "@" in row[column]:
+                if "@" in row[column] or (row[column] and column == "username"):
                     owners[row[column].lower()].add(person_id)
     # An address or an id that two people share must not sign one in as the other.
     for email, (person_id, *others) in owners.items():
@@ -217,7 +217,7 @@ class Names:
         }
 
     async def id_of(self, email: str) -> str:
-        """Returns the id of whoever has this address in the file; empty if it does not tell."""
+        """Returns the id of whoever has this address or user name in the file, or nothing."""
         return (await self._current()).by_email.get(email.lower(), "")
 
     def remember(self, names: Mapping[str, Name]) -> None:

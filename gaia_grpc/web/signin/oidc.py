@@ -34,6 +34,7 @@ GOOGLE: Final = "https://accounts.google.com"
 """It documents no `prompt=login`."""
 ADDRESS_CLAIMS: Final = ("email", "preferred_username", "upn")
 """Claims whose case means nothing."""
+USER_NAME_CLAIMS: Final = ("preferred_username", "upn", "username", "uid")
 _ENDPOINTS: Final = ("authorization_endpoint", "token_endpoint", "jwks_uri")
 
 
@@ -175,8 +176,11 @@ class _Flow:
         return identity.lower() if claim in ADDRESS_CLAIMS else identity
 
     async def _token(self, identity: str, nonce: str) -> str:
-        """Signs in the teacher with this id, or the one who has this address in the names' file."""
-        for attempt, teacher_id in enumerate((await self._names.id_of(identity), identity)):
+        """Signs in the teacher with this id, or the one who has it in the file of names."""
+        # A `sub` of 17 is not the person whose user name is 17.
+        is_listed = "@" in identity or self._provider.claim in USER_NAME_CLAIMS
+        listed = await self._names.id_of(identity) if is_listed else ""
+        for attempt, teacher_id in enumerate((listed, identity)):
             # Only an LMS says who its people are.
             if teacher_id.startswith(self._lms_prefixes):
                 continue

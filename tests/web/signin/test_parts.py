@@ -8,6 +8,7 @@ import pytest
 from joserfc import jwt
 from joserfc.jwk import ECKey, OctKey
 
+from gaia_grpc.cli.init.first_class import _names_table
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.web.signin import names as names_module
 from gaia_grpc.web.signin.config import NameFile, load_doors
@@ -85,6 +86,15 @@ def test_an_address_signs_in_only_its_one_enabled_owner(tmp_path):
     )
     people = read_people(tmp_path)
     assert (people.by_email, list(people.students)) == ({"e@x": "e"}, list("abce"))
+
+
+def test_a_user_name_signs_in_its_owner_also_from_the_table_of_gaia_init(tmp_path):
+    file = tmp_path / "names.csv"
+    file.write_text("id,name,email,username\n1,A,z@x,Kim.O\n2,B,none,lee\n3,C,,Lee\n")
+    people = read_people(file)
+    assert people.by_email == {"z@x": "1", "kim.o": "1"}
+    file.write_bytes(_names_table(people))
+    assert read_people(file).by_email == people.by_email
 
 
 async def test_the_file_is_read_again_and_no_error_quotes_it(tmp_path, capsys):
