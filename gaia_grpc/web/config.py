@@ -44,6 +44,13 @@ class WebConfig:
     pass_key: str = field(default_factory=secrets.token_urlsafe, repr=False)
     """Seals the passes, and the state of sign-ins."""
     doors: DoorsConfig = field(default_factory=DoorsConfig)
+    room: str = ""
+    """Origin at which the devices of a room reach the pages of `gaia up --room`."""
+
+    @property
+    def students_base(self) -> str:
+        """Where students reach the pages; empty if only a teacher's browser can tell."""
+        return self.doors.public_url or self.room
 
 
 def check_listen(text: str) -> str:

@@ -1,0 +1,95 @@
+"""Typed and scanned codes, and the limits on wrong ones.
+
+A QR holds `/join#CODE.TAG`. TAG is a keyed hash of the code, so a scan is no guess and never waits.
+"""
+
+from __future__ import annotations
+
+import base64
+import hmac
+import ipaddress
+import math
+import time
+import unicodedata
+from collections.abc import Callable
+from typing import Final
+
+from gaia_grpc.common.rate import Rate
+from gaia_grpc.errors import ResourceExhaustedError
+
+CODE_LETTERS: Final = 8
+TAG_CHARACTERS: Final = 12
+WRONG_AN_ADDRESS: Final = 100
+WRONG_IN_ALL: Final = 600
+"""Both are for a minute and one web process."""
+KEPT_ADDRESSES: Final = 10_000
+MINUTE_S: Final = 60
+
+
+def scan_path(pass_key: str, code: str) -> str:
+    """Returns the path for the QR of a code. `pass_key` is that of the `WebConfig`."""
+    return f"/join#{code}.{tag_of(pass_key, code)}"
+
+
+def tag_of(pass_key: str, code: str) -> str:
+    """Returns the proof that a code comes from a web process."""
+    digest = hmac.digest(pass_key.encode(), f"join code {code}".encode(), "sha256")
+    return base64.b32encode(digest).decode()[:TAG_CHARACTERS]
+
+
+def read_code(pass_key: str, text: str) -> tuple[str, bool]:
+    """Returns the code in a text, and whether its tag is right.
+
+    Only letters and digits count, in any case and width. The code is empty if it can't be one.
+    """
+    text = unicodedata.normalize("NFKC", text).upper().rpartition("#")[2]
+    signs = "".join(filter(str.isalnum, text))
+    code, tag = signs[:CODE_LETTERS], signs[CODE_LETTERS:]
+    fits = len(signs) in (CODE_LETTERS, CODE_LETTERS + TAG_CHARACTERS)
+    if not (fits and signs.isascii() and code.isalpha()):
+        return "", False
+    return code, hmac.compare_digest(tag, tag_of(pass_key, code))
+
+
+class Guesses:
+    """Counts the wrong codes of each address, and of all together."""
+
+    def __init__(self, now_s: Callable[[], float] = time.monotonic) -> None:
+        self._each = Rate(now_s, MINUTE_S, KEPT_ADDRESSES)
+        self._all = Rate(now_s, MINUTE_S, 1)
+
+    def count(self, address: str) -> None:
+        """Counts a typed code before it is looked up, or many would pass on the same credit.
+
+        Raises `ResourceExhaustedError`.
+        """
+        wait_s = max(
+            self._each.missing_s(_network(address), WRONG_AN_ADDRESS / MINUTE_S),
+            self._all.missing_s("", WRONG_IN_ALL / MINUTE_S),
+        )
+        if wait_s := round(wait_s, 6):
+            raise ResourceExhaustedError(
+                "too many wrong codes: scan the QR, or wait a minute",
+                retry_after_ms=math.ceil(wait_s * 1000),
+                reason="TOO_MANY_CODES",
+            )
+        self._add(address, 1)
+
+    def take_back(self, address: str) -> None:
+        """Takes back the count of a code that was not wrong."""
+        self._add(address, -1)
+
+    def _add(self, address: str, amount: int) -> None:
+        self._each.count(_network(address), WRONG_AN_ADDRESS / MINUTE_S, amount)
+        self._all.count("", WRONG_IN_ALL / MINUTE_S, amount)
+
+
+def _network(address: str) -> str:
+    """Returns what one device can't change: of IPv6 it may choose the second half."""
+    try:
+        found = ipaddress.ip_address(address)
+    except ValueError:
+        return ""
+    if isinstance(found, ipaddress.IPv6Address):
+        return str(found.ipv4_mapped or found.packed[:8].hex())
+    return str(found)
