@@ -1,9 +1,10 @@
 // The public API: collects the metrics of one student into batches, and takes their written answers.
 
-import { type Metric, type Omission, randomSourceId } from "./batch.js";
+import { type Metric, newSource, type Omission, type Source } from "./batch.js";
 import { follow, type H5PDispatcher } from "./h5p.js";
 import { type Counters, MAX_PENDING, Outbox } from "./outbox.js";
 import type { PassSource } from "./pass.js";
+import { Problem, type ProblemListener } from "./problem.js";
 import { publish } from "./publish.js";
 import { BrowserStore } from "./store.js";
 import { Written, type WrittenAnswer } from "./written.js";
@@ -15,6 +16,7 @@ const BATCH_SIZE = 100;
 const BATCH_AFTER_MS = 1_000;
 const MAX_OMISSIONS = 100;
 const FLUSH_TIMEOUT_MS = 10_000;
+const AFTER_CLOSE = "a metric after close() is dropped: the next student needs a new start";
 
 export interface Options {
   /** The address of `gaia web`, such as `https://gaia.school.example`. */
@@ -56,6 +58,11 @@ export interface App {
    * before a reload. Returns a function that ends the calls.
    */
   onAnswer(listener: (answer: WrittenAnswer) => void): () => void;
+  /**
+   * Calls `listener` with `problem` as it is, and then with each change of it. Returns a function
+   * that ends the calls.
+   */
+  onProblem(listener: ProblemListener): () => void;
   /** Sends now. Resolves to false if metrics or answers still wait after the time, 10 s by default. */
   flush(timeoutMs?: number): Promise<boolean>;
   /** Flushes and ends. What is not sent stays on the device for the student's next visit. */
@@ -67,7 +74,12 @@ export interface App {
 }
 
 /** Starts to send one student's metrics. Returns at once, also without a network. */
-export function connect({ url, pass }: Options): App {
+export function connect(options: Options): App {
+  return open(options, newSource());
+}
+
+/** Returns an app that takes the numbers of its batches from `source`. */
+export function open({ url, pass }: Options, source: Source): App {
   if (typeof url !== "string") throw new TypeError("GAIA: `url` must be the address of gaia web");
   const root = url.replace(/\/+$/, "");
   const outbox = new Outbox(
@@ -76,7 +88,7 @@ export function connect({ url, pass }: Options): App {
     pass,
   );
   const written = new Written(root, outbox);
-  const buffer = new Buffer(outbox);
+  const buffer = new Buffer(outbox, source);
   const followed = new WeakSet<H5PDispatcher>();
   const record = (metricType: string, value: unknown = 1) => buffer.record(metricType, value);
   const flush = async (timeoutMs = FLUSH_TIMEOUT_MS) =>
@@ -90,14 +102,15 @@ export function connect({ url, pass }: Options): App {
     record,
     h5p(dispatcher) {
       if (typeof dispatcher?.on !== "function") {
-        return outbox.warn("NO_H5P", "h5p() needs H5P.externalDispatcher; has H5P loaded?");
+        return outbox.status.warn("NO_H5P", "h5p() needs H5P.externalDispatcher; has H5P loaded?");
       }
       if (followed.has(dispatcher)) return;
       followed.add(dispatcher);
-      follow(dispatcher, record);
+      follow(dispatcher, (metricType, value) => buffer.closed || record(metricType, value));
     },
     handIn: (questionId, text) => written.handIn(questionId, text),
     onAnswer: (listener) => written.listen(listener),
+    onProblem: (listener) => outbox.status.listen(listener),
     flush,
     async close({ forget = false, timeoutMs = FLUSH_TIMEOUT_MS } = {}) {
       buffer.closed = true;
@@ -119,9 +132,6 @@ export function connect({ url, pass }: Options): App {
 
 /** Metrics that are in no batch yet. */
 class Buffer {
-  /** A source of its own, because the tabs of a browser can't agree on sequences. */
-  private readonly sourceId = randomSourceId();
-  private sequence = 0;
   private metrics: Metric[] = [];
   private readonly omissions = new Map<string, Omission>();
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -142,7 +152,10 @@ class Buffer {
     visibilitychange: () => (document.hidden ? this.leave() : this.outbox.wake()),
   });
 
-  constructor(private readonly outbox: Outbox) {
+  constructor(
+    private readonly outbox: Outbox,
+    private readonly source: Source,
+  ) {
     for (const [name, listener] of this.listeners) globalThis.addEventListener?.(name, listener);
   }
 
@@ -166,6 +179,7 @@ class Buffer {
     counters.recorded++;
     if (this.closed || stopped) {
       counters.dropped++;
+      if (this.closed) this.outbox.status.end(new Problem("CLOSED", AFTER_CLOSE));
       return false;
     }
     const hasRoom = counters.pending < MAX_PENDING;
@@ -196,7 +210,7 @@ class Buffer {
   private reject(message: string): false {
     this.outbox.counters.recorded++;
     this.outbox.counters.rejected++;
-    this.outbox.warn("INVALID_METRIC", message);
+    this.outbox.status.warn("INVALID_METRIC", message);
     return false;
   }
 
@@ -216,8 +230,8 @@ class Buffer {
     this.timer = undefined;
     if (this.metrics.length === 0 && this.omissions.size === 0) return;
     this.outbox.add({
-      sourceId: this.sourceId,
-      sequence: ++this.sequence,
+      sourceId: this.source.id,
+      sequence: ++this.source.sequence,
       madeAtMs: Date.now(),
       metrics: this.metrics,
       omissions: [...this.omissions.values()],

@@ -26,6 +26,16 @@ export interface Batch {
   omissions: Omission[];
 }
 
+/** Numbers batches. Each page has its own, because the tabs of a browser can't agree on sequences. */
+export interface Source {
+  readonly id: string;
+  sequence: number;
+}
+
+export function newSource(): Source {
+  return { id: randomSourceId(), sequence: 0 };
+}
+
 export function keyOf(batch: Batch): string {
   return `${batch.sourceId}.${batch.sequence}`;
 }

@@ -3,7 +3,7 @@
 import { type Batch, isExpired, keyOf } from "./batch.js";
 import { pauseAfter } from "./call.js";
 import { askForPass, type Pass, type PassSource, parsePass } from "./pass.js";
-import { asProblem, Problem } from "./problem.js";
+import { asProblem, Problem, Status } from "./problem.js";
 import { type BatchResult, fitting, isFinal, type Transport } from "./publish.js";
 import type { Store } from "./store.js";
 import { within } from "./wait.js";
@@ -45,14 +45,13 @@ export class Outbox {
     sampled: 0,
     dropped: 0,
   };
-  problem = "";
+  readonly status = new Status();
   stopped = false;
 
   private queue = new Map<string, Batch>();
   /** Batches in a keepalive request. */
   private readonly leaving = new Set<Batch>();
   private readonly waiters = new Set<() => void>();
-  private readonly warned = new Set<string>();
   private pass: Pass | undefined;
   private asking: Promise<Pass> | undefined;
   private takeHolder: ((holder: string) => void) | undefined;
@@ -70,6 +69,10 @@ export class Outbox {
     const pass = parsePass(passSource);
     if (pass) this.use(pass);
     else void this.send();
+  }
+
+  get problem(): string {
+    return this.status.reason;
   }
 
   /** Stands for student, classroom and app; undefined until the first pass has come. */
@@ -102,6 +105,7 @@ export class Outbox {
   add(batch: Batch): void {
     this.queue.set(keyOf(batch), batch);
     this.store?.put(batch);
+    this.holdProcess();
   }
 
   /** Sends all batches, unless a call is under way or a retry is planned. */
@@ -113,7 +117,7 @@ export class Outbox {
       for (let batches = this.next(false); batches.length > 0; batches = this.next(false)) {
         await this.call(pass, batches, false);
       }
-      this.problem = this.stopped ? this.problem : "";
+      if (!this.stopped) this.status.set();
       this.failures = 0;
     } catch (error) {
       this.fail(asProblem(error));
@@ -169,12 +173,6 @@ export class Outbox {
     this.store?.close();
   }
 
-  /** Writes to the console, once for each reason. */
-  warn(reason: string, message: string): void {
-    if (!this.warned.has(reason)) console.warn(`GAIA: ${reason}: ${message}`);
-    this.warned.add(reason);
-  }
-
   private async clear(): Promise<void> {
     // Only a pass says whose batches to delete, and the first one may not have come yet.
     if (!this.store) this.use(await askForPass(this.passSource));
@@ -203,7 +201,12 @@ export class Outbox {
       queueMicrotask(() => this.takeHolder?.(pass.holder));
     } else if (pass.holder !== this.store.holder) {
       this.stop();
-      throw new Problem("OTHER_STUDENT", "the new pass is for somebody else: connect again");
+      const problem = new Problem(
+        "OTHER_STUDENT",
+        "the new pass is for somebody else: connect again",
+      );
+      this.status.end(problem);
+      throw problem;
     }
     this.pass = pass;
     return pass;
@@ -247,7 +250,7 @@ export class Outbox {
       if (result && isFinal(result)) this.settle(batch, result);
     }
     const kept = results.find((result) => !isFinal(result));
-    if (!kept && !this.stopped) this.problem = "";
+    if (!kept && !this.stopped) this.status.set();
     this.notify();
     if (kept?.reason) throw new Problem(kept.reason, kept.message ?? "");
   }
@@ -265,16 +268,23 @@ export class Outbox {
     counters.late += lateCount;
     counters.sampled += sampledCount;
     counters[result ? "rejected" : "dropped"] += size - acceptedCount - lateCount - sampledCount;
-    if (result?.reason) this.warn(result.reason, result.message ?? "");
+    if (result?.reason) this.status.warn(result.reason, result.message ?? "");
   }
 
   private fail(problem: Problem): void {
-    this.problem = problem.reason;
-    this.warn(problem.reason, problem.message);
+    this.status.set(problem);
     if (problem.needsPass) this.dropPass();
     if (this.stopped) return;
     this.dropExpired();
     this.retry = setTimeout(() => this.sendNow(), pauseAfter(++this.failures, problem));
+    this.holdProcess();
+  }
+
+  /** In Node a timer keeps the process alive. Only metrics that wait are worth that. */
+  private holdProcess(): void {
+    const timer = this.retry as { ref?(): void; unref?(): void } | undefined;
+    if (this.queue.size > 0) timer?.ref?.();
+    else timer?.unref?.();
   }
 
   private notify(): void {

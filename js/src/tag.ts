@@ -1,78 +1,107 @@
-// The script tag: /sdk/v1/gaia.js. It defines `Gaia`, and `gaia`, the app of the tag's student.
+// The script tag: /sdk/v1/gaia.js. It defines `Gaia`, and `gaia`, the app of the page's student.
 
-import { type App, connect } from "./app.js";
+import { addressAtLoad, keepPass, keptPass, takePass } from "./address.js";
+import { type App, connect, type Options } from "./app.js";
+import { Follower } from "./follower.js";
 import type { H5PDispatcher } from "./h5p.js";
 import type { PassSource } from "./pass.js";
 
 declare global {
-  var Gaia: { connect: typeof connect };
+  var Gaia: {
+    connect: typeof connect;
+    /** Makes `gaia` follow the student of a pass; by default that of the last tag, asked anew. */
+    start(pass?: PassSource): void;
+  };
   var gaia: App;
   var H5P: { externalDispatcher?: H5PDispatcher } | undefined;
 }
 
-const IN_ADDRESS = /([#&?])gaia_pass=([^&]*)(&?)/;
+const SERVED = /\/sdk\/v1\/gaia\.js([?#].*)?$/;
+const BY_NAME = /\/gaia\.js([?#].*)?$/;
 
-const tag = document.currentScript as HTMLScriptElement | null;
-const url = tag?.dataset.url ?? tag?.src.replace(/\/sdk\/v1\/gaia\.js([?#].*)?$/, "") ?? "";
+/** Null in a module. */
+const first = document.currentScript as HTMLScriptElement | null;
+/** The attributes of each tag when it was read. Some sites change a tag in place. */
+const seen = new WeakMap<HTMLScriptElement, string>();
+let last: Options = { url: "", pass: "" };
+/** Whether the tags leave the pass to the address. */
+let isLaunched = true;
 
-/** Removes the pass from the address, so that it gets into no bookmark or shared link. */
-function takePassFromAddress(): string | undefined {
-  const found = IN_ADDRESS.exec(location.hash);
-  if (!found) return undefined;
-  const rest = location.hash.replace(IN_ADDRESS, found[3] ? "$1" : "");
-  const address = new URL(location.href);
-  address.hash = rest;
-  history.replaceState(history.state, "", address);
-  return new URLSearchParams(`pass=${found[2]}`).get("pass") ?? undefined;
-}
+const follower = new Follower(readTags, (pass) => {
+  if (pass === keptPass()) keepPass("");
+});
 
-function passOfTag(): PassSource | undefined {
-  const { pass, passUrl } = tag?.dataset ?? {};
-  if (!passUrl) return pass;
-  return async () => {
-    const response = await fetch(passUrl, { cache: "no-store" });
-    if (!response.ok) throw new Error(`HTTP ${response.status}`);
-    return response.text();
-  };
-}
-
-let current: App | undefined;
-
-function start(pass: PassSource): App {
-  void current?.close();
-  const app = connect({ url, pass });
-  current = app;
-  const followH5P = () => {
-    const dispatcher = globalThis.H5P?.externalDispatcher;
-    if (dispatcher) app.h5p(dispatcher);
-  };
+function start(pass: PassSource): void {
+  follower.start({ url: last.url, pass });
   followH5P();
-  document.addEventListener("DOMContentLoaded", followH5P);
-  // H5P may come at any time, with a script or a frame that loads.
-  document.addEventListener("load", followH5P, true);
-  return app;
 }
 
-function startFromAddress(): void {
-  const pass = takePassFromAddress();
+function followH5P(): void {
+  const dispatcher = globalThis.H5P?.externalDispatcher;
+  if (dispatcher && follower.isStarted) follower.h5p(dispatcher);
+}
+
+function startFromAddress(earlier = ""): void {
+  if (!isLaunched) return;
+  const given = takePass(earlier);
+  if (given !== undefined) keepPass(given);
+  const pass = given ?? keptPass();
   if (pass !== undefined) start(pass);
 }
 
-// A second tag would count each H5P answer twice.
-if (!globalThis.Gaia?.connect) {
-  globalThis.Gaia = { connect };
-  // Without a pass the page's calls must still work, and `gaia.problem` says what is missing.
-  Object.defineProperty(globalThis, "gaia", {
-    configurable: true,
-    get: () => current ?? start(""),
-    set: (value) => Object.defineProperty(globalThis, "gaia", { value, writable: true }),
-  });
-  const pass = passOfTag();
-  if (pass === undefined) {
-    startFromAddress();
-    // A link to the open page loads nothing, though it may bring the next student's pass.
-    addEventListener("hashchange", startFromAddress);
-  } else {
-    start(pass);
+async function fetchPass(address: string): Promise<string> {
+  const response = await fetch(address, { cache: "no-store" });
+  if (!response.ok) throw new Error(`HTTP ${response.status}`);
+  return response.text();
+}
+
+function readTag(tag: HTMLScriptElement): void {
+  const { url = tag.src.replace(SERVED, ""), pass, passUrl } = tag.dataset;
+  const attributes = JSON.stringify([url, pass, passUrl]);
+  if (seen.get(tag) === attributes) return;
+  seen.set(tag, attributes);
+  const given = passUrl ? () => fetchPass(passUrl) : pass;
+  // A tag without a pass says nothing about who is there.
+  if (given === undefined) last.url ||= url;
+  else {
+    last = { url, pass: given };
+    isLaunched = false;
+    Gaia.start();
   }
+}
+
+/** A new tag counts from the moment it is in the page: its script may take long to load. */
+function readTags(): void {
+  for (const each of Array.from(document.scripts)) {
+    const isCopy = first?.src ? each.src === first.src : BY_NAME.test(each.src);
+    if (isCopy || SERVED.test(each.src)) readTag(each);
+  }
+}
+
+// The first copy of this script reads all later tags.
+if (!globalThis.Gaia?.connect) {
+  globalThis.gaia = follower.app;
+  globalThis.Gaia = {
+    connect,
+    start(pass = last.pass) {
+      keepPass("");
+      start(pass);
+    },
+  };
+  if (first) readTag(first);
+  const look = () => {
+    readTags();
+    followH5P();
+  };
+  look();
+  startFromAddress(addressAtLoad());
+  document.addEventListener("DOMContentLoaded", look);
+  // A tag or H5P may come at any time, with a script or a frame that loads.
+  document.addEventListener("load", look, true);
+  // A link to the open page loads nothing, though it may bring the next student's pass.
+  addEventListener("hashchange", ({ newURL }) => {
+    if (newURL?.includes("gaia_pass=")) startFromAddress(newURL);
+  });
+  // Back shows a page as it was left, though the tab may have another student by now.
+  addEventListener("pageshow", ({ persisted }) => persisted && startFromAddress());
 }

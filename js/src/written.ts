@@ -335,16 +335,28 @@ export class Written {
 
   /** Repeats a step until it works. Throws a refusal that no retry changes. */
   private async insist(one: Followed, step: () => Promise<void>): Promise<void> {
+    const { status } = this.outbox;
+    let shown = "";
+    const recover = () => shown === status.reason && status.set();
     for (let failures = 1; ; failures++) {
       this.checkOpen();
       try {
-        return await step();
+        await step();
+        return void recover();
       } catch (error) {
         const problem = asProblem(error);
         this.checkOpen();
-        if (isFinal(problem)) throw problem;
+        if (isFinal(problem)) {
+          recover();
+          throw problem;
+        }
+        // Only an unsent text is the app's problem: a wait for a mark would be slow to end it.
+        if (one.text !== undefined) {
+          status.set(problem);
+          shown = problem.reason;
+        }
         if (problem.needsPass) this.outbox.dropPass();
-        this.outbox.warn(problem.reason, problem.message);
+        status.warn(problem.reason, problem.message);
         if (problem.reason !== one.answer.problem)
           this.tell(one, { problem: problem.reason, message: problem.message });
         await this.pause(pauseAfter(failures, problem));

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import re
 
 import pytest
 import pytest_asyncio
@@ -39,6 +40,7 @@ WRONG_ANSWER = next(
     for statement in sample["statements"]
     if statement.get("result", {}).get("success") is False
 )
+SOURCE = r'"sourceId":"(\w+)"'
 FIVE_ERRORS = "for (let i = 0; i < 5; i++) gaia.answer(false);"
 
 
@@ -318,7 +320,71 @@ async def test_a_pass_in_the_address_leaves_it_and_the_next_one_changes_the_stud
     await lesson.wait_for_counts(lesson.ben, help=1)
     await page.reload()
     await page.evaluate("gaia.error()")
+    await page.goto(lesson.serve(lesson.tag()))
+    await page.evaluate("gaia.hint(); gaia.close()")
+    await lesson.wait_for_counts(lesson.ben, help=1, error=1, hint=1)
+    await page.reload()
+    await page.evaluate("gaia.error()")
     await wait_for_problem(page, "NO_PASS")
+
+
+async def test_an_ended_pass_leaves_the_tab_and_the_page_hears_of_it(lesson):
+    listen = "<script>window.told = []; gaia.onProblem((each) => told.push(each))</script>"
+    short = await lesson.get_pass(lesson.ana, lifetimeS=1)
+    page = await lesson.visit(f"{lesson.serve(lesson.tag() + listen)}#gaia_pass={short}")
+    await page.wait_for_function("(gaia.error(), told.includes('PASS_EXPIRED'))", polling=200)
+    assert await page.evaluate("[told, sessionStorage.length]") == [["", "PASS_EXPIRED"], 0]
+
+
+async def test_a_hash_router_before_the_tag_loses_no_pass_and_finds_its_page(lesson):
+    # As vue-router: it adds a slash, notes the address in the state, and listens to popstate.
+    router = """<script>
+        const current = REDIRECT ? "/home" : "/" + location.hash.slice(1);
+        history.replaceState({ current }, "", "#" + current);
+        (onpopstate = () => (window.shown = location.hash))();
+    </script>"""
+    for redirect, shown in (("false", "#/"), ("true", "#/home")):
+        address = lesson.serve(router.replace("REDIRECT", redirect) + lesson.tag())
+        page = await lesson.visit(f"{address}#gaia_pass={await lesson.get_pass(lesson.ana)}")
+        await page.evaluate("gaia.error()")
+        assert await flush(page) == {"recorded": 1, "acknowledged": 1}
+        assert await page.evaluate("[shown, location.hash]") == [shown, shown]
+        assert "gaiap" not in await page.evaluate("JSON.stringify(history.state)")
+        await page.close()
+
+
+@pytest.mark.parametrize("way", ["data-pass", "data-pass-url", 'type="module" data-pass'])
+async def test_gaia_follows_the_tags_of_a_site_that_changes_pages_in_place(lesson, way):
+    async def tag(student):
+        given = await lesson.get_pass(student)
+        if way.endswith("url"):  # the answer of /passes, as it is
+            given = lesson.serve(json.dumps({"pass": given, "expiresInS": 9}), "application/json")
+        return lesson.tag(f'{way}="{given}"')
+
+    async def go_on(student, then):
+        """Runs `then` before the script of the new tag has loaded."""
+        change = "document.body.replaceChildren(new Range().createContextualFragment(html))"
+        await page.evaluate(f"(html) => {{ {change}; {then} }}", await tag(student))
+        await flush(page)
+
+    await lesson.doors.client.questions.put(lesson.classroom, "ice", "Why?", ["Density."])
+    page = await lesson.visit(lesson.serve(f"<body><script>{H5P}</script>{await tag(lesson.ana)}"))
+    sources = set()
+    page.on("request", lambda each: sources.update(re.findall(SOURCE, each.post_data or "")))
+    await page.evaluate(LISTEN)
+    await page.evaluate("gaia.correct()")
+    await go_on(lesson.ana, "gaia.correct()")
+    await go_on(lesson.ben, f"tell({json.dumps(WRONG_ANSWER)}); gaia.handIn('ice', 'Cold.')")
+    await wait_for_answer(page, state="waiting")
+    assert await page.evaluate("gaia.close().then(() => [gaia.error(), gaia.problem])") == [
+        False,
+        "CLOSED",
+    ]
+    await go_on(lesson.ana, "gaia.hint()")
+    await page.evaluate("gaia.close(); Gaia.start(); gaia.hint()")
+    await lesson.wait_for_counts(lesson.ana, correct=2, hint=2)
+    assert (await lesson.counts(lesson.ben))["error"] == 1
+    assert len(sources) == 1
 
 
 # --- clocks
@@ -385,6 +451,7 @@ async def test_a_written_answer_counts_once_and_its_mark_outlasts_a_reload(lesso
     await page.evaluate(LISTEN)
     await page.evaluate("void gaia.handIn('ice', 'my secret')")
     await wait_for_answer(page, state="sending", problem="NO_ANSWER")
+    await wait_for_problem(page, "NO_ANSWER")
     await page.close()
 
     other = await lesson.open(lesson.ben)
