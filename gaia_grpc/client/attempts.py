@@ -318,7 +318,9 @@ class Attempt:
         text = error_text(error)
         permanent = permanent or isinstance(error, Fail | UndecodableError)
         after_s = error.after if isinstance(error, Retry) else None
-        if not isinstance(error, Fail | Retry):
+        is_planned = isinstance(error, Fail | Retry)
+        is_news = not is_planned and error_type_of(error) != self.task.last_error_type
+        if not is_planned and not is_news:
             LOG.info("task %s failed", self.task.task_id, exc_info=error)
 
         async def fail() -> None:
@@ -339,6 +341,14 @@ class Attempt:
                     counted(answer.task.retry_count, "attempt"),
                     text,
                     exc_info=None if permanent else error,
+                )
+            elif is_news:
+                LOG.warning(
+                    "task %s (%s) failed and will be tried again: %r",
+                    self.task.task_id,
+                    self.task.task_type,
+                    text,
+                    exc_info=error,
                 )
 
         try:

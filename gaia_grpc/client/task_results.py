@@ -25,6 +25,8 @@ FINISHED = (
 )
 GONE = task_pb2.TASK_STATE_UNSPECIFIED
 """State of a task in a watch when the cluster no longer keeps it."""
+DEADLINE_TEXT = "the deadline passed"
+"""The cluster's `last_error` for a task that was not done in time."""
 
 Get = Callable[[], Awaitable[task_pb2.Task]]
 Watch = Callable[[], TaskWatch]
@@ -104,6 +106,12 @@ def outcome_error(task: task_pb2.Task) -> TaskOutcomeError:
         )
     kind = f"{task.last_error_type}: " if task.last_error_type else ""
     why = task.last_error.removeprefix(kind) or "no reason was given"
+    if task.last_error == DEADLINE_TEXT and not task.claim_token:
+        return TaskFailedError(
+            f"{named} failed for good: {why}, and no worker had taken it; check that a worker "
+            f"takes the type {task.task_type!r} and has room for it, then {again}",
+            **_fields(task),
+        )
     attempts = counted(task.retry_count, "failed attempt")
     return TaskFailedError(
         f"{named} failed for good after {attempts}: {kind}{why}; see its "

@@ -38,7 +38,7 @@ def configure_logs(level: str, log_format: str, stream: TextIO | None = None) ->
             structlog.processors.add_log_level,
             structlog.processors.TimeStamper(fmt="iso", utc=True),
             structlog.processors.format_exc_info,
-            render_json if log_format == "json" else render_text,
+            {"json": render_json, "console": render_console}.get(log_format, render_text),
         ],
         wrapper_class=structlog.make_filtering_bound_logger(_LEVELS[level]),
         logger_factory=_LoggerFactory(target),
@@ -61,6 +61,16 @@ def render_text(logger: object, method: str, event: EventDict) -> str:
     words = [str(time), f"{level:<7}", _escaped(str(event.pop("event", "")))]
     words += [f"{key}={_text(value)}" for key, value in event.items()]
     return " ".join(words)
+
+
+def render_console(logger: object, method: str, event: EventDict) -> str:
+    """Returns the line of `render_text`, and below it the traceback, for a programmer to read.
+
+    Its lines are indented, so none can pass for an event.
+    """
+    lines = str(event.pop("exception", "")).splitlines()
+    first = render_text(logger, method, event)
+    return "\n".join([first, *(f"    {_escaped(line)}" for line in lines)])
 
 
 def render_json(logger: object, method: str, event: EventDict) -> str:

@@ -21,6 +21,7 @@ from gaia_grpc.errors import (
     UnavailableError,
     UndecodableError,
 )
+from gaia_grpc.state.tasks.endings import DEADLINE_TEXT
 from tests.client.conftest import Connect
 from tests.client.fake_peer import Context, FakePeer, refuse
 from tests.support.patience import PATIENCE_S
@@ -140,6 +141,16 @@ async def test_a_dead_letter_says_what_failed_and_what_to_do(
         "(tasks.requeue, `gaia tasks requeue t1`)"
     )
     assert isinstance(error, FailedPreconditionError)
+
+
+@pytest.mark.parametrize("claim_token", [0, 1])
+async def test_a_task_that_no_worker_took_says_so(
+    peers: Peers, connect: Connect, claim_token: int
+) -> None:
+    OneTask(peers[0]).set(state=FAILED, last_error=DEADLINE_TEXT, claim_token=claim_token)
+    with pytest.raises(TaskFailedError, match="the deadline passed") as caught:
+        await (await connect(peers[0])).tasks.result("t1")
+    assert ("a worker takes the type 'grade'" in caught.value.message) == (not claim_token)
 
 
 async def test_a_cancelled_task_says_so(peers: Peers, connect: Connect) -> None:

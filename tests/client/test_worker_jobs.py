@@ -25,6 +25,7 @@ from gaia_grpc.client import (
     current_job,
     session_keeper,
 )
+from gaia_grpc.client.attempts import Attempt, TaskHandler, WorkerCounters
 from gaia_grpc.errors import (
     ConfigError,
     FailedPreconditionError,
@@ -176,8 +177,9 @@ class MuteError(Exception):
 )
 @pytest.mark.parametrize("threaded", [False, True], ids=["async", "thread"])
 async def test_how_a_handler_ends_is_what_the_cluster_is_told(
-    peers: Peers, connect: Connect, outcome: object, told: str, threaded: bool
+    peers: Peers, connect: Connect, outcome: object, told: str, threaded: bool, caplog
 ) -> None:
+    caplog.set_level(logging.ERROR, "gaia_grpc.worker")  # xdist can't pass on half a character
     queue = Queue(peers[0], "t1", "t2:last")
     worker = Worker(await connect(peers[0]), name="w", concurrency=2)
 
@@ -228,6 +230,23 @@ async def test_a_dead_letter_is_told_with_its_traceback(
     [record] = [one for one in caplog.records if one.levelno == logging.WARNING]
     assert "task t1 (grade) is a dead letter after 4 attempts" in record.message
     assert record.exc_info is not None
+
+
+@pytest.mark.parametrize(("before", "warnings"), [("", 1), ("KeyError", 1), ("ValueError", 0)])
+async def test_the_first_failure_of_its_kind_is_a_warning(
+    peers: Peers, connect: Connect, caplog: pytest.LogCaptureFixture, before: str, warnings: int
+) -> None:
+    queue, client = Queue(peers[0]), await connect(peers[0])
+    task = task_pb2.Task(task_id="t1", task_type="grade", claim_token=1, last_error_type=before)
+
+    async def grade(job: Job) -> bytes:
+        raise ValueError("no answer key")
+
+    handler = TaskHandler(grade, wants_task=False)
+    await Attempt(client, task, handler, WorkerCounters(), draw=lambda: 0.5).run(verify=False)
+    assert queue.lines("failed")
+    found = [one for one in caplog.records if one.levelno == logging.WARNING and one.exc_info]
+    assert ["will be tried again" in one.message for one in found] == [True] * warnings
 
 
 async def test_stopping_is_told_and_a_released_task_does_not_count(

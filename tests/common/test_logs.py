@@ -121,3 +121,15 @@ def test_a_closed_stream_stops_nobody() -> None:
     stream = configure("info", "text")
     stream.close()
     structlog.get_logger().info("into the void")
+
+
+def test_a_programmer_gets_a_traceback_in_lines_that_pass_for_no_event() -> None:
+    stream = configure("info", "console")
+    try:
+        raise ValueError(EVIL)
+    except ValueError:
+        logging.getLogger("worker").warning("failed", exc_info=True)
+    first, *others = stream.getvalue().splitlines()
+    assert first.endswith("failed logger=worker")
+    assert others[0] == "    Traceback (most recent call last):"
+    assert all(line.startswith("    ") and line.isprintable() for line in others)

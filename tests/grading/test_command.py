@@ -86,6 +86,7 @@ async def test_a_signal_ends_a_worker_that_waits_for_its_name(cluster1):
         ("absent.tasks", "there is no module absent.tasks in"),
         ("needs_more", "needs_more imports absent_package, which is not installed"),
         ("no_setup.py", "no_setup.py has no function setup(worker)"),
+        ("app/jobs/relative.py", "run `gaia worker app.jobs.relative` in /"),
         (".tasks", "is neither a module"),
         ("one two", "runs one module"),
         ("evaluate", "name the folder"),
@@ -111,6 +112,9 @@ async def test_a_signal_ends_a_worker_that_waits_for_its_name(cluster1):
 def test_a_mistake_gets_one_sentence(refusal, tmp_path, arguments, cause):
     (tmp_path / "needs_more.py").write_text("import absent_package")
     (tmp_path / "no_setup.py").write_text("")
+    (tmp_path / "app/jobs").mkdir(parents=True)
+    (tmp_path / "app/__init__.py").write_text("")
+    (tmp_path / "app/jobs/relative.py").write_text("from . import other")
     (tmp_path / "two-keys").write_text(f"{KEY}\n{KEY}\n")
     code, line = refusal(*arguments.split())
     assert (code, cause in line) == (2, True), line

@@ -65,7 +65,7 @@ async def run_module(session: Session, module: str) -> None:
     """Runs the handlers that the module's `setup` adds."""
     setup = _find_setup(module)
     if not logging.getLogger().handlers:  # else the module has chosen its own
-        configure_logs("info", "text")
+        configure_logs("info", "console")
 
     async def hire(client: Client) -> list[Worker]:
         worker = session.worker(client)
@@ -83,7 +83,7 @@ async def run_grader(
     session: Session, model: ModelGrader | None, *, trust: bool, budget_note: str = ""
 ) -> None:
     """Runs a language model, or the embedded grader. The latter always does the regrading."""
-    configure_logs("info", "text")
+    configure_logs("info", "console")
 
     async def hire(client: Client) -> list[Worker]:
         if model is None:
@@ -168,11 +168,27 @@ def _find_setup(module: str) -> Callable[..., object]:
                 f"there is no module {name} in {folder.resolve()} or among the installed packages"
             ) from error
         raise ConfigError(f"{module} imports {error.name}, which is not installed") from error
+    except ImportError as error:
+        if file.suffix != ".py" or "no known parent package" not in str(error):
+            raise
+        root, dotted = _place_in_package(file.resolve())
+        raise ConfigError(
+            f"{module} has a relative import, so it is part of a package: "
+            f"run `gaia worker {dotted}` in {root}"
+        ) from error
     setup: Callable[..., object] | None = getattr(loaded, "setup", None)
     if not callable(setup):
         place = getattr(loaded, "__file__", None) or module
         raise ConfigError(f"{place} has no function setup(worker), which adds its handlers")
     return setup
+
+
+def _place_in_package(file: Path) -> tuple[Path, str]:
+    """Returns the folder above a file's package, and the name of the module from there."""
+    package = file.parent
+    while (package.parent / "__init__.py").exists() and package.parent != package:
+        package = package.parent
+    return package.parent, ".".join(file.relative_to(package.parent).with_suffix("").parts)
 
 
 async def _tell_of_missing_budgets(client: Client) -> None:

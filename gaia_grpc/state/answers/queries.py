@@ -14,7 +14,7 @@ from gaia_grpc.state.answers.grading import Grading
 from gaia_grpc.state.answers.record import STATES, Question, answer_id_of, answer_number_of
 from gaia_grpc.state.answers.store import AnswerStore, Room
 from gaia_grpc.state.base import page_tokens, refusal
-from gaia_grpc.state.base.commands import WORKERS_LEVEL
+from gaia_grpc.state.base.commands import LMS_LEVEL, WORKERS_LEVEL
 from gaia_grpc.state.base.context import Context, QueryHandler
 from gaia_grpc.state.tasks.table import TaskTable
 
@@ -29,6 +29,13 @@ def visible_room(context: Context, store: AnswerStore, classroom_id: str) -> Roo
     if not context.sees(classroom_id):
         raise refusal.not_found("classroom", classroom_id)
     return store.room(classroom_id)
+
+
+def no_question(context: Context, classroom_id: str, question_id: str) -> refusal.Refused:
+    """Names the classroom too, since it may be the wrong one of the two ids."""
+    place = f" in the classroom {classroom_id!r}" if context.feature_level >= LMS_LEVEL else ""
+    text = f"no question {question_id!r}{place}"
+    return refusal.refused(refusal.NOT_FOUND, "NOT_FOUND", text, details={"question": question_id})
 
 
 class AnswerQueries:
@@ -91,7 +98,7 @@ class AnswerQueries:
         numbers = room.numbers
         if body.question_id:
             if body.question_id not in room.questions:
-                raise refusal.not_found("question", body.question_id)
+                raise no_question(self._context, body.classroom_id, body.question_id)
             numbers = room.questions[body.question_id].numbers
         size = page_tokens.page_size(body.page_size)
         first = bisect_right(numbers, answer_number_of(page_tokens.decode(body, body.page_token)))

@@ -48,11 +48,10 @@ NEEDS: Mapping[int, str] = {
     LIMIT: "room in its limit",
     PAUSED: "the provider to answer again",
     RESERVED: "money that running tasks of the account have reserved",
-    OTHER_TYPES: "to claim this type: it waits for others",
 }
 
 MOST_NAMED = 8
-"""Dependencies that an explanation names."""
+"""Dependencies, or types of tasks, that an explanation names."""
 
 
 class TaskExplainer:
@@ -135,6 +134,14 @@ class TaskExplainer:
             task.task_type in types if types else not task.by_name_only for types in asked
         )
 
+    def _types_taken(self, session: Session) -> str:
+        asked = [waiter.task_types for waiter in self._waits.of_session(session)]
+        if not all(asked):
+            return "it does not ask for it by name"
+        names = sorted({name for types in asked for name in types})
+        more = f" and {len(names) - MOST_NAMED} more" if names[MOST_NAMED:] else ""
+        return f"it takes only {', '.join(names[:MOST_NAMED])}{more}"
+
     def _line_of(self, task: Task) -> tuple[str, Task, int] | None:
         """Returns key, head and length of the line in which the task waits behind others."""
         share = task.share
@@ -166,6 +173,8 @@ class TaskExplainer:
         if task.state == PENDING and self._store.metering.would_fail(task, session, now_ms):
             parts.append("would fail it, since the budget has no room for its estimate")
         needs = [NEEDS[obstacle] for obstacle in obstacles if obstacle in NEEDS]
+        if OTHER_TYPES in obstacles:
+            needs.append(f"to claim this type: {self._types_taken(session)}")
         if not obstacles:
             parts.append("would get it now")
         elif needs:

@@ -6,7 +6,7 @@ from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.answers import queries, table
-from gaia_grpc.state.base.commands import WORKERS_LEVEL
+from gaia_grpc.state.base.commands import LMS_LEVEL, WORKERS_LEVEL
 from tests.state.answers.quiz import (
     CORRECT,
     GRADE,
@@ -103,6 +103,15 @@ def test_limits_of_the_table_refuse_and_change_nothing(monkeypatch):
     assert quiz.do(delete_question={"classroom_id": ROOM, "question_id": "q"}).changed_count == 113
     quiz.put()
     quiz.submit("🧊" * 2_000)
+
+
+@pytest.mark.parametrize(
+    ("level", "place"), [(LMS_LEVEL - 1, ""), (LMS_LEVEL, " in the classroom 'ana'")]
+)
+def test_a_missing_question_is_named_with_its_classroom(level, place):
+    quiz = Quiz(level=level)
+    refused = quiz.refuse(submit_answer=quiz.hand_in(classroom_id="ana", question_id="melt"))
+    assert refused.message == f"no question 'melt'{place}"
 
 
 def test_a_question_keeps_its_text_and_its_app(quiz):

@@ -49,7 +49,7 @@ def test_a_session_that_waits_for_other_types_would_not_get_the_task():
     assert answer.explanation == "pending; none of 1 sessions would get it now"
     [one] = answer.explanations
     assert list(one.obstacles) == [task_pb2.ASSIGNMENT_OBSTACLE_OTHER_TYPES]
-    assert one.explanation.endswith("needs to claim this type: it waits for others")
+    assert one.explanation.endswith("needs to claim this type: it takes only essay")
     delayed = log.enqueue("essay", delay_ms=60_000)
     assert list(only(log, delayed).obstacles) == [NOT_PENDING]
 
