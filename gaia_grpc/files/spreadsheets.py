@@ -16,13 +16,14 @@ _CHANGED = re.compile(
     | (true|false)\Z""",
     re.IGNORECASE | re.VERBOSE,
 )
+_PLAIN_NUMBER = re.compile(r"0|[1-9][0-9]{0,10}")
+"""A spreadsheet shows these as they are. With more digits it shows 1.23457E+11."""
 _CONTROL = re.compile(
     r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]|(?<=.)\r(?!\n)", re.DOTALL
 )
 """A terminal or an editor would obey these: they also end a line, or reverse the rest of it."""
 _INNER_FORMULA = {
-    decimal_comma: re.compile(rf'[{other}\t\n](?=[ "]*[=+\-@])')
-    for decimal_comma, other in ((False, ";"), (True, ","))
+    separator: re.compile(rf'[{other}\t\n](?=[ "]*[=+\-@])') for separator, other in (",;", ";,")
 }
 """A spreadsheet that expects another separator than the file's ignores the quotes around a cell.
 It then begins a cell at each separator of its own, and at each line break."""
@@ -40,16 +41,19 @@ def csv_text(
     rows: Iterable[Sequence[str | float | None]],
     *,
     decimal_comma: bool = False,
+    semicolons: bool = False,
 ) -> str:
     """Returns a whole file. A text that a spreadsheet would change or run gets a `'` in front.
 
     So does a formula within a text, where a spreadsheet might split it.
-    Where numbers have a `decimal_comma`, Excel expects semicolons between the cells.
+    Where numbers have a `decimal_comma`, Excel expects `semicolons` between the cells. In
+    Switzerland it also does so with a decimal point.
     """
     text = io.StringIO()
-    writer = csv.writer(text, delimiter=";" if decimal_comma else ",")
+    separator = ";" if decimal_comma or semicolons else ","
+    writer = csv.writer(text, delimiter=separator)
     writer.writerow(columns)
-    writer.writerows([_cell(each, decimal_comma) for each in row] for row in rows)
+    writer.writerows([_cell(each, decimal_comma, separator) for each in row] for row in rows)
     return BYTE_ORDER_MARK + text.getvalue()
 
 
@@ -59,12 +63,12 @@ def original_text(cell: str) -> str:
     return _GUARDED_FORMULA.sub("", text)
 
 
-def _cell(value: str | float | None, decimal_comma: bool) -> str | float | None:
+def _cell(value: str | float | None, decimal_comma: bool, separator: str) -> str | float | None:
     if isinstance(value, float):
         if value.is_integer():
             return int(value)
         return str(value).replace(".", ",") if decimal_comma else value
     if not isinstance(value, str) or isinstance(value, Verbatim):
         return value
-    text = _INNER_FORMULA[decimal_comma].sub(r"\g<0>'", _CONTROL.sub(" ", value))
-    return f"'{text}" if _CHANGED.match(text) else text
+    text = _INNER_FORMULA[separator].sub(r"\g<0>'", _CONTROL.sub(" ", value))
+    return f"'{text}" if _CHANGED.match(text) and not _PLAIN_NUMBER.fullmatch(text) else text

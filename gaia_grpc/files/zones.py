@@ -1,4 +1,7 @@
-"""Finds a time zone by the name that a log gives it."""
+"""Finds a time zone by the name that a log or a browser gives it.
+
+Both use old names, such as `Asia/Calcutta`. Newer systems lack those, and `tzdata` has them.
+"""
 
 from __future__ import annotations
 
@@ -12,16 +15,6 @@ _HOURS = {
     "est": -5, "edt": -4, "cst": -6, "cdt": -5, "mst": -7, "mdt": -6, "pst": -8, "pdt": -7,
 }  # fmt: skip
 """The abbreviations of RFC 5322. Others, such as IST, stand for several zones."""
-_OLD_NAMES = {
-    "us/eastern": "america/new_york",
-    "us/central": "america/chicago",
-    "us/mountain": "america/denver",
-    "us/arizona": "america/phoenix",
-    "us/pacific": "america/los_angeles",
-    "us/alaska": "america/anchorage",
-    "us/hawaii": "pacific/honolulu",
-}
-"""DataShop writes these, and newer systems no longer have them."""
 _OFFSET = re.compile(r"(?:utc|gmt)? ?([+-])([01]?[0-9])(?::?([0-5][0-9]))?")
 
 
@@ -34,7 +27,7 @@ def find_zone(name: str) -> tzinfo | None:
     if found := _OFFSET.fullmatch(key):
         offset = timedelta(hours=int(found[2]), minutes=int(found[3] or 0))
         return timezone(-offset if found[1] == "-" else offset)
-    known = _names().get(_OLD_NAMES.get(key, key))
+    known = _names().get(key)
     return ZoneInfo(known) if known else None
 
 

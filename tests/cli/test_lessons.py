@@ -78,7 +78,9 @@ async def test_a_teacher_ends_a_lesson_and_reads_it_in_each_form(run, monkeypatc
         assert "keeps no lessons" in (await run("lessons list 5b")).err
 
 
-@pytest.mark.parametrize("text", ["=1+1", "@a", "-x", "'a", "007", "1e5", "2019/017", "mar-1"])
+@pytest.mark.parametrize(
+    "text", ["=1+1", "@a", "-x", "'a", "007", "1e5", "2019/017", "mar-1", "1" * 12]
+)
 def test_a_text_that_a_spreadsheet_would_change_is_marked(text):
     assert csv_text(["a"], [[text]]) == f"\ufeffa\r\n'{text}\r\n"
 
@@ -99,6 +101,7 @@ def test_no_cell_ends_or_reverses_its_line(sign):
 
 
 def test_other_texts_and_numbers_stay():
+    assert csv_text(["a"], [["10234", 0.5]], semicolons=True) == "\ufeffa\r\n10234;0.5\r\n"
     assert csv_text(["a"], [["3, -4; x=2"]]) == '\ufeffa\r\n"3, -4; x=2"\r\n'
     written = csv_text(["a"], [["5b", "student-17", "mark", 'a,"b', -2.0, 0.25, None]])
     assert written == '\ufeffa\r\n5b,student-17,mark,"a,""b",-2,0.25,\r\n'

@@ -7,9 +7,7 @@ import time
 from abc import abstractmethod
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
-from datetime import tzinfo
 from typing import Any, ClassVar
-from zoneinfo import ZoneInfo
 
 from gaia.lesson.v1.lesson_pb2 import (
     LESSON_STATE_RUNNING,
@@ -24,6 +22,7 @@ from gaia_grpc.client.resources import Consistency
 from gaia_grpc.errors import FailedPreconditionError, GaiaError, NotFoundError, UnimplementedError
 from gaia_grpc.files.lesson_tables import in_words, student_table
 from gaia_grpc.files.spreadsheets import csv_text
+from gaia_grpc.files.zones import find_zone
 from gaia_grpc.web.feeds import Feed, Shape, insist, poll, repeat
 from gaia_grpc.web.messages import Request, plain
 from gaia_grpc.web.signin.names import Names
@@ -261,9 +260,11 @@ def _compact(lesson: Lesson) -> dict[str, Any]:
 
 
 async def export_lessons(client: Client, request: Request, names: Names) -> dict[str, Any]:
-    """Returns the fields of the answer to `export_lessons`: `csv`, and whether it `is_cut`."""
+    """Returns the fields of the answer to `export_lessons`: `csv`, and what it lacks."""
     classroom_id = request.text("classroom_id", required=True)
-    zone, decimal_comma = _zone(request.text("time_zone")), request.flag("decimal_comma")
+    zone_name = request.text("time_zone")
+    zone = await asyncio.to_thread(find_zone, zone_name) if zone_name else None
+    form = {name: request.flag(name) for name in ("decimal_comma", "semicolons")}
     with_lone_work, words = request.flag("with_lone_work"), request.texts_by_key("words")
     lessons, page = await _read_all(
         client,
@@ -279,15 +280,8 @@ async def export_lessons(client: Client, request: Request, names: Names) -> dict
     def write() -> str:
         full = {student_id: each["name"] for student_id, each in known.items()}
         table = student_table(lessons, full, zone, with_lone_work=with_lone_work)
-        return csv_text(*in_words(*table, words), decimal_comma=decimal_comma)
+        return csv_text(*in_words(*table, words), **form)
 
     # A whole term takes some tenths of a second, in which alerts must go on.
-    return {"csv": await asyncio.to_thread(write), "is_cut": bool(page.next_page_token)}
-
-
-def _zone(name: str) -> tzinfo | None:
-    """Returns None for a zone that this machine does not know; the times in UTC are enough then."""
-    try:
-        return ZoneInfo(name) if name else None
-    except (KeyError, ValueError, OSError):
-        return None
+    answer = {"csv": await asyncio.to_thread(write), "is_cut": bool(page.next_page_token)}
+    return answer | ({"unknown_zone": True} if zone_name and zone is None else {})

@@ -155,7 +155,13 @@ async def test_wrong_times_are_named_and_an_unknown_zone_leaves_utc(school):
             assert "start_ms must be" in (await socket.receive("done", "error"))["message"]
         for zone in ("Mars/Olympus", "../x", "Europe"):
             await socket.send(**export, time_zone=zone)
-            assert (await socket.receive("done", "error"))["csv"].startswith("\ufeffname,start_utc")
+            answer = await socket.receive("done", "error")
+            assert answer["csv"].startswith("\ufeffname,start_utc")
+            assert answer["unknown_zone"]
+        await socket.send(**export, time_zone="Asia/Calcutta", semicolons=True)
+        answer = await socket.receive("done", "error")
+        assert "start_local;" in answer["csv"]
+        assert "unknown_zone" not in answer
 
 
 async def test_a_cluster_below_the_level_of_records_is_one_that_keeps_none():
@@ -184,3 +190,14 @@ async def test_without_retention_the_pages_say_so_and_claim_no_end(school):
         await expect(page.locator(".next")).to_contain_text("GAIA keeps no records of lessons here")
         await page.get_by_role("link", name="Weeks").click()
         await expect(page.locator("h1")).to_have_text("GAIA keeps no records of lessons here")
+
+
+@pytest.mark.parametrize(("locale", "days"), [("he-IL", [3]), ("en-US", [1, 2])])
+async def test_a_week_begins_after_the_weekend(school, locale, days):
+    script = """async () => {
+        const { periodsOf } = await import("/static/term/figures.js");
+        const lessons = [5, 2, 1].map((day) => ({ start: +new Date(2026, 2, day, 8), rows: [] }));
+        return periodsOf(lessons, true).map((each) => each.lessons.length);
+    }"""
+    async with school.open("/about", locale=locale) as kim:
+        assert await kim.page.evaluate(script) == days  # 1 March 2026 is a Sunday

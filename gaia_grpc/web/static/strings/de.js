@@ -259,6 +259,7 @@ export const term = {
   wholeTerm: "Der ganze Zeitraum",
   print: "Drucken",
   export: "CSV exportieren",
+  onlyUtc: "Der Server kennt Ihre Zeitzone nicht. Die Zeiten in der Datei sind in UTC.",
   notExported: (why) => `Das wurde nicht exportiert: ${why}`,
   all: "Alles",
   fourWeeks: "Letzte 4 Wochen",

@@ -268,6 +268,7 @@ export const term = {
   wholeTerm: "The whole term",
   print: "Print",
   export: "Export CSV",
+  onlyUtc: "The server does not know your time zone, so the times in the file are in UTC.",
   notExported: (why) => `That was not exported: ${why}`,
   all: "All",
   fourWeeks: "Last 4 weeks",

@@ -260,6 +260,7 @@ export const term = {
   wholeTerm: "Todo el periodo",
   print: "Imprimir",
   export: "Exportar CSV",
+  onlyUtc: "El servidor no conoce su zona horaria, así que las horas del archivo están en UTC.",
   notExported: (why) => `No se ha exportado: ${why}`,
   all: "Todo",
   fourWeeks: "Últimas 4 semanas",

@@ -59,7 +59,17 @@ export function midnight(ms, days = 0) {
   return new Date(date.getFullYear(), date.getMonth(), date.getDate() + days).getTime();
 }
 
-const monday = (ms) => midnight(ms, -((new Date(ms).getDay() + 6) % 7));
+// A school's week begins after the weekend: on Sunday in Israel, but on Monday in the USA, whatever its calendars do.
+function firstDay() {
+  try {
+    const locale = new Intl.Locale(navigator.language);
+    return ((locale.getWeekInfo?.() ?? locale.weekInfo).weekend.at(-1) + 1) % 7;
+  } catch {
+    return 1; // not every browser knows the weekends
+  }
+}
+const FIRST_DAY = firstDay();
+const weekStart = (ms) => midnight(ms, -((new Date(ms).getDay() + 7 - FIRST_DAY) % 7));
 
 export const isLong = (lessons) => lessons.length > 0 && lessons.at(-1).start < recentFrom(lessons);
 // Returns the begin of the four weeks that end with the newest lesson.
@@ -68,7 +78,7 @@ export const recentFrom = (lessons) => midnight(lessons[0].start, 1 - BY_DAY);
 // Returns each day or week from the oldest lesson to the newest: [{ start, lessons, sum }]. Those
 // without lessons stay, so that a holiday is a gap. `lessons` are sorted, the newest first.
 export function periodsOf(lessons, byWeek) {
-  const begin = byWeek ? monday : (ms) => midnight(ms);
+  const begin = byWeek ? weekStart : (ms) => midnight(ms);
   const found = new Map();
   for (let at = begin(lessons.at(-1).start); at <= lessons[0].start; at = midnight(at, byWeek ? 7 : 1)) found.set(at, []);
   for (const each of lessons) found.get(begin(each.start)).push(each);

@@ -74,16 +74,17 @@ export function Title({ socket, title, text, selection, file, children }) {
   const save = async () => {
     setStep({ isBusy: true });
     try {
-      const { csv, is_cut: isCut } = await socket.act({
+      const { csv, is_cut: isCut, unknown_zone: isUtc } = await socket.act({
         do: "export_lessons", ...selection, words: { ...board.kinds, yes: words.yes, no: words.no },
         time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
         decimal_comma: (0.5).toLocaleString(navigator.language).includes(","),
+        semicolons: /^(de|fr|it|rm|gsw)-(CH|LI)\b/i.test(navigator.language),
       });
       const href = URL.createObjectURL(new Blob([csv], { type: "text/csv;charset=utf-8" }));
       const name = [words.lessons, ...file].join(" - ").replace(/\.$/, "");
       Object.assign(document.createElement("a"), { href, download: `${name}.csv` }).click();
       setTimeout(() => URL.revokeObjectURL(href), SAVE_MS);
-      setStep({ note: isCut && words.cut });
+      setStep({ note: [isCut && words.cut, isUtc && words.onlyUtc].filter(Boolean).join(" ") });
     } catch (error) {
       setStep({ note: words.notExported(error.message) });
     }
