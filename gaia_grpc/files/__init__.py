@@ -14,6 +14,7 @@
     documents.py    reads TOML
     objects.py      reads lists of JSON objects
     exports.py      the files and columns of OneRoster and School Data Sync; finds them in an export
+    people.py       finds people and their names in an export or a table
     xapi.py         what an xAPI statement means, in an export or in a request
     spreadsheets.py writes CSV in which text stays text, and reads such a cell back
     lesson_tables.py  the rows of lessons, for such a file
@@ -33,6 +34,7 @@ missing optional column gives empty texts. `Numbers(table, "value").read(row, "v
 if a row can't be used; pass it to `table.counts.skip`.
 
 After the loop, `table.counts.texts()` says which rows were left out and why. `table.notes` has what
-the user should know before the data is used. A file that can't be read at all, and a value that may
-mean two things, raise `InvalidArgumentError` with one line that says why and what to do.
+the user should know before the data is used. `table.warnings()` has both, and no caller drops them.
+A file that can't be read at all, and a value that may mean two things, raise `InvalidArgumentError`
+with one line that says why and what to do.
 """

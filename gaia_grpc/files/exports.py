@@ -85,13 +85,16 @@ UK_SECTIONS: Final = _sections("ID")
 class Files:
     """The files of one export, and what the reader has to say about them."""
 
-    def __init__(self, path: Path, *, delta: bool) -> None:
-        """With `delta`, all files hold changes only, whatever the manifest says."""
+    def __init__(self, path: Path, *, delta: bool, private: bool = False) -> None:
+        """With `delta`, all files hold changes only, whatever the manifest says.
+
+        With `private`, errors and notes quote nothing of them.
+        """
         self.path = path
         self.notes: list[str] = []
         self.defects: list[str] = []
         """Signs that the files are not all that the school has."""
-        self._sources = find_sources(path)
+        self._sources = [each.as_private() if private else each for each in find_sources(path)]
         self._delta = delta
         self.modes = self._read_manifest()
         """`bulk`, `delta` or `absent`, for each file that the manifest names."""
@@ -163,8 +166,9 @@ class Files:
         return next(iter(exact or found), None)
 
     def _read_manifest(self) -> dict[str, str]:
-        rows = self.optional_table("manifest", ("propertyName", "value")) or ()
-        values = {row["propertyName"].casefold(): word(row["value"]) for row in rows}
+        table = self.optional_table("manifest", ("propertyName", "value"))
+        values = {row["propertyName"].casefold(): word(row["value"]) for row in table or ()}
+        self.notes += table.warnings() if table else []
         if not any(values.values()) and self.find("manifest") and not self._delta:
             self.defects.append("the manifest is unreadable, so the files may hold changes only")
         return {

@@ -24,13 +24,15 @@ _LONGEST_WORD = len(r"\ud83d\ude00")
 """A mistake so close to the end of what was read may be a word that goes on."""
 
 
-def read_objects(source: Source, list_name: str) -> Iterator[dict[str, Any]]:
+def read_objects(source: Source, list_name: str, notes: list[str]) -> Iterator[dict[str, Any]]:
     """Yields the objects of an array, of lines, or of the array `list_name` in one object.
 
-    Raises `InvalidArgumentError` if the file holds anything else.
+    Adds to `notes` what the user should know. Raises `InvalidArgumentError` if the file holds
+    anything else.
     """
     refuse_other_kinds(source)
-    encoding, _ = find_encoding(source)
+    encoding, note = find_encoding(source)
+    notes += [note] if note and note not in notes else []
     begin = source.head().decode(encoding, "ignore").lstrip()
     if not begin.startswith(("[", "{")):
         raise InvalidArgumentError(f"{source.name} is not JSON")

@@ -18,7 +18,7 @@ import zipfile
 import zlib
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path, PurePosixPath
 from typing import IO, Any
@@ -67,6 +67,11 @@ class Source:
     """Without folders: `classes.csv`."""
     _open: Callable[[], AbstractContextManager[IO[bytes]]]
     _stored_bytes: int
+    private: bool = False
+    """Whether errors and notes must quote nothing of it."""
+
+    def as_private(self) -> Source:
+        return replace(self, private=True)
 
     @contextmanager
     def open(self) -> Iterator[IO[bytes]]:

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import islice
 
 from gaia_grpc.errors import InvalidArgumentError
@@ -49,10 +49,13 @@ class Table:
         optional: Sequence[str] = (),
         *,
         values: bool = False,
+        spellings: Mapping[str, Sequence[str]] | None = None,
+        sheet: Sheet | None = None,
     ) -> None:
         """Finds the columns. Raises `InvalidArgumentError` if a required one is missing.
 
-        A workbook's `25%` stays that text, or with `values` is 0.25.
+        A workbook's `25%` stays that text, or with `values` is 0.25. A column in `spellings` is the
+        first of these that the file has. With `sheet`, no other sheet of the workbook is looked at.
         """
         refuse_other_kinds(source)
         self.name = source.name
@@ -64,15 +67,39 @@ class Table:
         self._values = values
         self._names = (*required, *optional)
         self._required = tuple(required)
+        self._spellings = spellings or {}
         self._sheet: Sheet | None = None
         self._separator = ""
         self._encoding = ""
         if is_workbook(source):
-            self._header = self._find_sheet()
+            self._header = self._find_sheet([sheet] if sheet else read_sheets(source))
         else:
             self._encoding, note = find_encoding(source)
             self.notes += [note] if note else []
             self._header = self._find_separator()
+
+    @classmethod
+    def of_each_sheet(
+        cls,
+        source: Source,
+        required: Sequence[str],
+        optional: Sequence[str],
+        spellings: Mapping[str, Sequence[str]],
+    ) -> list[Table]:
+        """Returns a table for each visible sheet with the columns, or the one of another file."""
+        sheets = read_sheets(source) if is_workbook(source) else []
+        tables, errors = [], []
+        for number, sheet in enumerate(sheets, 1):
+            own = replace(source, name=f"{source.name}, sheet {number}") if sheets[1:] else source
+            try:
+                if not sheet.hidden:
+                    tables.append(cls(own, required, optional, spellings=spellings, sheet=sheet))
+            except InvalidArgumentError as error:
+                errors.append(f"{error.message}, and is not read")
+        if not tables:
+            return [cls(source, required, optional, spellings=spellings)]
+        tables[0].notes += errors
+        return tables
 
     @property
     def separator(self) -> str:
@@ -83,6 +110,19 @@ class Table:
     def columns(self) -> frozenset[str]:
         """The asked names that the file has."""
         return frozenset(self._header.places)
+
+    @property
+    def other_columns(self) -> list[str]:
+        """The names in the header that were not asked for."""
+        cells, asked = self._header.cells, set(self._header.places.values())
+        return [tidy(cell) for place, cell in enumerate(cells) if place not in asked and tidy(cell)]
+
+    def place_of(self, name: str) -> int:
+        return self._header.places[name]
+
+    def warnings(self) -> list[str]:
+        """Returns all that the user should know after a loop: the notes, and the rows left out."""
+        return [*self.notes, *(f"{self.name}: {text}" for text in self.counts.texts())]
 
     def __iter__(self) -> Iterator[Row]:
         self.counts = RowCounts()
@@ -133,11 +173,8 @@ class Table:
         )
         return self._checked(header)
 
-    def _find_sheet(self) -> _Header:
-        found = [
-            (self._find_header(islice(sheet.rows(), MAX_LINES_ABOVE)), sheet)
-            for sheet in read_sheets(self._source)
-        ]
+    def _find_sheet(self, sheets: Sequence[Sheet]) -> _Header:
+        found = [(self._find_header(islice(each.rows(), MAX_LINES_ABOVE)), each) for each in sheets]
         if not found:
             raise InvalidArgumentError(f"{self.name} is empty")
         fitting = [each for each in found if each[0].places.keys() >= set(self._required)]
@@ -146,12 +183,12 @@ class Table:
             fitting or found, key=lambda each: (not each[1].hidden, len(each[0].places))
         )
         self._sheet = sheet
+        title = f"no. {sheets.index(sheet) + 1}" if self._source.private else shorten(sheet.name)
         if sheet.hidden:
-            self.notes.append(f"{self.name}: the hidden sheet {shorten(sheet.name)} is read")
+            self.notes.append(f"{self.name}: the hidden sheet {title} is read")
         elif len(fitting) > 1:
             self.notes.append(
-                f"{self.name}: of {len(fitting)} sheets with these columns, only "
-                f"{shorten(sheet.name)} is read"
+                f"{self.name}: of {len(fitting)} sheets with these columns, only {title} is read"
             )
         bare = set() if self._values else sheet.bare_places()
         if names := [name for name, place in header.places.items() if place in bare]:
@@ -167,7 +204,7 @@ class Table:
         for line, cells in records:
             # With the wrong separator a line of text may have any number of cells.
             wide = len(cells) > MAX_COLUMNS
-            header = _Header(line, cells, {} if wide else _places(cells, self._names, self.name))
+            header = _Header(line, cells, {} if wide else self._places(cells))
             if len(header.places) > len(best.places) or not best.cells:
                 best = header
             if header.places.keys() >= set(self._required):
@@ -180,27 +217,31 @@ class Table:
             raise InvalidArgumentError(f"{self.name} has more than {MAX_COLUMNS:,} columns")
         if missing:
             there = ", ".join(filter(None, map(tidy, header.cells)))[:MAX_SHOWN_NAMES]
+            hint = "" if self._source.private else f"; its first row has {there or 'nothing'}"
             raise InvalidArgumentError(
                 f"{self.name} lacks the {'columns' if missing[1:] else 'column'} "
-                f"{', '.join(missing)}; its first row has {there or 'nothing'}"
+                f"{', '.join(missing)}{hint}"
             )
         return header
 
-
-def _places(cells: Sequence[str], names: Sequence[str], file: str) -> dict[str, int]:
-    by_key: dict[str, list[int]] = {}
-    for place, cell in enumerate(cells):
-        if 0 < len(tidy(cell)) <= MAX_NAME_LENGTH:
-            by_key.setdefault(_key(cell), []).append(place)
-    found: dict[str, int] = {}
-    for name in names:
-        places = by_key.get(_key(name), [])
-        exact = [place for place in places if tidy(cells[place]) == name]
-        if len(exact or places) > 1:
-            raise InvalidArgumentError(f"{file} has several columns {name}: rename or delete one")
-        if places:
-            found[name] = (exact or places)[0]
-    return found
+    def _places(self, cells: Sequence[str]) -> dict[str, int]:
+        by_key: dict[str, list[int]] = {}
+        for place, cell in enumerate(cells):
+            if 0 < len(tidy(cell)) <= MAX_NAME_LENGTH:
+                by_key.setdefault(_key(cell), []).append(place)
+        found: dict[str, int] = {}
+        for name in self._names:
+            for rank, spelling in enumerate(self._spellings.get(name, (name,))):
+                places = by_key.get(_key(spelling), [])
+                places = [place for place in places if tidy(cells[place]) == spelling] or places
+                if len(places) == 1:
+                    found[name] = places[0]
+                    break
+                if places and not rank:
+                    raise InvalidArgumentError(
+                        f"{self.name} has several columns {spelling}: rename or delete one"
+                    )
+        return found
 
 
 def _key(name: str) -> str:

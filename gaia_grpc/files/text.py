@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import codecs
 import io
+import logging
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -52,11 +53,13 @@ def decode_text(data: bytes, name: str, most_bytes: int) -> str:
 
 
 def read_source(source: Source, most_bytes: int) -> str:
-    """Returns the whole text of a source."""
+    """Returns the whole text of a source. A doubt about its encoding is logged."""
     if not source.read(most_bytes):
         return ""
     refuse_other_kinds(source)
-    encoding, _ = find_encoding(source)
+    encoding, note = find_encoding(source.as_private())  # it may hold a password
+    if note:
+        logging.getLogger("gaia_grpc.files").warning(note)
     with open_text(source, encoding) as text:
         return text.read()
 
@@ -85,7 +88,7 @@ def find_encoding(source: Source) -> tuple[str, str]:
         if _is_utf8(data):
             return "utf-8", ""
     with source.open() as data:
-        return _code_page(_evidence(data), source.name)
+        return _code_page(_evidence(data), source)
 
 
 def tidy(text: str) -> str:
@@ -115,7 +118,8 @@ def _evidence(data: IO[bytes]) -> list[bytes]:
     return found
 
 
-def _code_page(lines: list[bytes], name: str) -> tuple[str, str]:
+def _code_page(lines: list[bytes], source: Source) -> tuple[str, str]:
+    name = source.name
     valid = sum(_is_utf8(io.BytesIO(line)) for line in lines)
     if valid > len(lines) / 2:
         return "utf-8", f"{name} has damaged characters in {len(lines) - valid} lines or more"
@@ -127,11 +131,12 @@ def _code_page(lines: list[bytes], name: str) -> tuple[str, str]:
     best = max(likely, key=likely.__getitem__)
     example = shorten(next((word.decode(best, "replace") for word in words), ""))
     if likely[best] < 0.8 * len(words) or len(set(likely.values())) < len(likely):
+        guess = "" if source.private else f" ({example!r}?)"
         raise InvalidArgumentError(
-            f"{name}: the encoding of its accented letters can't be told ({example!r}?): "
-            "save it as UTF-8"
+            f"{name}: the encoding of its accented letters can't be told{guess}: save it as UTF-8"
         )
-    return best, f"{name} is not in Unicode; it is read as {_CODE_PAGES[best]}, as in {example!r}"
+    shown = "" if source.private else f", as in {example!r}"
+    return best, f"{name} is not in Unicode; it is read as {_CODE_PAGES[best]}{shown}"
 
 
 def _is_western(word: str) -> bool:

@@ -74,7 +74,7 @@ def read_taught(path: Path) -> tuple[list[Exercise], list[str]] | None:
         # With the text, since lists of several classrooms may have been joined.
         exercise = exercises.setdefault((row["question"], text), new)
         exercise.answers.append(Marked(original_text(row["text"]), row["verdict"] == "correct"))
-    notes = [*table.notes, *(f"{table.name}: {text}" for text in table.counts.texts())]
+    notes = table.warnings()
     return _checked(exercises.values(), automatic, notes)
 
 

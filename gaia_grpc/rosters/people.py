@@ -45,7 +45,7 @@ class People:
                 for row in table:
                     self._add(file, row)
                 # A row that is lost here shows in the enrollments that need it.
-                files.notes += [f"{table.name}: {text}" for text in table.counts.texts()]
+                files.notes += table.warnings()
         self._note_shared_ids()
 
     def _open(self, file: str) -> Table | None:

@@ -7,8 +7,11 @@ from pathlib import Path
 import pytest
 
 from gaia_grpc.errors import InvalidArgumentError
-from gaia_grpc.files.sources import find_sources, one_source
+from gaia_grpc.files.objects import read_objects
+from gaia_grpc.files.sources import bytes_source, find_sources, one_source
 from gaia_grpc.files.tables import Table
+from gaia_grpc.files.text import read_source
+from gaia_grpc.rosters.reader import read_export
 from tests.support.saved_files import saved_forms, to_text, to_zip
 
 CELLS = [
@@ -116,3 +119,17 @@ def test_what_is_no_table_is_refused_with_the_cause(
 ) -> None:
     with pytest.raises(InvalidArgumentError, match=message):
         list(table_of(tmp_path / "table.csv", content))
+
+
+def test_no_reader_drops_its_doubt_about_the_encoding(tmp_path: Path, caplog) -> None:
+    source, notes = bytes_source("a", '{"name": "Søren"}'.encode("cp1252")), []
+    assert list(read_objects(source, "list", notes)) == [{"name": "Søren"}]
+    assert notes == ["a is not in Unicode; it is read as Windows-1252, as in 'Søren'"]
+    assert "Søren" in read_source(source, 100)
+    assert caplog.messages == ["a is not in Unicode; it is read as Windows-1252"]
+
+    (tmp_path / "classes.csv").write_text("sourcedId,title\n")
+    (tmp_path / "enrollments.csv").write_text("classSourcedId,userSourcedId,role\n")
+    (tmp_path / "users.csv").write_text("sourcedId\nSøren\n", "cp1252")
+    (tmp_path / "manifest.csv").write_text("propertyName,value\nsource,Søren\n", "cp1252")
+    assert sum("Windows-1252" in note for note in read_export(tmp_path, 0).notes) == 2

@@ -1,15 +1,16 @@
 """Names of students and teachers. They stay in the memory of this process.
 
-A name leaves it only for an id that the cluster has just shown to the visitor in a roster. Errors
-of the file's reader may quote a row, so none of their texts is passed on.
+A name leaves it only for an id that the cluster has just shown to the visitor in a roster.
 """
 
 from __future__ import annotations
 
 import asyncio
+import re
 import time
+import unicodedata
 from collections import Counter, OrderedDict, defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -18,20 +19,20 @@ import structlog
 
 from gaia_grpc.common.file_state import signature
 from gaia_grpc.errors import ConfigError, GaiaError
-from gaia_grpc.files.exports import DELETED, INACTIVE, STUDENT, TEACHER, Files, word
-from gaia_grpc.files.rows import CellError, Row, checked_id
-from gaia_grpc.files.sources import find_sources
-from gaia_grpc.files.tables import Table
+from gaia_grpc.files.exports import STUDENT, TEACHER, word
+from gaia_grpc.files.people import ADDRESSES, Person, find_people
 from gaia_grpc.web.signin.config import NameFile
 
 LOOK_INTERVAL_S: Final = 2.0
 LMS_LIFETIME_S: Final = 12 * 3_600
 MAX_LMS_NAMES: Final = 200_000
 MAX_CHARACTERS: Final = 100
-_GIVEN: Final = ("preferredGivenName", "preferredFirstName", "givenName", "First Name")
-_FAMILY: Final = ("preferredFamilyName", "preferredLastName", "familyName", "Last Name")
-_EMAIL: Final = ("email", "Secondary Email", "username")
-_COLUMNS: Final = (*_GIVEN, *_FAMILY, *_EMAIL, "status", "enabledUser")
+_SUFFIX: Final = re.compile(r"(?i:jr|sr|jun|sen)\.|(?i:jr|sr|ii|iii|iv)")
+_NO_NAME: Final = re.compile(r"[\W_]*|NULL|[FL]NU|(?i:n/a)")
+"""What systems that require two names hold for a person who has one."""
+_HAN_OR_HANGUL: Final = "\u3005\u3400-\u9fff\uac00-\ud7a3\uf900-\ufaff\U00020000-\U0003ffff"
+_FAMILY_FIRST: Final = re.compile(f"[{_HAN_OR_HANGUL}][{_HAN_OR_HANGUL}\u3040-\u30ff]*")
+"""A Chinese, Japanese or Korean name. One that begins with kana may be a foreigner's."""
 
 log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
 
@@ -44,28 +45,68 @@ class Name(NamedTuple):
 
     @property
     def full(self) -> str:
+        if _FAMILY_FIRST.fullmatch(self.family + self.given):
+            return self.family + self.given
         return f"{self.given} {self.family}".strip()
+
+    @property
+    def called(self) -> str:
+        """What a teacher calls the person."""
+        return self.full if _FAMILY_FIRST.fullmatch(self.full) else self.given
 
 
 def make_name(given: str, family: str, whole: str = "") -> Name | None:
-    """Returns the name of these parts; without a given name, that of `Ana Berg` or `Berg, Ana`."""
-    given, family, whole = (
-        " ".join(each[:MAX_CHARACTERS].split()) for each in (given, family, whole)
-    )
-    if not given and "," in whole:
-        family, _, given = (each.strip() for each in whole.partition(","))
-    elif not given and whole:
-        given, _, family = whole.partition(" ")
+    """Returns the name of these parts. `whole` is `Ana Berg`, `Berg, Ana` or the missing part."""
+    given, family, whole = map(_cleaned, (given, family, whole))
+    if given and not family:
+        rest = _without(whole, given)
+        # `Ana` beside `Anastasia Berg` is what she is called, and no part of that name.
+        is_short_form = " " in whole and rest.casefold().startswith(given.casefold())
+        family = "" if is_short_form and rest == whole else rest
+    elif family and not given:
+        given = _without(whole, family)
+    elif not given:
+        given, family = _split(whole)
     if not given:
         given, family = family, ""
     return Name(given, family) if given else None
+
+
+def _cleaned(text: str) -> str:
+    text = " ".join(unicodedata.normalize("NFC", text[:MAX_CHARACTERS]).split())
+    return "" if _NO_NAME.fullmatch(text) else text
+
+
+def _without(whole: str, part: str) -> str:
+    """Returns the rest of a name."""
+    edge = "" if _FAMILY_FIRST.fullmatch(whole) else "[ ,]+"
+    own = re.escape(part)
+    rest = re.sub(rf"^{own}({edge}|$)|{edge}{own}(?![^ ,])", "", whole, count=1, flags=re.I)
+    return ", ".join(each for each in _parts(rest) if not _SUFFIX.fullmatch(each))
+
+
+def _parts(whole: str) -> list[str]:
+    return [part for each in whole.split(",") if (part := _cleaned(each))]
+
+
+def _split(whole: str) -> tuple[str, str]:
+    """Returns the given name and the family name."""
+    parts = _parts(whole)
+    suffixes = [each for each in parts[1:] if _SUFFIX.fullmatch(each)]
+    first, *others = [each for each in parts if each not in suffixes] or [whole]
+    if others:
+        return " ".join(others), ", ".join([first, *suffixes])
+    words = [each for each in first.split() if _cleaned(each)] or [""]
+    if len(words) == 2 and _FAMILY_FIRST.fullmatch("".join(words)):
+        words.reverse()
+    return words[0], ", ".join(filter(None, [" ".join(words[1:]), *suffixes]))
 
 
 def short_names(names: Mapping[str, Name]) -> dict[str, str]:
     """Returns the given name of each id, with as much more as tells it from the others."""
     groups: defaultdict[str, list[str]] = defaultdict(list)
     for person_id in sorted(names):
-        groups[names[person_id].given.casefold()].append(person_id)
+        groups[names[person_id].called.casefold()].append(person_id)
     found = {}
     for ids in groups.values():
         # In this order, the name that shares the most letters is a neighbour.
@@ -76,7 +117,7 @@ def short_names(names: Mapping[str, Name]) -> dict[str, str]:
             near = [*families[max(place - 1, 0) : place], *families[place + 1 : place + 2]]
             length = max((_shared_letters(own, each) + 1 for each in near), default=0)
             if not near:
-                found[person_id] = name.given
+                found[person_id] = name.called
             elif own in near:
                 found[person_id] = f"{name.full} {place - families.index(own) + 1}"
             elif length + 1 < len(name.family) and name.family[length - 1].isalpha():
@@ -100,20 +141,20 @@ class People:
     teachers: dict[str, Name] = field(default_factory=dict)
     by_email: dict[str, str] = field(default_factory=dict)
     """The ids of those who could be teachers, by their addresses and user names in lower case."""
+    notes: list[str] = field(default_factory=list, compare=False)
+    """What may not be read as meant. They quote nothing of the file."""
 
 
 def read_people(path: Path, id_column: str = "") -> People:
-    """Reads an export, or a table with the columns `id` and `name`. Raises `ConfigError`."""
+    """Reads an export, or a table with ids and names. Raises `ConfigError`."""
+    people = People()
     try:
-        return _gather(_rows(path, id_column))
+        _gather(find_people(path, id_column, people.notes), people)
     except OSError as error:
         raise ConfigError(f"names: can't read {path}: {error.strerror}") from None
-    except GaiaError:
-        key = f" and the column {id_column}" if id_column else ""
-        raise ConfigError(
-            f"names: {path} is neither an export with its file of people{key}, nor a table with "
-            "the columns id and name"
-        ) from None
+    except GaiaError as error:
+        raise ConfigError(f"names: {error.message}") from None
+    return people
 
 
 def read_all(files: Sequence[NameFile]) -> People:
@@ -134,55 +175,47 @@ def _joined(files: Sequence[NameFile], parts: Sequence[People]) -> People:
     return people
 
 
-def _rows(path: Path, id_column: str) -> Iterator[tuple[str, str, str, Row]]:
-    """Yields each person's file, id, whole name and row."""
-    sources = find_sources(path)
-    if len(sources) == 1:
-        for row in Table(sources[0], ("id", "name"), _COLUMNS):
-            yield "", row["id"], row["name"], row
-        return
-    files = Files(path, delta=False)
-    form = files.format()
-    key = id_column or form.id_column
-    for file in [each for each in form.people if files.find(each)] or form.people:
-        optional = [each for each in _COLUMNS if word(each) != word(key)]
-        spelling = next((each for each in _COLUMNS if each not in optional), key)
-        for row in files.table(file, (spelling,), optional):
-            yield file, row[spelling], "", row
-
-
-def _gather(rows: Iterable[tuple[str, str, str, Row]]) -> People:
-    people = People()
+def _gather(found: Iterable[Person], people: People) -> None:
     owners: defaultdict[str, set[str]] = defaultdict(set)
-    rows_of: Counter[str] = Counter()
-    for file, key, whole, row in rows:
-        try:
-            person_id = checked_id(key, "id")
-        except CellError:
-            continue
-        if word(row["status"]) in (DELETED, INACTIVE):
-            continue
-        name = make_name(_first(row, _GIVEN), _first(row, _FAMILY), whole)
-        if name is not None and file != TEACHER:
-            people.students[person_id] = name
+    rows_of: defaultdict[str, set[tuple[object, ...]]] = defaultdict(set)
+    names_of: defaultdict[tuple[str, str], set[Name]] = defaultdict(set)
+    doubts: defaultdict[str, list[str]] = defaultdict(list)
+    for file, place, person_id, given, family, whole, row in found:
+        name = make_name(given, family, whole)
+        names = names_of[file, person_id]
+        if name is None:
+            doubts["rows without a name"].append(place)
+        elif names and name not in names:
+            doubts["ids that an earlier row gives another name, so they get none"].append(place)
+        names.update([name] if name else [])
+        if row["email"] and "@" not in row["email"]:
+            doubts["rows whose email is no address; a name with a comma needs quotes"].append(place)
         if file == STUDENT:
             continue
-        if name is not None:
-            people.teachers[person_id] = name
-        rows_of[person_id] += 1
+        # A teacher may stand on the sheet of each of her classes.
+        rows_of[person_id].add((name, *(row[each] for each in (*ADDRESSES, "enabledUser"))))
         if word(row["enabledUser"]) != "false":
-            for column in _EMAIL:
-                if "@" in row[column] or (row[column] and column == "username"):
+            for column in ADDRESSES:
+                if "@" in row[column]:
                     owners[row[column].lower()].add(person_id)
+    for (file, person_id), names in names_of.items():
+        if len(names) == 1 and file != TEACHER:
+            [people.students[person_id]] = names
+        if len(names) == 1 and file != STUDENT:
+            [people.teachers[person_id]] = names
     # An address or an id that two people share must not sign one in as the other.
     for email, (person_id, *others) in owners.items():
-        if not others and rows_of[person_id] == 1:
+        if not others and len(rows_of[person_id]) == 1:
             people.by_email[email] = person_id
+    people.notes += [f"{what}: {len(at):,} (the first in {at[0]})" for what, at in doubts.items()]
+
+
+def _read_and_warn(file: NameFile) -> People:
+    """Reads a file, and logs what may not be read as meant."""
+    people = read_people(file.path, file.id_column)
+    for note in people.notes:
+        log.warning("names_doubtful", note=note)
     return people
-
-
-def _first(row: Row, columns: Iterable[str]) -> str:
-    return next((row[each] for each in columns if row[each]), "")
 
 
 class Names:
@@ -196,7 +229,7 @@ class Names:
         self._now_s = now_s
         self._look_s = now_s() + LOOK_INTERVAL_S
         self._versions = [_version(each.path) for each in files]
-        self._parts = [read_people(each.path, each.id_column) for each in files]
+        self._parts = [_read_and_warn(each) for each in files]
         self._people = _joined(files, self._parts)
         self._reading: asyncio.Task[None] | None = None
         self._from_lms: OrderedDict[str, tuple[Name, float]] = OrderedDict()
@@ -256,7 +289,7 @@ class Names:
             if versions[place] == self._versions[place]:
                 continue
             try:
-                self._parts[place] = read_people(file.path, file.id_column)
+                self._parts[place] = _read_and_warn(file)
             except ConfigError as error:
                 # Half a file is soon whole. A file that was removed takes its names along.
                 if not file.path.exists():

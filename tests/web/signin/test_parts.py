@@ -106,7 +106,7 @@ async def test_the_file_is_read_again_and_no_error_quotes_it(tmp_path, capsys):
         return [each["name"] for each in (await names.of([], ["s1"])).values()]
 
     file.write_text("s1,Anastasia Berg\n")
-    with pytest.raises(ConfigError, match="columns id and name") as error:
+    with pytest.raises(ConfigError, match="lacks the columns id, name") as error:
         Names([NameFile(file)])
     file.write_text("id,name\ns1,Ana Berg\ns2,Ben Ott\n")
     names = Names([NameFile(file)], now_s=clock)

@@ -1,0 +1,118 @@
+"""Files of names as people save them, and names of all forms."""
+
+from __future__ import annotations
+
+import pytest
+
+from gaia_grpc.errors import ConfigError
+from gaia_grpc.web.signin.config import NameFile
+from gaia_grpc.web.signin.names import Name, Names, make_name, read_people, short_names
+from tests.support.saved_files import cell_row, to_sheets
+
+BOTH = {"a": Name("Ana", "Berg"), "b": Name("Ben", "Roth")}
+
+
+def read(tmp_path, content, id_column=""):
+    (tmp_path / "names").write_bytes(content.encode() if isinstance(content, str) else content)
+    return read_people(tmp_path / "names", id_column)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "id,name,surname\na,Ana,Berg\nb,Ben Roth,Roth",
+        "ID;Name;Vorname\na;Berg;Ana\nb;Roth, Ben;Ben",
+        "id,First Name,Last Name\na,Ana,Berg\nb,Ben,Roth",
+        "sourcedId,role,givenName,familyName\na,student,Ana,Berg\nb,student,Ben,Roth",
+        "Id;Apellidos;Nombre\na;Berg;Ana\nb;Roth;Ben",
+        "id,name,Vorname,Vorname\na,Ana Berg,Eva,Tom\nb,Ben Roth,Ida,Max\na,Ana Berg,Eva,Tom",
+    ],
+)
+def test_a_table_is_read_as_meant(tmp_path, text):
+    people = read(tmp_path, text)
+    assert (people.students, people.notes) == (BOTH, [])
+
+
+def test_a_file_of_people_alone_has_the_ids_of_the_import(tmp_path):
+    text = "sourcedId,username,givenName,familyName\n1,a,Ana,Berg\n2,b,Ben,Roth"
+    assert read(tmp_path, text, "username").students == BOTH
+    [note] = read(tmp_path, text.replace("sourcedId", "id"), "username").notes
+    assert note.endswith("its column id is read, not username")
+
+
+def test_all_sheets_are_read_and_a_teacher_on_each_signs_in(tmp_path):
+    def sheet(*lines):
+        return "".join(cell_row(*each) for each in enumerate(lines, 1))
+
+    head, kim = "id,name,email", "k,Kim Ott,kim@oak.example"
+    sheets = {"5a": sheet(head, kim, "a,Ana Berg"), "5b": sheet(head, kim, "b,Ben Roth")}
+    people = read(tmp_path, to_sheets(sheets | {"Cem": sheet("c,Cem Aydin")}))
+    assert people.students == BOTH | {"k": Name("Kim", "Ott")}
+    assert people.by_email == {"kim@oak.example": "k"}
+    assert people.notes == [
+        f"{tmp_path}/names, sheet 3 lacks the columns id, name, and is not read"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("content", "ids", "told"),
+    [
+        (b"id,name\na,Berg, Ana\nb,Ben Roth", "b", ("more cells than the header", "line 2")),
+        (b"id,name,email\na,Berg, Ana\nb,Ben Roth,", "ab", ("needs quotes", "line 2")),
+        (b"id,name\na,Ana Berg\nb,Ben Roth\na,Cem Berg", "b", ("another name", "line 4")),
+        (b'id,name\n"Berg, Ana",a\nb,Ben Roth', "b", ("id malformed", "line 2")),
+        (b"id,name\na,\nb,Ben Roth", "b", ("without a name", "line 2")),
+        (b"id,name,Imie\na,Berg,Ana", "a", ("each name is one word",)),
+        (b"id,name\n", "", ("has no names",)),
+        (b"id,name\na,Ana Bergm\xfcller", "a", ("read as Windows-1252",)),
+    ],
+)
+async def test_trouble_is_logged_with_its_line_and_no_name(tmp_path, capsys, content, ids, told):
+    (tmp_path / "names").write_bytes(content)
+    names = Names([NameFile(tmp_path / "names")])
+    log = "".join(capsys.readouterr())
+    assert "".join(await names.of([], "ab")) == ids
+    assert [each for each in ("names_doubtful", *told) if each not in log] == []
+    assert "Berg" not in log
+
+
+@pytest.mark.parametrize(
+    ("content", "cause"),
+    [
+        ("id;name\na;Łukasz Wójcik\nb;Małgorzata Żak".encode("cp1250"), "told: save it as UTF-8"),
+        ('Student,ID,SIS User ID\n"Berg, Ana",7,a', "lacks the column name"),
+        (b"%PDF-1.7", "is a PDF document"),
+    ],
+)
+def test_a_refusal_names_its_cause_and_quotes_nothing(tmp_path, content, cause):
+    with pytest.raises(ConfigError, match=f"{cause}$"):
+        read(tmp_path, content)
+
+
+@pytest.mark.parametrize(
+    ("parts", "full", "short"),
+    [
+        (("", "", "Luis Ortega, Jr."), "Luis Ortega, Jr.", "Luis"),
+        (("", "", "Ortega, Luis, III"), "Luis Ortega, III", "Luis"),
+        (("", "", "Wang, Jun"), "Jun Wang", "Jun"),
+        (("-", "Suharto", ""), "Suharto", "Suharto"),
+        (("Suharto", ".", "Suharto ."), "Suharto", "Suharto"),
+        (("", "", "FNU Suharto"), "Suharto", "Suharto"),
+        (("", "", "Suharto, -"), "Suharto", "Suharto"),
+        (("Ana", "", "Anastasia Berg"), "Ana", "Ana"),
+        (("Martin", "", "Martinez"), "Martin Martinez", "Martin"),
+        (("明", "姚", ""), "姚明", "姚明"),
+        (("", "姚", "姚明"), "姚明", "姚明"),
+        (("", "", "山田\u3000さくら"), "山田さくら", "山田さくら"),
+        (("민준", "김", ""), "김민준", "김민준"),
+        (("Ming", "姚", ""), "Ming 姚", "Ming"),
+    ],
+)
+def test_a_seat_has_a_name_by_which_the_child_is_called(parts, full, short):
+    name = make_name(*parts)
+    assert (name.full, short_names({"a": name})["a"]) == (full, short)
+
+
+def test_an_accent_is_the_same_in_both_its_forms():
+    names = {"d": make_name("", "", "Jos\u00e9 Ruiz"), "e": make_name("", "", "Jose\u0301 Vega")}
+    assert short_names(names) == {"d": "Jos\u00e9 R.", "e": "Jos\u00e9 V."}
