@@ -196,7 +196,7 @@ def _gather(found: Iterable[Person], people: People) -> None:
         rows_of[person_id].add((name, *(row[each] for each in (*ADDRESSES, "enabledUser"))))
         if word(row["enabledUser"]) != "false":
             for column in ADDRESSES:
-                if "@" in row[column]:
+                if "@" in row[column] or (row[column] and column == "username"):
                     owners[row[column].lower()].add(person_id)
     for (file, person_id), names in names_of.items():
         if len(names) == 1 and file != TEACHER:

@@ -264,7 +264,7 @@ async def export_lessons(client: Client, request: Request, names: Names) -> dict
     classroom_id = request.text("classroom_id", required=True)
     zone_name = request.text("time_zone")
     zone = await asyncio.to_thread(find_zone, zone_name) if zone_name else None
-    form = {name: request.flag(name) for name in ("decimal_comma", "semicolons")}
+    decimal_comma, semicolons = request.flag("decimal_comma"), request.flag("semicolons")
     with_lone_work, words = request.flag("with_lone_work"), request.texts_by_key("words")
     lessons, page = await _read_all(
         client,
@@ -280,7 +280,9 @@ async def export_lessons(client: Client, request: Request, names: Names) -> dict
     def write() -> str:
         full = {student_id: each["name"] for student_id, each in known.items()}
         table = student_table(lessons, full, zone, with_lone_work=with_lone_work)
-        return csv_text(*in_words(*table, words), **form)
+        return csv_text(
+            *in_words(*table, words), decimal_comma=decimal_comma, semicolons=semicolons
+        )
 
     # A whole term takes some tenths of a second, in which alerts must go on.
     answer = {"csv": await asyncio.to_thread(write), "is_cut": bool(page.next_page_token)}
