@@ -55,7 +55,7 @@ the attempt would only turn "definitely not applied" into an unknown outcome."""
 LEADER_WAIT_S = 0.3
 """A new client waits this long for the leader; meanwhile and after that, other peers forward."""
 CHORES_S = 1.0
-READ_PREFIXES = ("Get", "List", "Score", "Explain", "Export", "Find", "Watch")
+READ_PREFIXES = ("Get", "List", "Score", "Explain", "Export", "Find", "LookUp", "Watch")
 
 
 class Way(Generic[Request]):

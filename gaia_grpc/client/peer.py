@@ -12,6 +12,7 @@ from gaia.answer.v1.answer_pb2_grpc import AnswerServiceStub
 from gaia.batch.v1.batch_pb2_grpc import BatchServiceStub
 from gaia.classroom.v1.classroom_pb2_grpc import ClassroomServiceStub
 from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceStub
+from gaia.join.v1.join_pb2_grpc import JoinServiceStub
 from gaia.lesson.v1.lesson_pb2_grpc import LessonServiceStub
 from gaia.lock.v1.lock_pb2_grpc import LockServiceStub
 from gaia.metrics.v1.metrics_pb2_grpc import MetricsServiceStub
@@ -31,6 +32,7 @@ if TYPE_CHECKING:  # the asyncio views of the stubs exist only as types
     from gaia.batch.v1.batch_pb2_grpc import BatchServiceAsyncStub
     from gaia.classroom.v1.classroom_pb2_grpc import ClassroomServiceAsyncStub
     from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceAsyncStub
+    from gaia.join.v1.join_pb2_grpc import JoinServiceAsyncStub
     from gaia.lesson.v1.lesson_pb2_grpc import LessonServiceAsyncStub
     from gaia.lock.v1.lock_pb2_grpc import LockServiceAsyncStub
     from gaia.metrics.v1.metrics_pb2_grpc import MetricsServiceAsyncStub
@@ -92,6 +94,11 @@ class Peer:
     def answers(self) -> AnswerServiceAsyncStub:
         """Made on first use, since most programs make none of its calls."""
         return AnswerServiceStub(self._calls)
+
+    @cached_property
+    def joining(self) -> JoinServiceAsyncStub:
+        """Made on first use, since most programs make none of its calls."""
+        return JoinServiceStub(self._calls)
 
     @cached_property
     def schools(self) -> SchoolServiceAsyncStub:

@@ -13,3 +13,13 @@ MAX_PLACES: Final = 1_000
 MAX_IMPORT_CLASSROOMS: Final = 20_000
 """Enough to delete the most classrooms that a cluster can have, and to create as many."""
 MAX_IMPORT_MEMBERS: Final = 200_000
+
+OWN_PREFIX: Final = "own:"
+"""Begins the ids of a class that a teacher has made, and of its students."""
+MAX_OWN_STUDENTS: Final = 60
+MAX_TYPED_NAME_CHARACTERS: Final = 60
+MAX_JOINED: Final = 1_000
+"""Holds, and typed names, of one classroom."""
+CODE_LETTERS: Final = "BCDFGHJKLMNPQRSTVWXZ"
+"""Without vowels a code spells no word."""
+CODE_CHARACTERS: Final = 8

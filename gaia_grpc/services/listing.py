@@ -29,6 +29,7 @@ RECORDS_PER_READ: Mapping[str, tuple[str, int]] = {
     "list_principals": ("principals", 100),
     "list_classrooms": ("classrooms", 20),
     "list_schools": ("schools", 100),
+    "list_sets": ("sets", 100),
     "list_answers": ("answers", 100),
     "list_question_texts": ("questions", 100),
     # A question may have 180 KB.

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from gaia.cluster.v1 import cluster_pb2
 from gaia.command.v1 import command_pb2, query_pb2
@@ -33,6 +33,7 @@ class ClusterTable:
 
     def __init__(self, context: Context, rates: AppRates, catching_up: CatchingUp) -> None:
         self._catching_up = catching_up
+        self.on_restore: Callable[[], None] = lambda: None
         self._context = context
         self._rates = rates
         self.commands: Mapping[str, CommandHandler] = {
@@ -102,6 +103,7 @@ class ClusterTable:
             self._catching_up.skip(body.behind_ms)
         if body.number_floor != calendar.number_floor:
             calendar.owed = RESTORE
+            self.on_restore()
         calendar.number_floor = max(calendar.number_floor, body.number_floor)
         return command_pb2.CommandResult(done=command_pb2.Done())
 

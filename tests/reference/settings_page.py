@@ -108,6 +108,8 @@ def _cluster() -> Iterator[str]:
 def _setting(setting: Definition) -> tuple[str, ...]:
     if setting.kind is SettingKind.MODEL:
         bounds = ", ".join(sorted(f"`{model.version}`" for model in MODELS.values()))
+    elif setting.kind is SettingKind.SWITCH:
+        bounds = "`on`, `off`"
     else:
         bounds = f"{setting.minimum} to {setting.maximum}"
     if higher := [f"`{high}`" for low, high in ORDERED_PAIRS if low == setting.name]:

@@ -29,7 +29,7 @@ async def claim(client):
 
 
 async def until_waiting(peer, count):
-    await eventually(lambda: len(peer.port.services._answers._waits) == count)
+    await eventually(lambda: len(peer.port.services._waiting._waits) == count)
 
 
 async def test_a_waiting_app_gets_the_mark_of_a_worker_or_a_teacher(peer, client):

@@ -13,10 +13,11 @@ from gaia.access.v1.access_pb2 import ROLE_DOOR
 from gaia.answer.v1 import answer_pb2
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, SHARES_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, SETS_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.windows.packing import pack_batch
 from gaia_grpc.state.windows.student_window import SUMMED
 from tests.state.access.school import APP, School, digest
+from tests.state.answers.sets import CHOICE, NUMBER, OPEN, SWITCHES
 from tests.state.metrics.lessons import MAX_FUTURE_MS, ROOM
 
 pytestmark = pytest.mark.slow
@@ -31,11 +32,13 @@ OF_THE_WHOLE_STATE = {
     "delete_student_data": "searches every table",
     "delete_classroom": "searches every table",
     "import_classrooms": "may delete classrooms",
+    "delete_own_class": "as delete_classroom; its students follow, an entry each",
     "catch_up": "moves all timers after an outage",
     "confirm_skips": "ends the lessons of all classrooms",
     "take_back_skips": "moves every stored time",
 }
-"""Only operators and peers make these. docs/reference/limits.md names them."""
+"""Only operators and peers make these, and a teacher the deletion of her own class.
+ docs/reference/limits.md names them."""
 ONCE = {"found_cluster", "restore_cluster", "renew_cluster"}
 """The first commands of a cluster."""
 
@@ -45,7 +48,8 @@ class World(School):
 
     def __init__(self, size, level=FEATURE_LEVEL):
         roomy = [("metrics.max_per_window", "10000000")] if level >= SHARES_LEVEL else []
-        super().__init__(*roomy, ("session.failed_after", "1d"), level=level)
+        joins = SWITCHES if level >= SETS_LEVEL else []
+        super().__init__(*roomy, *joins, ("session.failed_after", "1d"), level=level)
         self.secure()
         self.size, self._names = size, count()
         self.do(
@@ -77,6 +81,9 @@ class World(School):
             self.issue(self.principal(), self.name())
             self.register(self.name())
             self.lock()
+            if self.machine.feature_level >= SETS_LEVEL:
+                self.do(take_name=self.joining())
+                self.do(submit_answer=self.in_a_set())
             self.do(put_school={"school_id": self.name()})
             self.do(put_task_policy={"task_type": self.name()})
             self.do(put_limit={"name": self.name(), "max_running": 1})
@@ -135,6 +142,33 @@ class World(School):
 
     def hand_in(self):
         return self.do(submit_answer=self.answer()).hand_in.answer_id
+
+    def own_class(self):
+        body = {"name": "5b", "teacher_id": self.name(), "add_names": ["Ana", "Ben"]}
+        return {"classroom_id": self.do(put_own_class=body).own_class_id}
+
+    def joining(self):
+        room = self.own_class()
+        student_id = self.ask(get_join=room).get_join.members[0].student_id
+        code = self.made("open_join", "code", **room)
+        return {**room, **code, "student_id": student_id, "key_sha256": b"key"}
+
+    def joined(self, *fields):
+        body = self.joining()
+        self.do(take_name=body)
+        return {name: body[name] for name in fields or body}
+
+    def new_set(self):
+        return {**self.own_class(), "title": "Quiz", "state": OPEN, "questions": [NUMBER, CHOICE]}
+
+    def in_a_set(self):
+        stored = self.last_set = self.do(put_set=self.new_set()).question_set
+        ids = {"student_id": stored.set_id, "app_name": "gaia", "answer_key": "k", "text": "7"}
+        return {"classroom_id": stored.classroom_id, "question_id": stored.question_ids[0], **ids}
+
+    def answered_set(self):
+        self.do(submit_answer=self.in_a_set())
+        return {"classroom_id": self.last_set.classroom_id, "set_id": self.last_set.set_id}
 
     def marks(self, answer_id):
         return {"classroom_id": ROOM, "answer_ids": [answer_id], "verdict": WRONG}
@@ -244,6 +278,15 @@ BODIES = {
     "submit_answer": World.answer,
     "report_marks": World.report,
     "mark_answers": lambda w: w.marks(w.hand_in()),
+    "put_set": World.new_set,
+    "delete_set": World.answered_set,
+    "remove_answers": lambda w: {**w.answered_set(), "student_id": w.last_set.set_id},
+    "open_join": lambda w: {**w.own_class(), "code": w.name()},
+    "close_join": lambda w: w.joined("classroom_id"),
+    "free_names": lambda w: {**w.joined("classroom_id"), "everybody": True},
+    "take_name": World.joining,
+    "leave_name": World.joined,
+    "put_own_class": lambda w: {**w.own_class(), "add_names": ["Cem"]},
 }
 """For each kind of command: prepares a world, and returns a body that is not refused."""
 

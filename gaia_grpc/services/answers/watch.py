@@ -1,16 +1,18 @@
-"""WatchAnswers: reads the questions of a classroom and the answers to one, and sends what differs.
+"""WatchAnswers: reads a classroom's sets and questions and some answers, and sends what differs.
 
 A question has about as many answers as its class has students, so reading them all again is cheap.
-It also follows rosters and deletions, which a list of changes would have to know about.
+It also follows rosters and deletions, which a list of changes would have to know about. Of a set it
+first reads the questions whose counts have changed; all are read at least every 5 s.
 """
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Iterator, Mapping
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from gaia.answer.v1 import answer_pb2
+from gaia.answer.v1.answer_pb2 import SET_STATE_OPEN
 from gaia.command.v1 import query_pb2
 
 from gaia_grpc.errors import NotFoundError
@@ -18,6 +20,7 @@ from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.listing import RECORDS_PER_READ
+from gaia_grpc.state.base.commands import SETS_LEVEL
 from gaia_grpc.state.base.topics import classroom_answers
 
 INTERVAL_S: Final = 5.0
@@ -29,18 +32,28 @@ Records = Mapping[str, Any]
 """Messages by their ids."""
 
 
+class Picture(NamedTuple):
+    """All that a watch shows at one moment."""
+
+    sets: Records
+    questions: Records
+    answers: Records
+
+
 async def watch_answers(
     ingress: Ingress, request: answer_pb2.WatchAnswersRequest
 ) -> AsyncIterator[answer_pb2.WatchAnswersResponse]:
     """Yields the messages of a watch, without end."""
     log, topic = ingress.log, classroom_answers(request.classroom_id)
     loop = asyncio.get_running_loop()
-    sent: tuple[Records, Records] = ({}, {})
+    sent, whole_s = Picture({}, {}, {}), 0.0
     # The first picture holds all that the caller has written.
     consistency, due_s = ReadConsistency.LINEARIZABLE, 0.0
     while True:
         version = log.topic_version(topic)
-        found = await _read_all(ingress, request, consistency)
+        if is_whole := loop.time() >= whole_s:
+            whole_s = loop.time() + INTERVAL_S
+        found, count = await _read_all(ingress, request, consistency, None if is_whole else sent)
         messages = list(_changes(sent, found))
         # A peer without contact to the cluster falls silent, so its clients move to another one.
         if not messages and loop.time() >= due_s and (not due_s or log.status().writable):
@@ -51,27 +64,56 @@ async def watch_answers(
         if messages or loop.time() >= due_s:
             due_s = loop.time() + INTERVAL_S
         sent, consistency = found, ReadConsistency.LOCAL
-        await asyncio.sleep(max(LEAST_PAUSE_S, PAUSE_A_RECORD_S * sum(map(len, found))))
+        await asyncio.sleep(max(LEAST_PAUSE_S, PAUSE_A_RECORD_S * count))
         await log.wait_topic(topic, version, timeout_s=max(due_s - loop.time(), 0.0))
 
 
 async def _read_all(
-    ingress: Ingress, request: answer_pb2.WatchAnswersRequest, consistency: ReadConsistency
-) -> tuple[Records, Records]:
-    """Returns the questions and the answers. A question that does not exist has none."""
-    room = answer_pb2.ListQuestionsRequest(classroom_id=request.classroom_id)
-    listed = await _read(ingress, query_pb2.Query(list_questions=room), consistency)
-    questions = {each.question_id: each for each in listed}
-    if request.question_id not in questions:
-        return questions, {}
-    query = query_pb2.Query()
-    query.list_answers.classroom_id = request.classroom_id
-    query.list_answers.question_id = request.question_id
-    try:
-        listed = await _read(ingress, query, ReadConsistency.LOCAL)
-    except NotFoundError:  # it was deleted a moment ago
-        listed = []
-    return questions, {each.answer_id: each for each in listed}
+    ingress: Ingress,
+    request: answer_pb2.WatchAnswersRequest,
+    consistency: ReadConsistency,
+    known: Picture | None,
+) -> tuple[Picture, int]:
+    """Returns the picture, and how many records were read. What does not exist has no answers.
+
+    With `known` it reads only the answers to questions whose counts differ, if there are such.
+    """
+
+    async def listed(name: str, **fields: str) -> list[Any]:
+        nonlocal consistency
+        body: Any = {name: {"classroom_id": request.classroom_id, **fields}}
+        fresh, consistency = consistency, ReadConsistency.LOCAL
+        try:
+            return await _read(ingress, query_pb2.Query(**body), fresh)
+        except NotFoundError as error:
+            if "classroom" in error.metadata:
+                raise
+            return []  # it was deleted a moment ago
+
+    of_sets = bool(request.set_id or request.open_sets)
+    has_sets = of_sets or ingress.has_level(SETS_LEVEL)
+    sets = {each.set_id: each for each in await listed("list_sets")} if has_sets else {}
+    chosen = [
+        set_id
+        for set_id, each in sets.items()
+        if set_id == request.set_id or (request.open_sets and each.state == SET_STATE_OPEN)
+    ]
+    questions = {
+        each.question_id: each
+        for set_id in (chosen if of_sets else [""])
+        for each in await listed("list_questions", set_id=set_id)
+    }
+    wanted = [each for each in questions if of_sets or each == request.question_id]
+    answers: dict[str, Any] = {}
+    if known and (changed := [at for at in wanted if known.questions.get(at) != questions[at]]):
+        same = set(wanted) - set(changed)
+        answers = {key: each for key, each in known.answers.items() if each.question_id in same}
+        wanted = changed
+    read_count = len(sets) + len(questions) - len(answers)
+    for question_id in wanted:
+        found = await listed("list_answers", question_id=question_id)
+        answers.update({each.answer_id: each for each in found})
+    return Picture(sets, questions, answers), read_count + len(answers)
 
 
 async def _read(
@@ -91,11 +133,9 @@ async def _read(
         await asyncio.sleep(0)
 
 
-def _changes(
-    before: tuple[Records, Records], now: tuple[Records, Records]
-) -> Iterator[answer_pb2.WatchAnswersResponse]:
+def _changes(before: Picture, now: Picture) -> Iterator[answer_pb2.WatchAnswersResponse]:
     """Yields the differences, in messages no larger than one read."""
-    for noun, old, new in zip(("question", "answer"), before, now, strict=True):
+    for noun, old, new in zip(("set", "question", "answer"), before, now, strict=True):
         field, most = RECORDS_PER_READ[f"list_{noun}s"]
         changed = [record for key, record in new.items() if key not in old or old[key] != record]
         parts: list[dict[str, Any]] = [

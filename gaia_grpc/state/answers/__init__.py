@@ -1,6 +1,8 @@
 """Questions, the students' written answers, and their marks.
 
     table.py     the commands; decides which mark counts
+    sets.py      the commands and queries of sets of questions
+    kinds.py     what each kind of question in a set needs; exact marks
     effects.py   what hand-ins and marks do to metrics, lessons and alerts
     record.py    one question and one answer in memory
     store.py     all of them, with their indexes, their size and their snapshot

@@ -93,6 +93,8 @@ class Grading:
 
         One that runs has read the teacher's marks already, so it does not count.
         """
+        if not question.needs_grader:
+            return
         if not question.counts[OPEN] or not all(map(self._is_claimed, question.regrade_ids)):
             return
         with suppress(Refused):  # the queue is full, and the teacher can do without

@@ -38,6 +38,15 @@ def no_question(context: Context, classroom_id: str, question_id: str) -> refusa
     return refusal.refused(refusal.NOT_FOUND, "NOT_FOUND", text, details={"question": question_id})
 
 
+def with_counts(context: Context, question: Question) -> answer_pb2.Question:
+    """Counts only the answers that the caller can read, and so can mark."""
+    counts, sight = question.counts.copy(), context.sight
+    for student_id, answers in question.by_student.items() if sight is not None else ():
+        if sight is not None and not sight.sees(question.classroom_id, student_id):
+            counts.subtract([name for answer in answers for name in answer.counted_as])
+    return question.message(counts)
+
+
 class AnswerQueries:
     """Answers the queries."""
 
@@ -71,23 +80,19 @@ class AnswerQueries:
     ) -> query_pb2.QueryResult:
         """Returns one page, sorted by id."""
         del now_ms
-        questions = self._room(body.classroom_id).questions
+        room = self._room(body.classroom_id)
+        if body.set_id and body.set_id not in room.sets:
+            raise refusal.not_found("set", body.set_id)
+        questions = room.questions
+        ids = room.sets[body.set_id].question_ids if body.set_id else questions
         size = page_tokens.page_size(body.page_size)
         after = page_tokens.decode(body, body.page_token)
-        left = sorted([each for each in questions if each > after])
+        left = sorted([each for each in ids if each > after])
         page = answer_pb2.ListQuestionsResponse(
-            questions=[self._with_counts(questions[each]) for each in left[:size]],
+            questions=[with_counts(self._context, questions[each]) for each in left[:size]],
             next_page_token=page_tokens.encode(body, left[size - 1]) if len(left) > size else "",
         )
         return query_pb2.QueryResult(list_questions=page)
-
-    def _with_counts(self, question: Question) -> answer_pb2.Question:
-        """Counts only the answers that the caller can read, and so can mark."""
-        counts, sight = question.counts.copy(), self._context.sight
-        for student_id, answers in question.by_student.items() if sight is not None else ():
-            if sight is not None and not sight.sees(question.classroom_id, student_id):
-                counts.subtract([name for answer in answers for name in answer.counted_as])
-        return question.message(counts)
 
     def list_answers(
         self, body: answer_pb2.ListAnswersRequest, now_ms: int
@@ -134,6 +139,7 @@ class AnswerQueries:
             each
             for each in reversed(questions)
             if (not before or f"{each.number:020d}" < before)
+            and not each.form.set_id
             and (not body.app_name or each.takes(body.app_name))
         ]
         texts = answer_pb2.ListQuestionTextsResponse()

@@ -14,17 +14,25 @@ NO_VERDICT: Final = answer_pb2.VERDICT_UNSPECIFIED
 CORRECT: Final = answer_pb2.VERDICT_CORRECT
 WRONG: Final = answer_pb2.VERDICT_WRONG
 
+CHOICE: Final = answer_pb2.QUESTION_KIND_CHOICE
+NUMBER: Final = answer_pb2.QUESTION_KIND_NUMBER
+FREE: Final = answer_pb2.QUESTION_KIND_FREE
+NO_FORM: Final = answer_record_pb2.QuestionForm()
+"""That of a question outside of a set."""
+
 WAITING: Final = "waiting"
 OPEN: Final = "open"
 AUTOMATIC: Final = "automatic"
 BY_TEACHER: Final = "by_teacher"
-STANDINGS: Final = (WAITING, OPEN, AUTOMATIC, BY_TEACHER)
+RECEIVED: Final = "received"
+STANDINGS: Final = (WAITING, OPEN, AUTOMATIC, BY_TEACHER, RECEIVED)
 """Each answer has one. They are fields of `AnswerCounts`."""
 STATES: Final = {
     WAITING: answer_pb2.ANSWER_STATE_WAITING,
     OPEN: answer_pb2.ANSWER_STATE_OPEN,
     AUTOMATIC: answer_pb2.ANSWER_STATE_MARKED,
     BY_TEACHER: answer_pb2.ANSWER_STATE_MARKED,
+    RECEIVED: answer_pb2.ANSWER_STATE_RECEIVED,
 }
 
 RECORD_BYTES: Final = 1_250
@@ -92,6 +100,8 @@ class Question:
     update_ms: int
     regrade_ids: tuple[str, ...] = ()
     stale_token: int = 0
+    form: answer_record_pb2.QuestionForm = field(default_factory=lambda: NO_FORM)
+    """It is replaced, never changed."""
     numbers: list[int] = field(default_factory=list)
     """Numbers of its answers, ascending."""
     by_student: dict[str, list[Answer]] = field(default_factory=dict)
@@ -104,6 +114,28 @@ class Question:
     @property
     def text(self) -> str:
         return self.content.text
+
+    @property
+    def size_bytes(self) -> int:
+        return RECORD_BYTES + self.content.ByteSize() + self.form.ByteSize()
+
+    @property
+    def needs_grader(self) -> bool:
+        return self.form.kind not in (CHOICE, NUMBER, FREE)
+
+    def asks_other(
+        self, content: answer_record_pb2.PutQuestion, form: answer_record_pb2.QuestionForm
+    ) -> bool:
+        """Returns whether its answers would not be answers to the revised question."""
+        old = self.text, self.form.kind, sorted(self.form.choices)
+        return old != (content.text, form.kind, sorted(form.choices))
+
+    def attempts_left(self, student_id: str, most: int, first: int = 0) -> int:
+        """In a set a right answer leaves none; the marks below the number `first` stay hidden."""
+        answers = self.by_student.get(student_id, ())
+        if self.form.set_id and any(at.verdict == CORRECT for at in answers if at.number >= first):
+            return 0
+        return max((1 if self.form.kind in (CHOICE, FREE) else most) - len(answers), 0)
 
     def takes(self, app_name: str) -> bool:
         """Returns whether an app may hand in answers."""
@@ -118,7 +150,8 @@ class Question:
         return (WRONG,) if any(each not in old.references for each in new.references) else ()
 
     def message(self, counts: Counter[str]) -> answer_pb2.Question:
-        content = {each.name: value for each, value in self.content.ListFields()}
+        fields = (*self.content.ListFields(), *self.form.ListFields())
+        content = {each.name: value for each, value in fields}
         return answer_pb2.Question(
             **content, update_ms=self.update_ms, counts=answer_pb2.AnswerCounts(**counts)
         )
@@ -130,6 +163,7 @@ class Question:
             update_ms=self.update_ms,
             regrade_ids=self.regrade_ids,
             stale_token=self.stale_token,
+            form=self.form if self.form.set_id else None,
         ).SerializeToString(deterministic=True)
 
 
@@ -163,13 +197,20 @@ class Answer:
             return BY_TEACHER
         if self.proposal_counts:
             return AUTOMATIC
-        return WAITING if self.waiting else OPEN
+        if self.waiting:
+            return WAITING
+        return RECEIVED if self.question.form.kind == FREE else OPEN
 
     @property
     def verdict(self) -> Verdict:
         """The verdict that counts, if any."""
         mark = self.teacher_mark or (self.proposal if self.proposal_counts else None)
         return NO_VERDICT if mark is None else mark.verdict
+
+    @property
+    def is_graded(self) -> bool:
+        """Whether it has the proposal of a worker."""
+        return self.proposal is not None and self.proposal.marker != answer_pb2.MARKER_EXACT
 
     @property
     def may_be_regraded(self) -> bool:
@@ -182,6 +223,8 @@ class Answer:
         """The fields of `AnswerCounts` that count it."""
         names = (self.standing, "right") if self.verdict == CORRECT else (self.standing,)
         if self.teacher_mark is None or self.proposal is None or self.proposal.is_guess:
+            return names
+        if not self.is_graded:
             return names
         agreed = self.teacher_mark.verdict == self.proposal.verdict
         return (*names, "compared", "agreed") if agreed else (*names, "compared")

@@ -1,4 +1,4 @@
-"""All questions and answers, with their indexes, their size and their snapshot."""
+"""All sets, questions and answers, with their indexes, their size and their snapshot."""
 
 from __future__ import annotations
 
@@ -9,9 +9,18 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import TypeAlias
 
+from gaia.answer.v1.answer_pb2 import SET_STATE_OPEN, QuestionSet
 from gaia.command.v1 import answer_record_pb2
 
-from gaia_grpc.state.answers.record import RECORD_BYTES, STANDINGS, WAITING, Answer, Question
+from gaia_grpc.state.answers.record import (
+    ID_DIGITS,
+    NO_FORM,
+    RECORD_BYTES,
+    STANDINGS,
+    WAITING,
+    Answer,
+    Question,
+)
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import FrozenInOrder, Part, Section, records_section
@@ -26,6 +35,8 @@ class Room:
 
     questions: dict[str, Question] = field(default_factory=dict)
     """By id, oldest first."""
+    sets: dict[str, QuestionSet] = field(default_factory=dict)
+    """By id, oldest first. Each is replaced, never changed."""
     numbers: list[int] = field(default_factory=list)
     """Numbers of the answers, ascending."""
     by_key: dict[HandIn, Answer] = field(default_factory=dict)
@@ -57,6 +68,7 @@ class AnswerStore:
             Section("answer_counters", self._freeze_counters, self._load_counters),
             records_section("question", self._frozen_questions, self._load_question),
             records_section("answer", self._frozen_answers, self._load_answer),
+            Section("question_set", self._freeze_sets, self._load_set),
         )
 
     # --- reading
@@ -77,9 +89,70 @@ class AnswerStore:
         """Counts all answers."""
         return {standing: self._counts[standing] for standing in STANDINGS}
 
+    # --- sets
+
+    def of_set(self, record: QuestionSet) -> list[Question]:
+        """Returns the questions of a set in their order."""
+        questions = self.room(record.classroom_id).questions
+        return [questions[each] for each in record.question_ids]
+
+    def set_of(self, question: Question) -> QuestionSet | None:
+        return self._rooms[question.classroom_id].sets.get(question.form.set_id)
+
+    @property
+    def next_set_id(self) -> str:
+        """The id that the next set gets."""
+        return f"s-{self._context.calendar.next_number(self._last.last_set):0{ID_DIGITS}d}"
+
+    def new_question_id(self, classroom_id: str) -> str:
+        """Returns an id for the next question. One outside of a set may have any id."""
+        found = f"q-{self._context.calendar.next_number(self._last.last_question)}"
+        while found in self.room(classroom_id).questions:
+            found += "+"
+        return found
+
+    def put_set(self, record: QuestionSet) -> None:
+        """Adds a set, or replaces the one with its id."""
+        known = self.room(record.classroom_id).sets.get(record.set_id)
+        if known is None:
+            self._last.last_set = self._context.calendar.next_number(self._last.last_set)
+        self._insert_set(record)
+        self._touch_set(record, known)
+
+    def revise_set(self, known: QuestionSet, **changes: object) -> None:
+        """Stores the next version of a set, with these fields changed."""
+        fields = {each.name: value for each, value in known.ListFields()}
+        version = self._context.calendar.next_number(known.version)
+        changes = {**fields, **changes, "version": version, "update_ms": self._context.now_ms}
+        self.put_set(QuestionSet(**changes))  # type: ignore[arg-type]
+
+    def remove_set(self, record: QuestionSet) -> None:
+        """Removes a set whose questions are gone."""
+        del self._rooms[record.classroom_id].sets[record.set_id]
+        self.size_bytes -= RECORD_BYTES
+        self._drop_if_empty(record.classroom_id)
+        self._touch_set(record)
+
+    def _insert_set(self, record: QuestionSet) -> None:
+        sets = self._rooms.setdefault(record.classroom_id, Room()).sets
+        self.size_bytes += 0 if record.set_id in sets else RECORD_BYTES
+        sets[record.set_id] = record
+
+    def _touch_set(self, record: QuestionSet, before: QuestionSet | None = None) -> None:
+        self._context.touch(topics.classroom_answers(record.classroom_id))
+        if SET_STATE_OPEN in (record.state, before and before.state):
+            self._context.touch(topics.classroom_sets(record.classroom_id))
+
+    def _drop_if_empty(self, classroom_id: str) -> None:
+        room = self._rooms[classroom_id]
+        if not room.questions and not room.sets:
+            del self._rooms[classroom_id]
+
     # --- questions
 
-    def put_question(self, body: answer_record_pb2.PutQuestion) -> Question:
+    def put_question(
+        self, body: answer_record_pb2.PutQuestion, form: answer_record_pb2.QuestionForm = NO_FORM
+    ) -> Question:
         """Adds a question, or replaces the content of the one with its id."""
         context = self._context
         # A part of the command would keep the whole entry in memory.
@@ -88,12 +161,13 @@ class AnswerStore:
         question = self.room(body.classroom_id).questions.get(body.question_id)
         if question is None:
             self._last.last_question = context.calendar.next_number(self._last.last_question)
-            question = Question(self._last.last_question, content, context.now_ms)
+            question = Question(self._last.last_question, content, context.now_ms, form=form)
             self._insert_question(question)
         else:
             self._frozen_questions.changing(question.number)
-            self.size_bytes += content.ByteSize() - question.content.ByteSize()
-            question.content, question.update_ms = content, context.now_ms
+            self.size_bytes -= question.size_bytes
+            question.content, question.form, question.update_ms = content, form, context.now_ms
+            self.size_bytes += question.size_bytes
         context.touch(topics.classroom_answers(body.classroom_id))
         return question
 
@@ -109,18 +183,16 @@ class AnswerStore:
         """Removes a question that has no answers."""
         self._frozen_questions.changing(question.number)
         del self.questions[question.number]
-        room = self._rooms[question.classroom_id]
-        del room.questions[question.content.question_id]
-        if not room.questions:
-            del self._rooms[question.classroom_id]
-        self.size_bytes -= RECORD_BYTES + question.content.ByteSize()
+        del self._rooms[question.classroom_id].questions[question.content.question_id]
+        self._drop_if_empty(question.classroom_id)
+        self.size_bytes -= question.size_bytes
         self._context.touch(topics.classroom_answers(question.classroom_id))
 
     def _insert_question(self, question: Question) -> None:
         self.questions[question.number] = question
         room = self._rooms.setdefault(question.classroom_id, Room())
         room.questions[question.content.question_id] = question
-        self.size_bytes += RECORD_BYTES + question.content.ByteSize()
+        self.size_bytes += question.size_bytes
 
     # --- answers
 
@@ -130,10 +202,11 @@ class AnswerStore:
         return self._context.calendar.next_number(self._last.last_answer)
 
     def add(self, question: Question, body: answer_record_pb2.SubmitAnswer, task_id: str) -> Answer:
-        """Adds an answer that waits for its task."""
+        """Adds an answer that waits for its task, if it has one."""
         number = self._last.last_answer = self.next_number
         ids = body.student_id, body.app_name, body.answer_key
         answer = Answer(number, question, *ids, body.text, self._context.now_ms, task_id)
+        answer.waiting = bool(task_id)
         self._insert(answer)
         self._touch(answer)
         return answer
@@ -166,7 +239,7 @@ class AnswerStore:
         self._touch(answer)
 
     def remove_room(self, classroom_id: str) -> list[Answer]:
-        """Removes all questions and answers of a classroom; returns the answers, oldest first.
+        """Removes all records of a classroom; returns the answers, oldest first.
 
         One entry may delete all classrooms. So the room's indexes and sums go as a whole.
         """
@@ -186,6 +259,8 @@ class AnswerStore:
             self._counts.subtract(question.counts)
             question.by_student.clear()  # else only the collector of cycles would free them
             self.remove_question(question)
+        for record in list(room.sets.values()):
+            self.remove_set(record)
         return removed
 
     def _insert(self, answer: Answer) -> None:
@@ -201,7 +276,7 @@ class AnswerStore:
         for name in answer.counted_as:
             answer.question.counts[name] += step
             self._counts[name] += step
-        size_bytes, proposals = step * answer.size_bytes, step * (answer.proposal is not None)
+        size_bytes, proposals = step * answer.size_bytes, step * answer.is_graded
         for sums in (self, self._rooms[answer.question.classroom_id]):
             sums.size_bytes += size_bytes
             sums.proposals += proposals
@@ -232,7 +307,18 @@ class AnswerStore:
         content = answer_record_pb2.PutQuestion.FromString(stored.content)
         question = Question(stored.number, content, stored.update_ms, tuple(stored.regrade_ids))
         question.stale_token = stored.stale_token
+        question.form = stored.form if stored.HasField("form") else NO_FORM
         self._insert_question(question)
+
+    def _freeze_sets(self) -> Iterator[bytes]:
+        # Copied now and not in the generator's first step: the table may have changed by then.
+        sets = [each for at in sorted(self._rooms) for each in self._rooms[at].sets.values()]
+        return (each.SerializeToString(deterministic=True) for each in sets)
+
+    def _load_set(self, data: bytes) -> None:
+        record = QuestionSet.FromString(data)
+        self.of_set(record)  # raises if a question is missing
+        self._insert_set(record)
 
     def _load_answer(self, data: bytes) -> None:
         stored = answer_record_pb2.AnswerRecord.FromString(data)

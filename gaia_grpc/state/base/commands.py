@@ -166,6 +166,10 @@ ANSWER_COMMANDS = (
     "report_marks",
     "mark_answers",
 )
+SET_COMMANDS = (
+    "put_set", "delete_set", "remove_answers", "open_join", "close_join", "free_names", "take_name",
+    "leave_name", "put_own_class", "delete_own_class",
+)  # fmt: skip
 LEVELS: Mapping[str, int] = MappingProxyType(
     {
         **dict.fromkeys(LEVEL_1_COMMANDS, FIRST_LEVEL),
@@ -184,6 +188,7 @@ LEVELS: Mapping[str, int] = MappingProxyType(
         **dict.fromkeys(ANSWER_COMMANDS, WORKERS_LEVEL),
         **dict.fromkeys(("confirm_skips", "take_back_skips"), PROBATION_LEVEL),
         "correct_budget": MONEY_LEVEL,
+        **dict.fromkeys(SET_COMMANDS, SETS_LEVEL),
     }
 )
 """Name of the command's body -> the level that the cluster must have."""
@@ -202,7 +207,8 @@ the same, and with it each other's rights. So a leader gives each an entry of it
 COSTLY_COMMANDS = (
     "change_classroom", "deregister_session", "delete_classroom", "delete_question",
     "delete_student_data", "end_lesson", "import_classrooms", "mark_answers", "put_classroom",
-    "record_intervention", "requeue_task",
+    "record_intervention", "requeue_task", "put_set", "delete_set", "remove_answers",
+    "put_own_class", "delete_own_class",
 )  # fmt: skip
 """Commands of a few bytes that may take many milliseconds. They get an entry of their own too."""
 

@@ -198,6 +198,10 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
      "Most classrooms."),
     ("classroom.max_members", "int", "200000", "1", "2000000",
      "Most teachers and students of all classrooms together."),
+    ("classroom.join_codes", "switch", "off", "off", "on",
+     "Teachers can let students join by a code. Turning it off signs all of them out."),
+    ("classroom.own_classes", "switch", "off", "off", "on",
+     "Teachers can make classes and type the names of students, which the peers then store."),
     # --- schools, if the cluster is one cell of many
     ("school.max_schools", "int", "10000", "1", "100000",
      "Most schools that the cluster knows, also those that moved away."),
@@ -318,6 +322,8 @@ SINCE_LEVELS: dict[str, int] = {
     "lesson.max_records": 17,
     "metrics.max_per_window": 20,
     "metrics.max_types": 20,
+    "classroom.join_codes": 22,
+    "classroom.own_classes": 22,
 }
 """The first feature level at which a cluster has a setting; level 1 for all others.
 

@@ -39,6 +39,7 @@ class SettingKind(StrEnum):
     FLOAT = "float"
     RETENTIONS = "retentions"
     MODEL = "model"
+    SWITCH = "switch"
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,6 +57,10 @@ class Definition:
 METRIC_TYPE = re.compile(r"[A-Za-z0-9._:-]{1,128}")
 MAX_RETENTIONS = 100
 NO_RETENTIONS = "none"
+SWITCHES = {
+    **dict.fromkeys(("on", "true", "1"), "on"),
+    **dict.fromkeys(("off", "false", "0"), "off"),
+}
 INTEGER = re.compile(r"-?\d{1,15}", re.ASCII)
 FLOAT = re.compile(r"-?\d{1,15}(?:\.\d{1,15})?(?:e-?\d{1,2})?", re.ASCII)
 
@@ -99,6 +104,10 @@ def parse_value(kind: SettingKind, text: str, level: int = FEATURE_LEVEL) -> Val
         if text not in known:
             raise ValueError(f"{text!r} is no model; there are {', '.join(known)}")
         return text
+    if kind is SettingKind.SWITCH:
+        if text not in SWITCHES:
+            raise ValueError(f"{text!r} is neither on nor off")
+        return SWITCHES[text]
     if kind is SettingKind.INTEGER:
         if INTEGER.fullmatch(text) is None:
             raise ValueError(f"{text!r} is no whole number")
@@ -148,7 +157,7 @@ def parse_setting(name: str, text: str, *, level: int = FEATURE_LEVEL) -> Value:
 
 def _within(definition: Definition, value: Value) -> bool:
     """Returns whether the value, or each of its durations, is within the bounds."""
-    if definition.kind is SettingKind.MODEL:
+    if definition.kind in (SettingKind.MODEL, SettingKind.SWITCH):
         return True
     if isinstance(value, str):
         low, high = parse_duration_ms(definition.minimum), parse_duration_ms(definition.maximum)
@@ -193,6 +202,10 @@ class Settings:
     def text(self, name: str) -> str:
         """Returns the version of a model."""
         return str(self._values[name])
+
+    def is_on(self, name: str) -> bool:
+        """Returns the value of a switch."""
+        return self.text(name) == "on"
 
     def number(self, name: str) -> float:
         """Returns the value of a float."""

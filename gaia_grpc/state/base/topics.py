@@ -40,8 +40,18 @@ def classroom_answers(classroom_id: str) -> str:
     return f"answers/{classroom_id}"
 
 
+def classroom_sets(classroom_id: str) -> str:
+    """Returns the topic of changes in the sets of one classroom that students can see."""
+    return f"sets/{classroom_id}"
+
+
+def joining(classroom_id: str) -> str:
+    """Returns the topic of changes in the code, holds and typed names of one classroom."""
+    return f"joining/{classroom_id}"
+
+
 def student_marks(student_id: str) -> str:
-    """Returns the topic of changes in one student's answers."""
+    """Returns the topic of changes in one student's answers, and of the end of her hold."""
     return f"marks/{student_id}"
 
 

@@ -6,7 +6,7 @@ A record is only replaced as a whole and never changed. So a snapshot needs no c
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right, insort
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice
 from typing import Final, TypeAlias
@@ -85,6 +85,8 @@ class ClassroomTable:
         self._indexes = {"teacher": self._by_teacher, "student": self._by_student}
         self._members = 0
         self._pieces: list[Classroom] = []
+        self.followers: list[Callable[[str, Collection[str], bool], None]] = []
+        """Each gets a classroom, the students who have left it, and whether it is deleted."""
         self.seats = Seats(context, self.names)
         self.commands: Mapping[str, CommandHandler] = {
             "put_classroom": self.put,
@@ -103,6 +105,13 @@ class ClassroomTable:
 
     def settings_changed(self) -> None:
         """A lower limit rejects new members and removes none."""
+
+    def visible(self, classroom_id: str) -> Classroom:
+        """Returns a roster. Raises `Refused` unless it exists for the caller."""
+        record = self._records.get(classroom_id)
+        if record is None or not self._context.sees(classroom_id):
+            raise refusal.not_found("classroom", classroom_id)
+        return record
 
     def classrooms_of(self, teacher_id: str) -> Sequence[str]:
         """Returns the ids of a teacher's classrooms, sorted; the caller must not change them."""
@@ -377,8 +386,12 @@ class ClassroomTable:
         self._members += after.size - before.size
         for role, index in self._indexes.items():
             old, new = set(before.ids_of(role)), set(after.ids_of(role))
-            _unlist(index, before.classroom_id, old - new)
+            left = old - new
+            _unlist(index, before.classroom_id, left)
             _list(index, before.classroom_id, new - old)
+            if role == "student" and (left or not after.classroom_id):
+                for follow in self.followers:
+                    follow(before.classroom_id, left, not after.classroom_id)
 
     # --- Replay
 
@@ -404,9 +417,7 @@ class ClassroomTable:
 
     def get(self, body: classroom_pb2.GetClassroomRequest, now_ms: int) -> query_pb2.QueryResult:
         del now_ms
-        record = self._records.get(body.classroom_id)
-        if record is None or not self._context.sees(body.classroom_id):
-            raise refusal.not_found("classroom", body.classroom_id)
+        record = self.visible(body.classroom_id)
         answer = classroom_pb2.GetClassroomResponse(classroom=record.message())
         return query_pb2.QueryResult(get_classroom=answer)
 

@@ -25,6 +25,8 @@ from gaia_grpc.state.base.refusal import feature_level_too_low, invalid
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.history.table import HistoryTable
+from gaia_grpc.state.joining.holds import HoldTable
+from gaia_grpc.state.joining.names import Names
 from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.table import MetricsTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
@@ -80,6 +82,8 @@ class StudentExport:
         access: AccessTable,
         lessons: LessonTable,
         answers: AnswerTable,
+        names: Names,
+        holds: HoldTable,
     ) -> None:
         self._context = context
         self._timelines = timelines
@@ -90,6 +94,8 @@ class StudentExport:
         self._access = access
         self._lessons = lessons
         self._answers = answers
+        self._names = names
+        self._holds = holds
         tables: Sequence[Table] = (metrics, history, alerts, classrooms, access, lessons)
         self._handlers = {name: each for table in tables for name, each in table.queries.items()}
         self._kinds = (
@@ -178,7 +184,14 @@ class StudentExport:
         sees = self._context.sees
         for room in filter(sees, self._classrooms.classrooms_with(student_id)):
             name = self._ask(page, "get_classroom", classroom_id=room).classroom.name
-            data.memberships.add(classroom_id=room, name=name, seat=seats.get(room))
+            held = self._holds.hold_on(room, student_id, page.now_ms)
+            data.memberships.add(
+                classroom_id=room,
+                name=name,
+                seat=seats.get(room),
+                typed_name=self._names.of(room).get(student_id),
+                hold=None if held is None else held.hold,
+            )
         for each in self._access.bound_to(student_id):
             data.principals.append(self._ask(page, "get_principal", principal_id=each).principal)
         levels = [

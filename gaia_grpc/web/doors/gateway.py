@@ -55,8 +55,8 @@ from gaia_grpc.web.doors.refusals import (
 
 PREFIX: Final = "/api"
 PACKAGES: Final = (
-    "access", "alert", "answer", "batch", "classroom", "cluster", "lesson", "lock", "metrics",
-    "school", "session", "task",
+    "access", "alert", "answer", "batch", "classroom", "cluster", "join", "lesson", "lock",
+    "metrics", "school", "session", "task",
 )  # fmt: skip
 LEFT_OUT: Final = {
     "/gaia.access.v1.AccessService/JoinPeer": "it is for machines that join, over gRPC",

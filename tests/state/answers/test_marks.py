@@ -272,7 +272,7 @@ def test_an_older_cluster_refuses_and_stores_nothing(quiz):
     deleted = log.do(delete_student_data={"student_id": "ana"}).deleted
     assert "removed_answers" not in str(deleted)
     own = [part for part in log.machine.parts if part.name.startswith(("answer", "question"))]
-    assert [list(part.freeze()) for part in own] == [[], [], []]
+    assert [list(part.freeze()) for part in own] == [[], [], [], []]
 
 
 @pytest.mark.parametrize("spelling_counts", [False, True])

@@ -35,6 +35,8 @@ class _AnswerStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_AnswerSta
     """It waits for the teacher, perhaps with a proposal."""
     ANSWER_STATE_MARKED: _AnswerState.ValueType  # 3
     """It has a mark that counts."""
+    ANSWER_STATE_RECEIVED: _AnswerState.ValueType  # 4
+    """Its question has no right answer, so it gets no mark."""
 
 class AnswerState(_AnswerState, metaclass=_AnswerStateEnumTypeWrapper):
     """AnswerState says who an answer waits for."""
@@ -47,6 +49,8 @@ ANSWER_STATE_OPEN: AnswerState.ValueType  # 2
 """It waits for the teacher, perhaps with a proposal."""
 ANSWER_STATE_MARKED: AnswerState.ValueType  # 3
 """It has a mark that counts."""
+ANSWER_STATE_RECEIVED: AnswerState.ValueType  # 4
+"""Its question has no right answer, so it gets no mark."""
 Global___AnswerState: _TypeAlias = AnswerState  # noqa: Y015
 
 class _Verdict:
@@ -87,6 +91,8 @@ class _MarkerEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Marker.ValueTy
     """The embedded grader, which compares words."""
     MARKER_MODEL: _Marker.ValueType  # 3
     """A language model, or another grader whose proposals the embedded one must leave alone."""
+    MARKER_EXACT: _Marker.ValueType  # 4
+    """The cluster, which compares a choice or a number with the right one."""
 
 class Marker(_Marker, metaclass=_MarkerEnumTypeWrapper):
     """Marker is the kind of source of a mark."""
@@ -99,7 +105,183 @@ MARKER_EMBEDDED: Marker.ValueType  # 2
 """The embedded grader, which compares words."""
 MARKER_MODEL: Marker.ValueType  # 3
 """A language model, or another grader whose proposals the embedded one must leave alone."""
+MARKER_EXACT: Marker.ValueType  # 4
+"""The cluster, which compares a choice or a number with the right one."""
 Global___Marker: _TypeAlias = Marker  # noqa: Y015
+
+class _QuestionKind:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _QuestionKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_QuestionKind.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    QUESTION_KIND_UNSPECIFIED: _QuestionKind.ValueType  # 0
+    """Outside of a set; in a request as QUESTION_KIND_TEXT."""
+    QUESTION_KIND_TEXT: _QuestionKind.ValueType  # 1
+    """A text that a worker or the teacher marks. Attempts: answer.max_attempts."""
+    QUESTION_KIND_CHOICE: _QuestionKind.ValueType  # 2
+    """One of 2 to 6 choices; the answer is its text. The one reference is the right choice. One attempt."""
+    QUESTION_KIND_NUMBER: _QuestionKind.ValueType  # 3
+    """A number of at most 40 characters. Each reference is a right one. Attempts: answer.max_attempts."""
+    QUESTION_KIND_FREE: _QuestionKind.ValueType  # 4
+    """A text without a right answer. One attempt."""
+
+class QuestionKind(_QuestionKind, metaclass=_QuestionKindEnumTypeWrapper):
+    """QuestionKind says how a question of a set is answered and marked."""
+
+QUESTION_KIND_UNSPECIFIED: QuestionKind.ValueType  # 0
+"""Outside of a set; in a request as QUESTION_KIND_TEXT."""
+QUESTION_KIND_TEXT: QuestionKind.ValueType  # 1
+"""A text that a worker or the teacher marks. Attempts: answer.max_attempts."""
+QUESTION_KIND_CHOICE: QuestionKind.ValueType  # 2
+"""One of 2 to 6 choices; the answer is its text. The one reference is the right choice. One attempt."""
+QUESTION_KIND_NUMBER: QuestionKind.ValueType  # 3
+"""A number of at most 40 characters. Each reference is a right one. Attempts: answer.max_attempts."""
+QUESTION_KIND_FREE: QuestionKind.ValueType  # 4
+"""A text without a right answer. One attempt."""
+Global___QuestionKind: _TypeAlias = QuestionKind  # noqa: Y015
+
+class _NumberForm:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _NumberFormEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_NumberForm.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    NUMBER_FORM_UNSPECIFIED: _NumberForm.ValueType  # 0
+    """Any form."""
+    NUMBER_FORM_DECIMAL: _NumberForm.ValueType  # 1
+    """Like 0.75."""
+    NUMBER_FORM_FRACTION: _NumberForm.ValueType  # 2
+    """Like 3/4 or 1 1/2."""
+
+class NumberForm(_NumberForm, metaclass=_NumberFormEnumTypeWrapper):
+    """NumberForm is the form in which a number must be written. A whole number has every form."""
+
+NUMBER_FORM_UNSPECIFIED: NumberForm.ValueType  # 0
+"""Any form."""
+NUMBER_FORM_DECIMAL: NumberForm.ValueType  # 1
+"""Like 0.75."""
+NUMBER_FORM_FRACTION: NumberForm.ValueType  # 2
+"""Like 3/4 or 1 1/2."""
+Global___NumberForm: _TypeAlias = NumberForm  # noqa: Y015
+
+class _SetState:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _SetStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_SetState.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    SET_STATE_UNSPECIFIED: _SetState.ValueType  # 0
+    """In a request as SET_STATE_DRAFT."""
+    SET_STATE_DRAFT: _SetState.ValueType  # 1
+    """Students know nothing of it."""
+    SET_STATE_OPEN: _SetState.ValueType  # 2
+    """Students see it and hand in."""
+    SET_STATE_CLOSED: _SetState.ValueType  # 3
+    """Students hand in no more. A set closes by itself when one of its answers expires."""
+
+class SetState(_SetState, metaclass=_SetStateEnumTypeWrapper):
+    """SetState says what students see of a set."""
+
+SET_STATE_UNSPECIFIED: SetState.ValueType  # 0
+"""In a request as SET_STATE_DRAFT."""
+SET_STATE_DRAFT: SetState.ValueType  # 1
+"""Students know nothing of it."""
+SET_STATE_OPEN: SetState.ValueType  # 2
+"""Students see it and hand in."""
+SET_STATE_CLOSED: SetState.ValueType  # 3
+"""Students hand in no more. A set closes by itself when one of its answers expires."""
+Global___SetState: _TypeAlias = SetState  # noqa: Y015
+
+@_typing.final
+class NumberRule(_message.Message):
+    """NumberRule says which numbers are right. They are compared as exact fractions."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TOLERANCE_FIELD_NUMBER: _builtins.int
+    UNIT_FIELD_NUMBER: _builtins.int
+    FORM_FIELD_NUMBER: _builtins.int
+    tolerance: _builtins.str
+    """Largest distance from a reference, as a number; empty is 0."""
+    unit: _builtins.str
+    """A unit of at most 20 characters, which an answer may leave out."""
+    form: Global___NumberForm.ValueType
+    """The form that an answer must have."""
+    def __init__(
+        self,
+        *,
+        tolerance: _builtins.str = ...,
+        unit: _builtins.str = ...,
+        form: Global___NumberForm.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["form", b"form", "tolerance", b"tolerance", "unit", b"unit"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NumberRule: _TypeAlias = NumberRule  # noqa: Y015
+
+@_typing.final
+class QuestionSet(_message.Message):
+    """QuestionSet is an ordered list of questions of one classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    TITLE_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    QUESTION_IDS_FIELD_NUMBER: _builtins.int
+    DECIMAL_COMMA_FIELD_NUMBER: _builtins.int
+    UPDATE_MS_FIELD_NUMBER: _builtins.int
+    OPEN_MS_FIELD_NUMBER: _builtins.int
+    ANSWERS_EXPIRED_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """Its id, which the cluster gives; ids sort in the order of creation."""
+    title: _builtins.str
+    """Title for people."""
+    state: Global___SetState.ValueType
+    """The state."""
+    version: _builtins.int
+    """Grows with each change."""
+    decimal_comma: _builtins.bool
+    """Its author writes 0,5 and not 0.5. The other sign counts too, unless it could group thousands."""
+    update_ms: _builtins.int
+    """Time of the last change."""
+    open_ms: _builtins.int
+    """When it was opened last; 0 if never."""
+    answers_expired: _builtins.bool
+    """Some of its answers were deleted after answer.retention."""
+    @_builtins.property
+    def question_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Its questions, in their order."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        title: _builtins.str = ...,
+        state: Global___SetState.ValueType = ...,
+        version: _builtins.int = ...,
+        question_ids: _abc.Iterable[_builtins.str] | None = ...,
+        decimal_comma: _builtins.bool = ...,
+        update_ms: _builtins.int = ...,
+        open_ms: _builtins.int = ...,
+        answers_expired: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers_expired", b"answers_expired", "classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "open_ms", b"open_ms", "question_ids", b"question_ids", "set_id", b"set_id", "state", b"state", "title", b"title", "update_ms", b"update_ms", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___QuestionSet: _TypeAlias = QuestionSet  # noqa: Y015
 
 @_typing.final
 class Question(_message.Message):
@@ -118,6 +300,10 @@ class Question(_message.Message):
     UPDATE_MS_FIELD_NUMBER: _builtins.int
     COUNTS_FIELD_NUMBER: _builtins.int
     SPELLING_COUNTS_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    KIND_FIELD_NUMBER: _builtins.int
+    CHOICES_FIELD_NUMBER: _builtins.int
+    NUMBER_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     question_id: _builtins.str
@@ -134,6 +320,10 @@ class Question(_message.Message):
     """Time of the last PutQuestion."""
     spelling_counts: _builtins.bool
     """Case, a final stop and spaces count when a grader compares texts."""
+    set_id: _builtins.str
+    """Its set; may be empty."""
+    kind: Global___QuestionKind.ValueType
+    """Its kind, in a set."""
     @_builtins.property
     def references(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Right answers."""
@@ -145,6 +335,14 @@ class Question(_message.Message):
     @_builtins.property
     def counts(self) -> Global___AnswerCounts:
         """Its answers."""
+
+    @_builtins.property
+    def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The choices, each of at most 300 characters, in the order in which students see them."""
+
+    @_builtins.property
+    def number(self) -> Global___NumberRule:
+        """The rule of a number."""
 
     def __init__(
         self,
@@ -160,10 +358,14 @@ class Question(_message.Message):
         update_ms: _builtins.int = ...,
         counts: Global___AnswerCounts | None = ...,
         spelling_counts: _builtins.bool = ...,
+        set_id: _builtins.str = ...,
+        kind: Global___QuestionKind.ValueType = ...,
+        choices: _abc.Iterable[_builtins.str] | None = ...,
+        number: Global___NumberRule | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["counts", b"counts"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["counts", b"counts", "number", b"number"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "classroom_id", b"classroom_id", "counts", b"counts", "hint", b"hint", "question_id", b"question_id", "references", b"references", "rubric", b"rubric", "spelling_counts", b"spelling_counts", "teacher_marks_all", b"teacher_marks_all", "text", b"text", "update_ms", b"update_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "choices", b"choices", "classroom_id", b"classroom_id", "counts", b"counts", "hint", b"hint", "kind", b"kind", "number", b"number", "question_id", b"question_id", "references", b"references", "rubric", b"rubric", "set_id", b"set_id", "spelling_counts", b"spelling_counts", "teacher_marks_all", b"teacher_marks_all", "text", b"text", "update_ms", b"update_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -182,12 +384,13 @@ class AnswerCounts(_message.Message):
     COMPARED_FIELD_NUMBER: _builtins.int
     AGREED_FIELD_NUMBER: _builtins.int
     RIGHT_FIELD_NUMBER: _builtins.int
+    RECEIVED_FIELD_NUMBER: _builtins.int
     waiting: _builtins.int
     """Answers that wait for a worker."""
     open: _builtins.int
     """Answers that wait for the teacher."""
     automatic: _builtins.int
-    """Answers whose mark is a worker's."""
+    """Answers whose mark is a worker's, or exact."""
     by_teacher: _builtins.int
     """Answers whose mark is a teacher's."""
     compared: _builtins.int
@@ -196,6 +399,8 @@ class AnswerCounts(_message.Message):
     """Those of compared whose proposal had the teacher's verdict."""
     right: _builtins.int
     """Those of automatic and by_teacher whose mark is "correct"."""
+    received: _builtins.int
+    """Answers that get no mark."""
     def __init__(
         self,
         *,
@@ -206,10 +411,11 @@ class AnswerCounts(_message.Message):
         compared: _builtins.int = ...,
         agreed: _builtins.int = ...,
         right: _builtins.int = ...,
+        received: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed", b"agreed", "automatic", b"automatic", "by_teacher", b"by_teacher", "compared", b"compared", "open", b"open", "right", b"right", "waiting", b"waiting"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed", b"agreed", "automatic", b"automatic", "by_teacher", b"by_teacher", "compared", b"compared", "open", b"open", "received", b"received", "right", b"right", "waiting", b"waiting"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -475,6 +681,7 @@ class ListQuestionsRequest(_message.Message):
     PAGE_SIZE_FIELD_NUMBER: _builtins.int
     PAGE_TOKEN_FIELD_NUMBER: _builtins.int
     CONSISTENCY_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     page_size: _builtins.int
@@ -483,6 +690,8 @@ class ListQuestionsRequest(_message.Message):
     """next_page_token of the page before; empty for the first page."""
     consistency: _common_pb2.Consistency.ValueType
     """Freshness of the answer; linearizable by default."""
+    set_id: _builtins.str
+    """Only the questions of this set, if set."""
     def __init__(
         self,
         *,
@@ -490,10 +699,11 @@ class ListQuestionsRequest(_message.Message):
         page_size: _builtins.int = ...,
         page_token: _builtins.str = ...,
         consistency: _common_pb2.Consistency.ValueType = ...,
+        set_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency", "page_size", b"page_size", "page_token", b"page_token"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency", "page_size", b"page_size", "page_token", b"page_token", "set_id", b"set_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1187,19 +1397,27 @@ class WatchAnswersRequest(_message.Message):
 
     CLASSROOM_ID_FIELD_NUMBER: _builtins.int
     QUESTION_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    OPEN_SETS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     question_id: _builtins.str
     """Question whose answers are sent; empty sends only the questions with their counts."""
+    set_id: _builtins.str
+    """Sends only the questions of this set, and the answers to all of them."""
+    open_sets: _builtins.bool
+    """The same for all sets that are open."""
     def __init__(
         self,
         *,
         classroom_id: _builtins.str = ...,
         question_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        open_sets: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "question_id", b"question_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "open_sets", b"open_sets", "question_id", b"question_id", "set_id", b"set_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1218,6 +1436,8 @@ class WatchAnswersResponse(_message.Message):
     REMOVED_QUESTION_IDS_FIELD_NUMBER: _builtins.int
     REMOVED_ANSWER_IDS_FIELD_NUMBER: _builtins.int
     MORE_FIELD_NUMBER: _builtins.int
+    SETS_FIELD_NUMBER: _builtins.int
+    REMOVED_SET_IDS_FIELD_NUMBER: _builtins.int
     more: _builtins.bool
     """More changes of the same moment follow at once."""
     @_builtins.property
@@ -1236,6 +1456,14 @@ class WatchAnswersResponse(_message.Message):
     def removed_answer_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Answers that are gone."""
 
+    @_builtins.property
+    def sets(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuestionSet]:
+        """New and changed sets. All sets of the classroom are sent."""
+
+    @_builtins.property
+    def removed_set_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Sets that are gone."""
+
     def __init__(
         self,
         *,
@@ -1244,10 +1472,12 @@ class WatchAnswersResponse(_message.Message):
         removed_question_ids: _abc.Iterable[_builtins.str] | None = ...,
         removed_answer_ids: _abc.Iterable[_builtins.str] | None = ...,
         more: _builtins.bool = ...,
+        sets: _abc.Iterable[Global___QuestionSet] | None = ...,
+        removed_set_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "more", b"more", "questions", b"questions", "removed_answer_ids", b"removed_answer_ids", "removed_question_ids", b"removed_question_ids"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "more", b"more", "questions", b"questions", "removed_answer_ids", b"removed_answer_ids", "removed_question_ids", b"removed_question_ids", "removed_set_ids", b"removed_set_ids", "sets", b"sets"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1332,3 +1562,539 @@ class MarkAnswersResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___MarkAnswersResponse: _TypeAlias = MarkAnswersResponse  # noqa: Y015
+
+@_typing.final
+class RemoveAnswersRequest(_message.Message):
+    """RemoveAnswersRequest names a set and a student."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    student_id: _builtins.str
+    """The student."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        student_id: _builtins.str = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "request_id", b"request_id", "set_id", b"set_id", "student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RemoveAnswersRequest: _TypeAlias = RemoveAnswersRequest  # noqa: Y015
+
+@_typing.final
+class RemoveAnswersResponse(_message.Message):
+    """RemoveAnswersResponse counts what was removed."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REMOVED_ANSWERS_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    removed_answers: _builtins.int
+    """Number of the answers."""
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        removed_answers: _builtins.int = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "removed_answers", b"removed_answers", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RemoveAnswersResponse: _TypeAlias = RemoveAnswersResponse  # noqa: Y015
+
+@_typing.final
+class PutSetRequest(_message.Message):
+    """PutSetRequest holds a whole set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    TITLE_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    QUESTIONS_FIELD_NUMBER: _builtins.int
+    DECIMAL_COMMA_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """Empty makes a new set. So a copy is the questions of one set, put without an id."""
+    version: _builtins.int
+    """The version that is replaced."""
+    title: _builtins.str
+    """Title for people; 1 to 120 characters."""
+    state: Global___SetState.ValueType
+    """The state. An open set needs a question."""
+    decimal_comma: _builtins.bool
+    """Its author writes 0,5 and not 0.5."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___Question]:
+        """Up to 50 questions in their order. One whose question_id the set does not have is new, and gets
+        an id. Their classroom_id, app_name, set_id, update_ms and counts are ignored.
+        """
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        version: _builtins.int = ...,
+        title: _builtins.str = ...,
+        state: Global___SetState.ValueType = ...,
+        questions: _abc.Iterable[Global___Question] | None = ...,
+        decimal_comma: _builtins.bool = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "questions", b"questions", "request_id", b"request_id", "set_id", b"set_id", "state", b"state", "title", b"title", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PutSetRequest: _TypeAlias = PutSetRequest  # noqa: Y015
+
+@_typing.final
+class PutSetResponse(_message.Message):
+    """PutSetResponse has the set as it is stored."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SET_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def set(self) -> Global___QuestionSet:
+        """The set."""
+
+    def __init__(
+        self,
+        *,
+        set: Global___QuestionSet | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["set", b"set"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "set", b"set", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PutSetResponse: _TypeAlias = PutSetResponse  # noqa: Y015
+
+@_typing.final
+class GetSetRequest(_message.Message):
+    """GetSetRequest names a set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    consistency: _common_pb2.Consistency.ValueType
+    """Freshness of the answer; linearizable by default."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        consistency: _common_pb2.Consistency.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency", "set_id", b"set_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GetSetRequest: _TypeAlias = GetSetRequest  # noqa: Y015
+
+@_typing.final
+class GetSetResponse(_message.Message):
+    """GetSetResponse is a whole set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SET_FIELD_NUMBER: _builtins.int
+    QUESTIONS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def set(self) -> Global___QuestionSet:
+        """The set."""
+
+    @_builtins.property
+    def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___Question]:
+        """Its questions, in their order."""
+
+    def __init__(
+        self,
+        *,
+        set: Global___QuestionSet | None = ...,
+        questions: _abc.Iterable[Global___Question] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["set", b"set"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["questions", b"questions", "set", b"set"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GetSetResponse: _TypeAlias = GetSetResponse  # noqa: Y015
+
+@_typing.final
+class ListSetsRequest(_message.Message):
+    """ListSetsRequest names a classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    PAGE_SIZE_FIELD_NUMBER: _builtins.int
+    PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    page_size: _builtins.int
+    """Most sets to return, 1 to 1,000; 0 is 100."""
+    page_token: _builtins.str
+    """next_page_token of the page before; empty for the first page."""
+    consistency: _common_pb2.Consistency.ValueType
+    """Freshness of the answer; linearizable by default."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        page_size: _builtins.int = ...,
+        page_token: _builtins.str = ...,
+        consistency: _common_pb2.Consistency.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency", "page_size", b"page_size", "page_token", b"page_token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListSetsRequest: _TypeAlias = ListSetsRequest  # noqa: Y015
+
+@_typing.final
+class ListSetsResponse(_message.Message):
+    """ListSetsResponse is one page."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SETS_FIELD_NUMBER: _builtins.int
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    next_page_token: _builtins.str
+    """Token of the next page; empty on the last."""
+    @_builtins.property
+    def sets(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuestionSet]:
+        """Sets, oldest first."""
+
+    def __init__(
+        self,
+        *,
+        sets: _abc.Iterable[Global___QuestionSet] | None = ...,
+        next_page_token: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["next_page_token", b"next_page_token", "sets", b"sets"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListSetsResponse: _TypeAlias = ListSetsResponse  # noqa: Y015
+
+@_typing.final
+class DeleteSetRequest(_message.Message):
+    """DeleteSetRequest names a set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "request_id", b"request_id", "set_id", b"set_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteSetRequest: _TypeAlias = DeleteSetRequest  # noqa: Y015
+
+@_typing.final
+class DeleteSetResponse(_message.Message):
+    """DeleteSetResponse counts what was removed."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REMOVED_ANSWERS_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    removed_answers: _builtins.int
+    """Number of its answers."""
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        removed_answers: _builtins.int = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "removed_answers", b"removed_answers", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteSetResponse: _TypeAlias = DeleteSetResponse  # noqa: Y015
+
+@_typing.final
+class GetWorkRequest(_message.Message):
+    """GetWorkRequest names a student. With a pass, the door fills in classroom, student and hold_key."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    HOLD_KEY_FIELD_NUMBER: _builtins.int
+    WAIT_FIELD_NUMBER: _builtins.int
+    KNOWN_VERSION_FIELD_NUMBER: _builtins.int
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    student_id: _builtins.str
+    """The student."""
+    hold_key: _builtins.str
+    """The secret of a device that has joined by a code. Answers from before its hold are then hidden.
+    If the hold has ended, the answer is FAILED_PRECONDITION with the reason NAME_FREED.
+    """
+    known_version: _builtins.str
+    """The version of an earlier answer. Without it the call does not wait."""
+    consistency: _common_pb2.Consistency.ValueType
+    """Freshness of the answer; linearizable by default."""
+    @_builtins.property
+    def wait(self) -> _duration_pb2.Duration:
+        """Longest wait until the answer differs from known_version; at most 60 s."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        student_id: _builtins.str = ...,
+        hold_key: _builtins.str = ...,
+        wait: _duration_pb2.Duration | None = ...,
+        known_version: _builtins.str = ...,
+        consistency: _common_pb2.Consistency.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["wait", b"wait"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency", "hold_key", b"hold_key", "known_version", b"known_version", "student_id", b"student_id", "wait", b"wait"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GetWorkRequest: _TypeAlias = GetWorkRequest  # noqa: Y015
+
+@_typing.final
+class GetWorkResponse(_message.Message):
+    """GetWorkResponse is all that a student sees."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SETS_FIELD_NUMBER: _builtins.int
+    CLASSROOM_NAME_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    classroom_name: _builtins.str
+    """Name of the classroom for people."""
+    version: _builtins.str
+    """Changes when the rest of this message does."""
+    @_builtins.property
+    def sets(self) -> _containers.RepeatedCompositeFieldContainer[Global___WorkSet]:
+        """The open sets, the one that was opened last first. A classroom has at most 10."""
+
+    def __init__(
+        self,
+        *,
+        sets: _abc.Iterable[Global___WorkSet] | None = ...,
+        classroom_name: _builtins.str = ...,
+        version: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_name", b"classroom_name", "sets", b"sets", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GetWorkResponse: _TypeAlias = GetWorkResponse  # noqa: Y015
+
+@_typing.final
+class WorkSet(_message.Message):
+    """WorkSet is an open set, as one student sees it."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SET_ID_FIELD_NUMBER: _builtins.int
+    TITLE_FIELD_NUMBER: _builtins.int
+    DECIMAL_COMMA_FIELD_NUMBER: _builtins.int
+    QUESTIONS_FIELD_NUMBER: _builtins.int
+    set_id: _builtins.str
+    """The set."""
+    title: _builtins.str
+    """Its title."""
+    decimal_comma: _builtins.bool
+    """Its author writes 0,5 and not 0.5."""
+    @_builtins.property
+    def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___WorkQuestion]:
+        """Its questions, in their order."""
+
+    def __init__(
+        self,
+        *,
+        set_id: _builtins.str = ...,
+        title: _builtins.str = ...,
+        decimal_comma: _builtins.bool = ...,
+        questions: _abc.Iterable[Global___WorkQuestion] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["decimal_comma", b"decimal_comma", "questions", b"questions", "set_id", b"set_id", "title", b"title"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WorkSet: _TypeAlias = WorkSet  # noqa: Y015
+
+@_typing.final
+class WorkQuestion(_message.Message):
+    """WorkQuestion is a question without anything that gives its answer away, and the student's answers."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUESTION_ID_FIELD_NUMBER: _builtins.int
+    KIND_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    CHOICES_FIELD_NUMBER: _builtins.int
+    UNIT_FIELD_NUMBER: _builtins.int
+    FORM_FIELD_NUMBER: _builtins.int
+    ANSWERS_FIELD_NUMBER: _builtins.int
+    EARLIER_ANSWERS_FIELD_NUMBER: _builtins.int
+    ATTEMPTS_LEFT_FIELD_NUMBER: _builtins.int
+    question_id: _builtins.str
+    """The id for SubmitAnswer, whose app_name must be "gaia"."""
+    kind: Global___QuestionKind.ValueType
+    """Its kind."""
+    text: _builtins.str
+    """What the students are asked."""
+    unit: _builtins.str
+    """The unit of a number; may be empty."""
+    form: Global___NumberForm.ValueType
+    """The form of a number."""
+    earlier_answers: _builtins.int
+    """Number of further answers from before the hold."""
+    attempts_left: _builtins.int
+    """How many more answers the student may hand in. A right one leaves none."""
+    @_builtins.property
+    def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The choices."""
+
+    @_builtins.property
+    def answers(self) -> _containers.RepeatedCompositeFieldContainer[Global___OwnAnswer]:
+        """The student's answers, oldest first."""
+
+    def __init__(
+        self,
+        *,
+        question_id: _builtins.str = ...,
+        kind: Global___QuestionKind.ValueType = ...,
+        text: _builtins.str = ...,
+        choices: _abc.Iterable[_builtins.str] | None = ...,
+        unit: _builtins.str = ...,
+        form: Global___NumberForm.ValueType = ...,
+        answers: _abc.Iterable[Global___OwnAnswer] | None = ...,
+        earlier_answers: _builtins.int = ...,
+        attempts_left: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "attempts_left", b"attempts_left", "choices", b"choices", "earlier_answers", b"earlier_answers", "form", b"form", "kind", b"kind", "question_id", b"question_id", "text", b"text", "unit", b"unit"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WorkQuestion: _TypeAlias = WorkQuestion  # noqa: Y015
+
+@_typing.final
+class OwnAnswer(_message.Message):
+    """OwnAnswer is an answer as its student sees it."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ANSWER_KEY_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    MARK_FIELD_NUMBER: _builtins.int
+    answer_key: _builtins.str
+    """Key of the hand-in."""
+    text: _builtins.str
+    """What the student wrote."""
+    @_builtins.property
+    def mark(self) -> Global___Mark:
+        """Its mark."""
+
+    def __init__(
+        self,
+        *,
+        answer_key: _builtins.str = ...,
+        text: _builtins.str = ...,
+        mark: Global___Mark | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["mark", b"mark"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "mark", b"mark", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___OwnAnswer: _TypeAlias = OwnAnswer  # noqa: Y015

@@ -28,7 +28,7 @@ if _version_not_supported:
 class AnswerServiceStub(object):
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
     mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18.
+    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -96,12 +96,42 @@ class AnswerServiceStub(object):
                 request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.MarkAnswersRequest.SerializeToString,
                 response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.MarkAnswersResponse.FromString,
                 _registered_method=True)
+        self.RemoveAnswers = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/RemoveAnswers',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.RemoveAnswersRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.RemoveAnswersResponse.FromString,
+                _registered_method=True)
+        self.PutSet = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/PutSet',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.PutSetRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.PutSetResponse.FromString,
+                _registered_method=True)
+        self.GetSet = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/GetSet',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetSetRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetSetResponse.FromString,
+                _registered_method=True)
+        self.ListSets = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/ListSets',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ListSetsRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ListSetsResponse.FromString,
+                _registered_method=True)
+        self.DeleteSet = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/DeleteSet',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.DeleteSetRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.DeleteSetResponse.FromString,
+                _registered_method=True)
+        self.GetWork = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/GetWork',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkResponse.FromString,
+                _registered_method=True)
 
 
 class AnswerServiceServicer(object):
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
     mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18.
+    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -112,6 +142,7 @@ class AnswerServiceServicer(object):
         """PutQuestion creates or replaces a question. The text of one that has answers can't change.
         Answers that the caller can't see do not count; a new text deletes them. Other references, a
         new rubric or a change of spelling_counts take back the workers' marks that they put in doubt.
+        A question of a set keeps its set, kind, choices and app.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -125,7 +156,8 @@ class AnswerServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def ListQuestionTexts(self, request, context):
-        """ListQuestionTexts reads what a student may see of these questions: their ids and texts.
+        """ListQuestionTexts reads what a student may see of these questions: their ids and texts. It
+        leaves out those of sets.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -139,7 +171,10 @@ class AnswerServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def SubmitAnswer(self, request, context):
-        """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it.
+        """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it. In a set only a
+        text question gets a task, and a choice or number is marked at once. These refusals cost no
+        attempt: FAILED_PRECONDITION with the reason SET_CLOSED, and INVALID_ARGUMENT with NOT_A_CHOICE,
+        NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or OTHER_FORM.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -186,6 +221,53 @@ class AnswerServiceServicer(object):
 
     def MarkAnswers(self, request, context):
         """MarkAnswers sets the teacher's marks, or takes them back: all or none. No worker changes them.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def RemoveAnswers(self, request, context):
+        """RemoveAnswers deletes a student's answers to a set and takes their metrics back, so that the
+        student can start again.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def PutSet(self, request, context):
+        """PutSet creates a set of questions, or replaces it as a whole. Questions that it leaves out are
+        deleted with their answers. Text, kind and choices of a question that has answers can't change
+        (QUESTION_HAS_ANSWERS). A new right answer marks anew what no teacher has marked.
+        FAILED_PRECONDITION with the reason SET_CHANGED means that the version is outdated.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetSet(self, request, context):
+        """GetSet reads a set with its questions.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListSets(self, request, context):
+        """ListSets reads the sets of a classroom, oldest first, a page at a time.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def DeleteSet(self, request, context):
+        """DeleteSet removes a set with its questions and their answers.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetWork(self, request, context):
+        """GetWork reads what one student sees: the open sets, and the student's own answers with their
+        marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -249,6 +331,36 @@ def add_AnswerServiceServicer_to_server(servicer, server):
                     request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.MarkAnswersRequest.FromString,
                     response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.MarkAnswersResponse.SerializeToString,
             ),
+            'RemoveAnswers': grpc.unary_unary_rpc_method_handler(
+                    servicer.RemoveAnswers,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.RemoveAnswersRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.RemoveAnswersResponse.SerializeToString,
+            ),
+            'PutSet': grpc.unary_unary_rpc_method_handler(
+                    servicer.PutSet,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.PutSetRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.PutSetResponse.SerializeToString,
+            ),
+            'GetSet': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetSet,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetSetRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetSetResponse.SerializeToString,
+            ),
+            'ListSets': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListSets,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ListSetsRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ListSetsResponse.SerializeToString,
+            ),
+            'DeleteSet': grpc.unary_unary_rpc_method_handler(
+                    servicer.DeleteSet,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.DeleteSetRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.DeleteSetResponse.SerializeToString,
+            ),
+            'GetWork': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetWork,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkResponse.SerializeToString,
+            ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
             'gaia.answer.v1.AnswerService', rpc_method_handlers)
@@ -260,7 +372,7 @@ def add_AnswerServiceServicer_to_server(servicer, server):
 class AnswerService(object):
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
     mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18.
+    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -554,6 +666,168 @@ class AnswerService(object):
             '/gaia.answer.v1.AnswerService/MarkAnswers',
             gaia_dot_answer_dot_v1_dot_answer__pb2.MarkAnswersRequest.SerializeToString,
             gaia_dot_answer_dot_v1_dot_answer__pb2.MarkAnswersResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def RemoveAnswers(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/RemoveAnswers',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.RemoveAnswersRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.RemoveAnswersResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def PutSet(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/PutSet',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.PutSetRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.PutSetResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetSet(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/GetSet',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.GetSetRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.GetSetResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ListSets(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/ListSets',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.ListSetsRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.ListSetsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def DeleteSet(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/DeleteSet',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.DeleteSetRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.DeleteSetResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetWork(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/GetWork',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -29,7 +29,7 @@ GRPC_VERSION: str
 class AnswerServiceStub:
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
     mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18.
+    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -44,15 +44,22 @@ class AnswerServiceStub:
     """PutQuestion creates or replaces a question. The text of one that has answers can't change.
     Answers that the caller can't see do not count; a new text deletes them. Other references, a
     new rubric or a change of spelling_counts take back the workers' marks that they put in doubt.
+    A question of a set keeps its set, kind, choices and app.
     """
     ListQuestions: _grpc.UnaryUnaryMultiCallable[_answer_pb2.ListQuestionsRequest, _answer_pb2.ListQuestionsResponse]
     """ListQuestions reads the questions of a classroom, sorted by id, a page at a time."""
     ListQuestionTexts: _grpc.UnaryUnaryMultiCallable[_answer_pb2.ListQuestionTextsRequest, _answer_pb2.ListQuestionTextsResponse]
-    """ListQuestionTexts reads what a student may see of these questions: their ids and texts."""
+    """ListQuestionTexts reads what a student may see of these questions: their ids and texts. It
+    leaves out those of sets.
+    """
     DeleteQuestion: _grpc.UnaryUnaryMultiCallable[_answer_pb2.DeleteQuestionRequest, _answer_pb2.DeleteQuestionResponse]
     """DeleteQuestion removes a question with its answers."""
     SubmitAnswer: _grpc.UnaryUnaryMultiCallable[_answer_pb2.SubmitAnswerRequest, _answer_pb2.SubmitAnswerResponse]
-    """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it."""
+    """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it. In a set only a
+    text question gets a task, and a choice or number is marked at once. These refusals cost no
+    attempt: FAILED_PRECONDITION with the reason SET_CLOSED, and INVALID_ARGUMENT with NOT_A_CHOICE,
+    NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or OTHER_FORM.
+    """
     GetMark: _grpc.UnaryUnaryMultiCallable[_answer_pb2.GetMarkRequest, _answer_pb2.GetMarkResponse]
     """GetMark reads the mark of an answer, and can wait for it or for a correction."""
     GetGradingWork: _grpc.UnaryUnaryMultiCallable[_answer_pb2.GetGradingWorkRequest, _answer_pb2.GetGradingWorkResponse]
@@ -73,12 +80,32 @@ class AnswerServiceStub:
     """
     MarkAnswers: _grpc.UnaryUnaryMultiCallable[_answer_pb2.MarkAnswersRequest, _answer_pb2.MarkAnswersResponse]
     """MarkAnswers sets the teacher's marks, or takes them back: all or none. No worker changes them."""
+    RemoveAnswers: _grpc.UnaryUnaryMultiCallable[_answer_pb2.RemoveAnswersRequest, _answer_pb2.RemoveAnswersResponse]
+    """RemoveAnswers deletes a student's answers to a set and takes their metrics back, so that the
+    student can start again.
+    """
+    PutSet: _grpc.UnaryUnaryMultiCallable[_answer_pb2.PutSetRequest, _answer_pb2.PutSetResponse]
+    """PutSet creates a set of questions, or replaces it as a whole. Questions that it leaves out are
+    deleted with their answers. Text, kind and choices of a question that has answers can't change
+    (QUESTION_HAS_ANSWERS). A new right answer marks anew what no teacher has marked.
+    FAILED_PRECONDITION with the reason SET_CHANGED means that the version is outdated.
+    """
+    GetSet: _grpc.UnaryUnaryMultiCallable[_answer_pb2.GetSetRequest, _answer_pb2.GetSetResponse]
+    """GetSet reads a set with its questions."""
+    ListSets: _grpc.UnaryUnaryMultiCallable[_answer_pb2.ListSetsRequest, _answer_pb2.ListSetsResponse]
+    """ListSets reads the sets of a classroom, oldest first, a page at a time."""
+    DeleteSet: _grpc.UnaryUnaryMultiCallable[_answer_pb2.DeleteSetRequest, _answer_pb2.DeleteSetResponse]
+    """DeleteSet removes a set with its questions and their answers."""
+    GetWork: _grpc.UnaryUnaryMultiCallable[_answer_pb2.GetWorkRequest, _answer_pb2.GetWorkResponse]
+    """GetWork reads what one student sees: the open sets, and the student's own answers with their
+    marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
+    """
 
 @_typing.type_check_only
 class AnswerServiceAsyncStub(AnswerServiceStub):
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
     mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18.
+    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -90,15 +117,22 @@ class AnswerServiceAsyncStub(AnswerServiceStub):
     """PutQuestion creates or replaces a question. The text of one that has answers can't change.
     Answers that the caller can't see do not count; a new text deletes them. Other references, a
     new rubric or a change of spelling_counts take back the workers' marks that they put in doubt.
+    A question of a set keeps its set, kind, choices and app.
     """
     ListQuestions: _aio.UnaryUnaryMultiCallable[_answer_pb2.ListQuestionsRequest, _answer_pb2.ListQuestionsResponse]  # type: ignore[assignment]
     """ListQuestions reads the questions of a classroom, sorted by id, a page at a time."""
     ListQuestionTexts: _aio.UnaryUnaryMultiCallable[_answer_pb2.ListQuestionTextsRequest, _answer_pb2.ListQuestionTextsResponse]  # type: ignore[assignment]
-    """ListQuestionTexts reads what a student may see of these questions: their ids and texts."""
+    """ListQuestionTexts reads what a student may see of these questions: their ids and texts. It
+    leaves out those of sets.
+    """
     DeleteQuestion: _aio.UnaryUnaryMultiCallable[_answer_pb2.DeleteQuestionRequest, _answer_pb2.DeleteQuestionResponse]  # type: ignore[assignment]
     """DeleteQuestion removes a question with its answers."""
     SubmitAnswer: _aio.UnaryUnaryMultiCallable[_answer_pb2.SubmitAnswerRequest, _answer_pb2.SubmitAnswerResponse]  # type: ignore[assignment]
-    """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it."""
+    """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it. In a set only a
+    text question gets a task, and a choice or number is marked at once. These refusals cost no
+    attempt: FAILED_PRECONDITION with the reason SET_CLOSED, and INVALID_ARGUMENT with NOT_A_CHOICE,
+    NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or OTHER_FORM.
+    """
     GetMark: _aio.UnaryUnaryMultiCallable[_answer_pb2.GetMarkRequest, _answer_pb2.GetMarkResponse]  # type: ignore[assignment]
     """GetMark reads the mark of an answer, and can wait for it or for a correction."""
     GetGradingWork: _aio.UnaryUnaryMultiCallable[_answer_pb2.GetGradingWorkRequest, _answer_pb2.GetGradingWorkResponse]  # type: ignore[assignment]
@@ -119,11 +153,31 @@ class AnswerServiceAsyncStub(AnswerServiceStub):
     """
     MarkAnswers: _aio.UnaryUnaryMultiCallable[_answer_pb2.MarkAnswersRequest, _answer_pb2.MarkAnswersResponse]  # type: ignore[assignment]
     """MarkAnswers sets the teacher's marks, or takes them back: all or none. No worker changes them."""
+    RemoveAnswers: _aio.UnaryUnaryMultiCallable[_answer_pb2.RemoveAnswersRequest, _answer_pb2.RemoveAnswersResponse]  # type: ignore[assignment]
+    """RemoveAnswers deletes a student's answers to a set and takes their metrics back, so that the
+    student can start again.
+    """
+    PutSet: _aio.UnaryUnaryMultiCallable[_answer_pb2.PutSetRequest, _answer_pb2.PutSetResponse]  # type: ignore[assignment]
+    """PutSet creates a set of questions, or replaces it as a whole. Questions that it leaves out are
+    deleted with their answers. Text, kind and choices of a question that has answers can't change
+    (QUESTION_HAS_ANSWERS). A new right answer marks anew what no teacher has marked.
+    FAILED_PRECONDITION with the reason SET_CHANGED means that the version is outdated.
+    """
+    GetSet: _aio.UnaryUnaryMultiCallable[_answer_pb2.GetSetRequest, _answer_pb2.GetSetResponse]  # type: ignore[assignment]
+    """GetSet reads a set with its questions."""
+    ListSets: _aio.UnaryUnaryMultiCallable[_answer_pb2.ListSetsRequest, _answer_pb2.ListSetsResponse]  # type: ignore[assignment]
+    """ListSets reads the sets of a classroom, oldest first, a page at a time."""
+    DeleteSet: _aio.UnaryUnaryMultiCallable[_answer_pb2.DeleteSetRequest, _answer_pb2.DeleteSetResponse]  # type: ignore[assignment]
+    """DeleteSet removes a set with its questions and their answers."""
+    GetWork: _aio.UnaryUnaryMultiCallable[_answer_pb2.GetWorkRequest, _answer_pb2.GetWorkResponse]  # type: ignore[assignment]
+    """GetWork reads what one student sees: the open sets, and the student's own answers with their
+    marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
+    """
 
 class AnswerServiceServicer:
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
     mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18.
+    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -138,6 +192,7 @@ class AnswerServiceServicer:
         """PutQuestion creates or replaces a question. The text of one that has answers can't change.
         Answers that the caller can't see do not count; a new text deletes them. Other references, a
         new rubric or a change of spelling_counts take back the workers' marks that they put in doubt.
+        A question of a set keeps its set, kind, choices and app.
         """
 
     def ListQuestions(
@@ -152,7 +207,9 @@ class AnswerServiceServicer:
         request: _answer_pb2.ListQuestionTextsRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_answer_pb2.ListQuestionTextsResponse, _abc.Awaitable[_answer_pb2.ListQuestionTextsResponse]]:
-        """ListQuestionTexts reads what a student may see of these questions: their ids and texts."""
+        """ListQuestionTexts reads what a student may see of these questions: their ids and texts. It
+        leaves out those of sets.
+        """
 
     def DeleteQuestion(
         self,
@@ -166,7 +223,11 @@ class AnswerServiceServicer:
         request: _answer_pb2.SubmitAnswerRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_answer_pb2.SubmitAnswerResponse, _abc.Awaitable[_answer_pb2.SubmitAnswerResponse]]:
-        """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it."""
+        """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it. In a set only a
+        text question gets a task, and a choice or number is marked at once. These refusals cost no
+        attempt: FAILED_PRECONDITION with the reason SET_CLOSED, and INVALID_ARGUMENT with NOT_A_CHOICE,
+        NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or OTHER_FORM.
+        """
 
     def GetMark(
         self,
@@ -217,5 +278,55 @@ class AnswerServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_answer_pb2.MarkAnswersResponse, _abc.Awaitable[_answer_pb2.MarkAnswersResponse]]:
         """MarkAnswers sets the teacher's marks, or takes them back: all or none. No worker changes them."""
+
+    def RemoveAnswers(
+        self,
+        request: _answer_pb2.RemoveAnswersRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.RemoveAnswersResponse, _abc.Awaitable[_answer_pb2.RemoveAnswersResponse]]:
+        """RemoveAnswers deletes a student's answers to a set and takes their metrics back, so that the
+        student can start again.
+        """
+
+    def PutSet(
+        self,
+        request: _answer_pb2.PutSetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.PutSetResponse, _abc.Awaitable[_answer_pb2.PutSetResponse]]:
+        """PutSet creates a set of questions, or replaces it as a whole. Questions that it leaves out are
+        deleted with their answers. Text, kind and choices of a question that has answers can't change
+        (QUESTION_HAS_ANSWERS). A new right answer marks anew what no teacher has marked.
+        FAILED_PRECONDITION with the reason SET_CHANGED means that the version is outdated.
+        """
+
+    def GetSet(
+        self,
+        request: _answer_pb2.GetSetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.GetSetResponse, _abc.Awaitable[_answer_pb2.GetSetResponse]]:
+        """GetSet reads a set with its questions."""
+
+    def ListSets(
+        self,
+        request: _answer_pb2.ListSetsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.ListSetsResponse, _abc.Awaitable[_answer_pb2.ListSetsResponse]]:
+        """ListSets reads the sets of a classroom, oldest first, a page at a time."""
+
+    def DeleteSet(
+        self,
+        request: _answer_pb2.DeleteSetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.DeleteSetResponse, _abc.Awaitable[_answer_pb2.DeleteSetResponse]]:
+        """DeleteSet removes a set with its questions and their answers."""
+
+    def GetWork(
+        self,
+        request: _answer_pb2.GetWorkRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.GetWorkResponse, _abc.Awaitable[_answer_pb2.GetWorkResponse]]:
+        """GetWork reads what one student sees: the open sets, and the student's own answers with their
+        marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
+        """
 
 def add_AnswerServiceServicer_to_server(servicer: AnswerServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

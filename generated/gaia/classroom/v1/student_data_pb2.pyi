@@ -7,6 +7,7 @@ from collections import abc as _abc
 from gaia.access.v1 import access_pb2 as _access_pb2
 from gaia.alert.v1 import alert_pb2 as _alert_pb2
 from gaia.answer.v1 import answer_pb2 as _answer_pb2
+from gaia.join.v1 import join_pb2 as _join_pb2
 from gaia.lesson.v1 import lesson_pb2 as _lesson_pb2
 from gaia.metrics.v1 import metrics_pb2 as _metrics_pb2
 from google.protobuf import descriptor as _descriptor
@@ -170,22 +171,32 @@ class Membership(_message.Message):
     CLASSROOM_ID_FIELD_NUMBER: _builtins.int
     NAME_FIELD_NUMBER: _builtins.int
     SEAT_FIELD_NUMBER: _builtins.int
+    TYPED_NAME_FIELD_NUMBER: _builtins.int
+    HOLD_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     name: _builtins.str
     """Its name for people."""
     seat: _builtins.int
     """Place in its seating plan, from 0; unset if the student has none."""
+    typed_name: _builtins.str
+    """The student's name, if a teacher of this classroom has typed one."""
+    @_builtins.property
+    def hold(self) -> _join_pb2.Hold:
+        """The hold of a device that has joined under this name; may be absent."""
+
     def __init__(
         self,
         *,
         classroom_id: _builtins.str = ...,
         name: _builtins.str = ...,
         seat: _builtins.int | None = ...,
+        typed_name: _builtins.str = ...,
+        hold: _join_pb2.Hold | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "seat", b"seat"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "hold", b"hold", "seat", b"seat"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "classroom_id", b"classroom_id", "name", b"name", "seat", b"seat"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "classroom_id", b"classroom_id", "hold", b"hold", "name", b"name", "seat", b"seat", "typed_name", b"typed_name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__seat: _TypeAlias = _typing.Literal["seat"]  # noqa: Y015
     _WhichOneofArgType__seat: _TypeAlias = _typing.Literal["_seat", b"_seat"]  # noqa: Y015

@@ -237,6 +237,148 @@ class MarkAnswers(_message.Message):
 Global___MarkAnswers: _TypeAlias = MarkAnswers  # noqa: Y015
 
 @_typing.final
+class RemoveAnswers(_message.Message):
+    """RemoveAnswers deletes a student's answers to a set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    student_id: _builtins.str
+    """The student."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        student_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "set_id", b"set_id", "student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RemoveAnswers: _TypeAlias = RemoveAnswers  # noqa: Y015
+
+@_typing.final
+class PutSet(_message.Message):
+    """PutSet creates or replaces a set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    TITLE_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    QUESTIONS_FIELD_NUMBER: _builtins.int
+    DECIMAL_COMMA_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """Empty makes a new set."""
+    version: _builtins.int
+    """The version that is replaced."""
+    title: _builtins.str
+    """Title for people."""
+    state: _answer_pb2.SetState.ValueType
+    """The state."""
+    decimal_comma: _builtins.bool
+    """Its author writes a decimal comma."""
+    @_builtins.property
+    def questions(self) -> _containers.RepeatedCompositeFieldContainer[_answer_pb2.Question]:
+        """The questions in their order."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        version: _builtins.int = ...,
+        title: _builtins.str = ...,
+        state: _answer_pb2.SetState.ValueType = ...,
+        questions: _abc.Iterable[_answer_pb2.Question] | None = ...,
+        decimal_comma: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "questions", b"questions", "set_id", b"set_id", "state", b"state", "title", b"title", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PutSet: _TypeAlias = PutSet  # noqa: Y015
+
+@_typing.final
+class DeleteSet(_message.Message):
+    """DeleteSet removes a set with its questions."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "set_id", b"set_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteSet: _TypeAlias = DeleteSet  # noqa: Y015
+
+@_typing.final
+class QuestionForm(_message.Message):
+    """QuestionForm is what a question of a set has beyond other questions."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SET_ID_FIELD_NUMBER: _builtins.int
+    KIND_FIELD_NUMBER: _builtins.int
+    CHOICES_FIELD_NUMBER: _builtins.int
+    NUMBER_FIELD_NUMBER: _builtins.int
+    set_id: _builtins.str
+    """Its set."""
+    kind: _answer_pb2.QuestionKind.ValueType
+    """Its kind."""
+    @_builtins.property
+    def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Its choices."""
+
+    @_builtins.property
+    def number(self) -> _answer_pb2.NumberRule:
+        """The rule of a number."""
+
+    def __init__(
+        self,
+        *,
+        set_id: _builtins.str = ...,
+        kind: _answer_pb2.QuestionKind.ValueType = ...,
+        choices: _abc.Iterable[_builtins.str] | None = ...,
+        number: _answer_pb2.NumberRule | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["number", b"number"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["choices", b"choices", "kind", b"kind", "number", b"number", "set_id", b"set_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___QuestionForm: _TypeAlias = QuestionForm  # noqa: Y015
+
+@_typing.final
 class AnswerCounters(_message.Message):
     """AnswerCounters holds what outlives questions and answers."""
 
@@ -245,22 +387,26 @@ class AnswerCounters(_message.Message):
     LAST_QUESTION_FIELD_NUMBER: _builtins.int
     LAST_ANSWER_FIELD_NUMBER: _builtins.int
     LAST_MARK_FIELD_NUMBER: _builtins.int
+    LAST_SET_FIELD_NUMBER: _builtins.int
     last_question: _builtins.int
     """Number of the newest question."""
     last_answer: _builtins.int
     """Number of the newest answer."""
     last_mark: _builtins.int
     """Number of the newest mark of a teacher."""
+    last_set: _builtins.int
+    """Number of the newest set."""
     def __init__(
         self,
         *,
         last_question: _builtins.int = ...,
         last_answer: _builtins.int = ...,
         last_mark: _builtins.int = ...,
+        last_set: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["last_answer", b"last_answer", "last_mark", b"last_mark", "last_question", b"last_question"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["last_answer", b"last_answer", "last_mark", b"last_mark", "last_question", b"last_question", "last_set", b"last_set"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -277,6 +423,7 @@ class QuestionRecord(_message.Message):
     UPDATE_MS_FIELD_NUMBER: _builtins.int
     REGRADE_IDS_FIELD_NUMBER: _builtins.int
     STALE_TOKEN_FIELD_NUMBER: _builtins.int
+    FORM_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Its number, by which tasks and answers name it."""
     content: _builtins.bytes
@@ -289,6 +436,10 @@ class QuestionRecord(_message.Message):
     def regrade_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Its unfinished tasks of the type gaia.regrade, oldest first."""
 
+    @_builtins.property
+    def form(self) -> Global___QuestionForm:
+        """Absent outside of a set."""
+
     def __init__(
         self,
         *,
@@ -297,10 +448,11 @@ class QuestionRecord(_message.Message):
         update_ms: _builtins.int = ...,
         regrade_ids: _abc.Iterable[_builtins.str] | None = ...,
         stale_token: _builtins.int = ...,
+        form: Global___QuestionForm | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["form", b"form"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["content", b"content", "number", b"number", "regrade_ids", b"regrade_ids", "stale_token", b"stale_token", "update_ms", b"update_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["content", b"content", "form", b"form", "number", b"number", "regrade_ids", b"regrade_ids", "stale_token", b"stale_token", "update_ms", b"update_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

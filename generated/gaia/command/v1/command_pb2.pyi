@@ -11,7 +11,9 @@ from gaia.batch.v1 import batch_pb2 as _batch_pb2
 from gaia.classroom.v1 import classroom_pb2 as _classroom_pb2
 from gaia.cluster.v1 import cluster_pb2 as _cluster_pb2
 from gaia.command.v1 import answer_record_pb2 as _answer_record_pb2
+from gaia.command.v1 import join_record_pb2 as _join_record_pb2
 from gaia.common.v1 import common_pb2 as _common_pb2
+from gaia.join.v1 import join_pb2 as _join_pb2
 from gaia.lesson.v1 import lesson_pb2 as _lesson_pb2
 from gaia.lock.v1 import lock_pb2 as _lock_pb2
 from gaia.metrics.v1 import metrics_pb2 as _metrics_pb2
@@ -164,6 +166,16 @@ class Command(_message.Message):
     SUBMIT_ANSWER_FIELD_NUMBER: _builtins.int
     REPORT_MARKS_FIELD_NUMBER: _builtins.int
     MARK_ANSWERS_FIELD_NUMBER: _builtins.int
+    REMOVE_ANSWERS_FIELD_NUMBER: _builtins.int
+    PUT_SET_FIELD_NUMBER: _builtins.int
+    DELETE_SET_FIELD_NUMBER: _builtins.int
+    OPEN_JOIN_FIELD_NUMBER: _builtins.int
+    CLOSE_JOIN_FIELD_NUMBER: _builtins.int
+    FREE_NAMES_FIELD_NUMBER: _builtins.int
+    TAKE_NAME_FIELD_NUMBER: _builtins.int
+    LEAVE_NAME_FIELD_NUMBER: _builtins.int
+    PUT_OWN_CLASS_FIELD_NUMBER: _builtins.int
+    DELETE_OWN_CLASS_FIELD_NUMBER: _builtins.int
     END_LESSON_FIELD_NUMBER: _builtins.int
     PUT_LIMIT_FIELD_NUMBER: _builtins.int
     DELETE_LIMIT_FIELD_NUMBER: _builtins.int
@@ -433,6 +445,46 @@ class Command(_message.Message):
         """Sets a teacher's marks."""
 
     @_builtins.property
+    def remove_answers(self) -> _answer_record_pb2.RemoveAnswers:
+        """Deletes a student's answers to a set."""
+
+    @_builtins.property
+    def put_set(self) -> _answer_record_pb2.PutSet:
+        """Creates or replaces a set of questions."""
+
+    @_builtins.property
+    def delete_set(self) -> _answer_record_pb2.DeleteSet:
+        """Removes a set."""
+
+    @_builtins.property
+    def open_join(self) -> _join_record_pb2.OpenJoin:
+        """Sets the code of a classroom."""
+
+    @_builtins.property
+    def close_join(self) -> _join_record_pb2.CloseJoin:
+        """Ends it."""
+
+    @_builtins.property
+    def free_names(self) -> _join_record_pb2.FreeNames:
+        """Ends holds."""
+
+    @_builtins.property
+    def take_name(self) -> _join_record_pb2.HeldName:
+        """Gives a device a hold."""
+
+    @_builtins.property
+    def leave_name(self) -> _join_record_pb2.HeldName:
+        """Ends a device's own hold."""
+
+    @_builtins.property
+    def put_own_class(self) -> _join_record_pb2.PutOwnClass:
+        """Makes or changes a teacher's own class."""
+
+    @_builtins.property
+    def delete_own_class(self) -> _join_record_pb2.DeleteOwnClass:
+        """Deletes one."""
+
+    @_builtins.property
     def end_lesson(self) -> Global___EndLesson:
         """Ends the running lesson of a classroom."""
 
@@ -529,6 +581,16 @@ class Command(_message.Message):
         submit_answer: _answer_record_pb2.SubmitAnswer | None = ...,
         report_marks: _answer_record_pb2.ReportMarks | None = ...,
         mark_answers: _answer_record_pb2.MarkAnswers | None = ...,
+        remove_answers: _answer_record_pb2.RemoveAnswers | None = ...,
+        put_set: _answer_record_pb2.PutSet | None = ...,
+        delete_set: _answer_record_pb2.DeleteSet | None = ...,
+        open_join: _join_record_pb2.OpenJoin | None = ...,
+        close_join: _join_record_pb2.CloseJoin | None = ...,
+        free_names: _join_record_pb2.FreeNames | None = ...,
+        take_name: _join_record_pb2.HeldName | None = ...,
+        leave_name: _join_record_pb2.HeldName | None = ...,
+        put_own_class: _join_record_pb2.PutOwnClass | None = ...,
+        delete_own_class: _join_record_pb2.DeleteOwnClass | None = ...,
         end_lesson: Global___EndLesson | None = ...,
         put_limit: _task_pb2.Limit | None = ...,
         delete_limit: Global___DeleteLimit | None = ...,
@@ -536,11 +598,11 @@ class Command(_message.Message):
         delete_budget: Global___DeleteBudget | None = ...,
         correct_budget: Global___CorrectBudget | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "update_settings", b"update_settings"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "update_settings", b"update_settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "credential", b"credential", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "credential", b"credential", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "confirm_skips", "take_back_skips", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_seats", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "sign_in", "sign_out", "put_school", "close_school", "put_question", "delete_question", "submit_answer", "report_marks", "mark_answers", "end_lesson", "put_limit", "delete_limit", "put_budget", "delete_budget", "correct_budget"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "confirm_skips", "take_back_skips", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_seats", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "sign_in", "sign_out", "put_school", "close_school", "put_question", "delete_question", "submit_answer", "report_marks", "mark_answers", "remove_answers", "put_set", "delete_set", "open_join", "close_join", "free_names", "take_name", "leave_name", "put_own_class", "delete_own_class", "end_lesson", "put_limit", "delete_limit", "put_budget", "delete_budget", "correct_budget"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -2542,12 +2604,18 @@ class CommandResult(_message.Message):
     BUDGET_FIELD_NUMBER: _builtins.int
     HAND_IN_FIELD_NUMBER: _builtins.int
     CHANGED_COUNT_FIELD_NUMBER: _builtins.int
+    QUESTION_SET_FIELD_NUMBER: _builtins.int
+    JOIN_CODE_FIELD_NUMBER: _builtins.int
+    HOLD_FIELD_NUMBER: _builtins.int
+    OWN_CLASS_ID_FIELD_NUMBER: _builtins.int
     LESSON_END_FIELD_NUMBER: _builtins.int
     REPEATED_FROM_INDEX_FIELD_NUMBER: _builtins.int
     SHARED_FIELD_NUMBER: _builtins.int
     AUDITED_STUDENT_IDS_FIELD_NUMBER: _builtins.int
     changed_count: _builtins.int
     """How many questions or answers a command has made or changed."""
+    own_class_id: _builtins.str
+    """Of PutOwnClass."""
     repeated_from_index: _builtins.int
     """Index of an earlier command with the same request_id, whose outcome this is; 0 if there is
     none.
@@ -2653,6 +2721,18 @@ class CommandResult(_message.Message):
         """The answer handed in."""
 
     @_builtins.property
+    def question_set(self) -> _answer_pb2.QuestionSet:
+        """Of PutSet."""
+
+    @_builtins.property
+    def join_code(self) -> _join_pb2.Code:
+        """Of OpenJoin."""
+
+    @_builtins.property
+    def hold(self) -> _join_pb2.Hold:
+        """Of TakeName."""
+
+    @_builtins.property
     def lesson_end(self) -> _lesson_pb2.EndLessonResponse:
         """Whether a lesson was ended."""
 
@@ -2695,16 +2775,20 @@ class CommandResult(_message.Message):
         budget: _task_pb2.Budget | None = ...,
         hand_in: _answer_pb2.SubmitAnswerResponse | None = ...,
         changed_count: _builtins.int = ...,
+        question_set: _answer_pb2.QuestionSet | None = ...,
+        join_code: _join_pb2.Code | None = ...,
+        hold: _join_pb2.Hold | None = ...,
+        own_class_id: _builtins.str = ...,
         lesson_end: _lesson_pb2.EndLessonResponse | None = ...,
         repeated_from_index: _builtins.int = ...,
         shared: _classroom_pb2.SharedIds | None = ...,
         audited_student_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "budget", b"budget", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "intervention", b"intervention", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "school", b"school", "session", b"session", "settings", b"settings", "shared", b"shared", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "budget", b"budget", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "hold", b"hold", "intervention", b"intervention", "join_code", b"join_code", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "own_class_id", b"own_class_id", "principal", b"principal", "publish", b"publish", "question_set", b"question_set", "refusal", b"refusal", "school", b"school", "session", b"session", "settings", b"settings", "shared", b"shared", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "audited_student_ids", b"audited_student_ids", "body", b"body", "budget", b"budget", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "intervention", b"intervention", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "principal", b"principal", "publish", b"publish", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "school", b"school", "session", b"session", "settings", b"settings", "shared", b"shared", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "audited_student_ids", b"audited_student_ids", "body", b"body", "budget", b"budget", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "hold", b"hold", "intervention", b"intervention", "join_code", b"join_code", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "own_class_id", b"own_class_id", "principal", b"principal", "publish", b"publish", "question_set", b"question_set", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "school", b"school", "session", b"session", "settings", b"settings", "shared", b"shared", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school", "classroom_data", "merged", "limit", "budget", "hand_in", "changed_count", "lesson_end"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school", "classroom_data", "merged", "limit", "budget", "hand_in", "changed_count", "question_set", "join_code", "hold", "own_class_id", "lesson_end"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 

@@ -10,6 +10,7 @@ from gaia.answer.v1 import answer_pb2 as _answer_pb2
 from gaia.classroom.v1 import classroom_pb2 as _classroom_pb2
 from gaia.cluster.v1 import cluster_pb2 as _cluster_pb2
 from gaia.command.v1 import command_pb2 as _command_pb2
+from gaia.join.v1 import join_pb2 as _join_pb2
 from gaia.lesson.v1 import lesson_pb2 as _lesson_pb2
 from gaia.lock.v1 import lock_pb2 as _lock_pb2
 from gaia.metrics.v1 import metrics_pb2 as _metrics_pb2
@@ -76,6 +77,12 @@ class Query(_message.Message):
     LIST_ANSWERS_FIELD_NUMBER: _builtins.int
     GET_MARK_FIELD_NUMBER: _builtins.int
     GET_GRADING_WORK_FIELD_NUMBER: _builtins.int
+    GET_SET_FIELD_NUMBER: _builtins.int
+    LIST_SETS_FIELD_NUMBER: _builtins.int
+    GET_WORK_FIELD_NUMBER: _builtins.int
+    GET_JOIN_FIELD_NUMBER: _builtins.int
+    LOOK_UP_CODE_FIELD_NUMBER: _builtins.int
+    GET_HOLD_FIELD_NUMBER: _builtins.int
     LIST_LESSONS_FIELD_NUMBER: _builtins.int
     EXPORT_STUDENT_DATA_FIELD_NUMBER: _builtins.int
     LIST_LIMITS_FIELD_NUMBER: _builtins.int
@@ -229,6 +236,30 @@ class Query(_message.Message):
         """What a grader needs."""
 
     @_builtins.property
+    def get_set(self) -> _answer_pb2.GetSetRequest:
+        """GetSet."""
+
+    @_builtins.property
+    def list_sets(self) -> _answer_pb2.ListSetsRequest:
+        """ListSets."""
+
+    @_builtins.property
+    def get_work(self) -> _answer_pb2.GetWorkRequest:
+        """GetWork."""
+
+    @_builtins.property
+    def get_join(self) -> _join_pb2.GetJoinRequest:
+        """GetJoin."""
+
+    @_builtins.property
+    def look_up_code(self) -> _join_pb2.LookUpCodeRequest:
+        """LookUpCode."""
+
+    @_builtins.property
+    def get_hold(self) -> _join_pb2.GetHoldRequest:
+        """GetHold."""
+
+    @_builtins.property
     def list_lessons(self) -> _lesson_pb2.ListLessonsRequest:
         """Lessons."""
 
@@ -285,16 +316,22 @@ class Query(_message.Message):
         list_answers: _answer_pb2.ListAnswersRequest | None = ...,
         get_mark: _answer_pb2.GetMarkRequest | None = ...,
         get_grading_work: _answer_pb2.GetGradingWorkRequest | None = ...,
+        get_set: _answer_pb2.GetSetRequest | None = ...,
+        list_sets: _answer_pb2.ListSetsRequest | None = ...,
+        get_work: _answer_pb2.GetWorkRequest | None = ...,
+        get_join: _join_pb2.GetJoinRequest | None = ...,
+        look_up_code: _join_pb2.LookUpCodeRequest | None = ...,
+        get_hold: _join_pb2.GetHoldRequest | None = ...,
         list_lessons: _lesson_pb2.ListLessonsRequest | None = ...,
         export_student_data: _classroom_pb2.ExportStudentDataRequest | None = ...,
         list_limits: _task_pb2.ListLimitsRequest | None = ...,
         list_budgets: _task_pb2.ListBudgetsRequest | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "credential", b"credential", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "credential", b"credential", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "list_lessons", "export_student_data", "list_limits", "list_budgets"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "list_lessons", "export_student_data", "list_limits", "list_budgets"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -992,6 +1029,12 @@ class QueryResult(_message.Message):
     LIST_ANSWERS_FIELD_NUMBER: _builtins.int
     GET_MARK_FIELD_NUMBER: _builtins.int
     GET_GRADING_WORK_FIELD_NUMBER: _builtins.int
+    GET_SET_FIELD_NUMBER: _builtins.int
+    LIST_SETS_FIELD_NUMBER: _builtins.int
+    GET_WORK_FIELD_NUMBER: _builtins.int
+    GET_JOIN_FIELD_NUMBER: _builtins.int
+    LOOK_UP_CODE_FIELD_NUMBER: _builtins.int
+    GET_HOLD_FIELD_NUMBER: _builtins.int
     LIST_LESSONS_FIELD_NUMBER: _builtins.int
     EXPORT_STUDENT_DATA_FIELD_NUMBER: _builtins.int
     LIST_LIMITS_FIELD_NUMBER: _builtins.int
@@ -1146,6 +1189,30 @@ class QueryResult(_message.Message):
         """What a grader needs."""
 
     @_builtins.property
+    def get_set(self) -> _answer_pb2.GetSetResponse:
+        """GetSet."""
+
+    @_builtins.property
+    def list_sets(self) -> _answer_pb2.ListSetsResponse:
+        """ListSets."""
+
+    @_builtins.property
+    def get_work(self) -> _answer_pb2.GetWorkResponse:
+        """GetWork."""
+
+    @_builtins.property
+    def get_join(self) -> _join_pb2.GetJoinResponse:
+        """GetJoin."""
+
+    @_builtins.property
+    def look_up_code(self) -> _join_pb2.LookUpCodeResponse:
+        """LookUpCode."""
+
+    @_builtins.property
+    def get_hold(self) -> _join_pb2.GetHoldResponse:
+        """GetHold."""
+
+    @_builtins.property
     def list_lessons(self) -> _lesson_pb2.ListLessonsResponse:
         """Lessons."""
 
@@ -1205,17 +1272,23 @@ class QueryResult(_message.Message):
         list_answers: _answer_pb2.ListAnswersResponse | None = ...,
         get_mark: _answer_pb2.GetMarkResponse | None = ...,
         get_grading_work: _answer_pb2.GetGradingWorkResponse | None = ...,
+        get_set: _answer_pb2.GetSetResponse | None = ...,
+        list_sets: _answer_pb2.ListSetsResponse | None = ...,
+        get_work: _answer_pb2.GetWorkResponse | None = ...,
+        get_join: _join_pb2.GetJoinResponse | None = ...,
+        look_up_code: _join_pb2.LookUpCodeResponse | None = ...,
+        get_hold: _join_pb2.GetHoldResponse | None = ...,
         list_lessons: _lesson_pb2.ListLessonsResponse | None = ...,
         export_student_data: _classroom_pb2.ExportStudentDataResponse | None = ...,
         list_limits: _task_pb2.ListLimitsResponse | None = ...,
         list_budgets: _task_pb2.ListBudgetsResponse | None = ...,
         audited_student_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "audited_student_ids", b"audited_student_ids", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_settings", b"get_settings", "get_task", b"get_task", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "audited_student_ids", b"audited_student_ids", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "list_lessons", "export_student_data", "list_limits", "list_budgets"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "list_lessons", "export_student_data", "list_limits", "list_budgets"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 

@@ -4,11 +4,13 @@ isort:skip_file
 """
 
 from collections import abc as _abc
+from gaia.answer.v1 import answer_pb2 as _answer_pb2
 from gaia.classroom.v1 import classroom_pb2 as _classroom_pb2
 from gaia.cluster.v1 import cluster_pb2 as _cluster_pb2
 from gaia.command.v1 import access_record_pb2 as _access_record_pb2
 from gaia.command.v1 import answer_record_pb2 as _answer_record_pb2
 from gaia.command.v1 import command_pb2 as _command_pb2
+from gaia.command.v1 import join_record_pb2 as _join_record_pb2
 from gaia.command.v1 import lesson_record_pb2 as _lesson_record_pb2
 from gaia.command.v1 import metrics_record_pb2 as _metrics_record_pb2
 from gaia.common.v1 import common_pb2 as _common_pb2
@@ -117,6 +119,11 @@ class SnapshotRecord(_message.Message):
     QUESTION_FIELD_NUMBER: _builtins.int
     ANSWER_FIELD_NUMBER: _builtins.int
     CHANGED_MARKS_FIELD_NUMBER: _builtins.int
+    QUESTION_SET_FIELD_NUMBER: _builtins.int
+    JOIN_FIELD_NUMBER: _builtins.int
+    NAMES_FIELD_NUMBER: _builtins.int
+    OWN_IDS_FIELD_NUMBER: _builtins.int
+    LEFT_STUDENTS_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def header(self) -> Global___SnapshotHeader:
         """First record."""
@@ -341,6 +348,26 @@ class SnapshotRecord(_message.Message):
         that is yet to become a metric.
         """
 
+    @_builtins.property
+    def question_set(self) -> _answer_pb2.QuestionSet:
+        """Sets of questions, oldest first."""
+
+    @_builtins.property
+    def join(self) -> _join_record_pb2.JoinRecord:
+        """Codes and holds, by classroom."""
+
+    @_builtins.property
+    def names(self) -> _join_record_pb2.NamesRecord:
+        """Typed names, by classroom."""
+
+    @_builtins.property
+    def own_ids(self) -> _join_record_pb2.OwnIdsRecord:
+        """The counter of the ids of own classes."""
+
+    @_builtins.property
+    def left_students(self) -> Global___BacklogRecord:
+        """Students who have left own classes, and whose data is still to delete."""
+
     def __init__(
         self,
         *,
@@ -398,12 +425,17 @@ class SnapshotRecord(_message.Message):
         question: _answer_record_pb2.QuestionRecord | None = ...,
         answer: _answer_record_pb2.AnswerRecord | None = ...,
         changed_marks: Global___BacklogRecord | None = ...,
+        question_set: _answer_pb2.QuestionSet | None = ...,
+        join: _join_record_pb2.JoinRecord | None = ...,
+        names: _join_record_pb2.NamesRecord | None = ...,
+        own_ids: _join_record_pb2.OwnIdsRecord | None = ...,
+        left_students: Global___BacklogRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "late_metrics", b"late_metrics", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "late_metrics", b"late_metrics", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "operational", b"operational", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks", "question_set", "join", "names", "own_ids", "left_students"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 

@@ -199,7 +199,7 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     answer.max_mib is reached.
     """
     ERROR_REASON_TOO_MANY_QUESTIONS: _ErrorReason.ValueType  # 72
-    """RESOURCE_EXHAUSTED: the classroom has 200 questions."""
+    """RESOURCE_EXHAUSTED: the classroom has 200 questions outside of sets, or 2,000 in them."""
     ERROR_REASON_TOO_MANY_LIMITS: _ErrorReason.ValueType  # 80
     """RESOURCE_EXHAUSTED: there are 1,000 limits."""
     ERROR_REASON_LIMIT_IN_USE: _ErrorReason.ValueType  # 81
@@ -208,6 +208,52 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """RESOURCE_EXHAUSTED: there are 10,000 budgets."""
     ERROR_REASON_OTHER_ACCOUNT: _ErrorReason.ValueType  # 83
     """PERMISSION_DENIED: a call for one school names another account."""
+    ERROR_REASON_SET_CLOSED: _ErrorReason.ValueType  # 100
+    """FAILED_PRECONDITION: the set takes no more answers."""
+    ERROR_REASON_SET_CHANGED: _ErrorReason.ValueType  # 101
+    """FAILED_PRECONDITION: the set has another version than the request names."""
+    ERROR_REASON_SET_EMPTY: _ErrorReason.ValueType  # 102
+    """INVALID_ARGUMENT: an open set needs a question."""
+    ERROR_REASON_QUESTION_HAS_ANSWERS: _ErrorReason.ValueType  # 103
+    """FAILED_PRECONDITION: text, kind and choices of a question with answers can't change."""
+    ERROR_REASON_NO_RIGHT_ANSWER: _ErrorReason.ValueType  # 104
+    """INVALID_ARGUMENT: a question of a set lacks its right answer."""
+    ERROR_REASON_BAD_CHOICES: _ErrorReason.ValueType  # 105
+    """INVALID_ARGUMENT: a question needs at least 2 choices that all differ."""
+    ERROR_REASON_NOT_A_CHOICE: _ErrorReason.ValueType  # 106
+    """INVALID_ARGUMENT: the answer is none of the question's choices."""
+    ERROR_REASON_NOT_A_NUMBER: _ErrorReason.ValueType  # 107
+    """INVALID_ARGUMENT: the text can't be read as one number."""
+    ERROR_REASON_UNCLEAR_NUMBER: _ErrorReason.ValueType  # 108
+    """INVALID_ARGUMENT: a sign in the number could group thousands or begin the decimals."""
+    ERROR_REASON_OTHER_UNIT: _ErrorReason.ValueType  # 109
+    """INVALID_ARGUMENT: the number has another unit than its question."""
+    ERROR_REASON_OTHER_FORM: _ErrorReason.ValueType  # 110
+    """INVALID_ARGUMENT: the question asks for a decimal, or for a fraction."""
+    ERROR_REASON_NOT_MARKED: _ErrorReason.ValueType  # 111
+    """FAILED_PRECONDITION: an answer to a free question gets no mark."""
+    ERROR_REASON_TOO_MANY_SETS: _ErrorReason.ValueType  # 112
+    """RESOURCE_EXHAUSTED: the classroom has 200 sets."""
+    ERROR_REASON_TOO_MANY_OPEN_SETS: _ErrorReason.ValueType  # 113
+    """RESOURCE_EXHAUSTED: the classroom has 10 open sets."""
+    ERROR_REASON_JOIN_CODES_OFF: _ErrorReason.ValueType  # 114
+    """FAILED_PRECONDITION: the setting classroom.join_codes is off."""
+    ERROR_REASON_OWN_CLASSES_OFF: _ErrorReason.ValueType  # 115
+    """FAILED_PRECONDITION: the setting classroom.own_classes is off."""
+    ERROR_REASON_CODE_IN_USE: _ErrorReason.ValueType  # 116
+    """RESOURCE_EXHAUSTED: another classroom has the code that was drawn; repeat the call."""
+    ERROR_REASON_NO_SUCH_CODE: _ErrorReason.ValueType  # 117
+    """NOT_FOUND: the code is wrong, or has ended."""
+    ERROR_REASON_NAME_HELD: _ErrorReason.ValueType  # 118
+    """ALREADY_EXISTS: another device holds the name."""
+    ERROR_REASON_NAME_FREED: _ErrorReason.ValueType  # 119
+    """FAILED_PRECONDITION: the device holds the name no more."""
+    ERROR_REASON_NOT_OWN_CLASS: _ErrorReason.ValueType  # 120
+    """FAILED_PRECONDITION: no teacher has made this classroom, so none can change its roster."""
+    ERROR_REASON_TOO_MANY_OWN_CLASSES: _ErrorReason.ValueType  # 121
+    """RESOURCE_EXHAUSTED: the teacher has 20 classes of her own."""
+    ERROR_REASON_TOO_MANY_STUDENTS: _ErrorReason.ValueType  # 122
+    """RESOURCE_EXHAUSTED: an own class has 60 students, or a classroom 1,000 holds or typed names."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the `google.rpc.ErrorInfo` with the domain
@@ -364,7 +410,7 @@ ERROR_REASON_TOO_MANY_ANSWERS: ErrorReason.ValueType  # 71
 answer.max_mib is reached.
 """
 ERROR_REASON_TOO_MANY_QUESTIONS: ErrorReason.ValueType  # 72
-"""RESOURCE_EXHAUSTED: the classroom has 200 questions."""
+"""RESOURCE_EXHAUSTED: the classroom has 200 questions outside of sets, or 2,000 in them."""
 ERROR_REASON_TOO_MANY_LIMITS: ErrorReason.ValueType  # 80
 """RESOURCE_EXHAUSTED: there are 1,000 limits."""
 ERROR_REASON_LIMIT_IN_USE: ErrorReason.ValueType  # 81
@@ -373,6 +419,52 @@ ERROR_REASON_TOO_MANY_BUDGETS: ErrorReason.ValueType  # 82
 """RESOURCE_EXHAUSTED: there are 10,000 budgets."""
 ERROR_REASON_OTHER_ACCOUNT: ErrorReason.ValueType  # 83
 """PERMISSION_DENIED: a call for one school names another account."""
+ERROR_REASON_SET_CLOSED: ErrorReason.ValueType  # 100
+"""FAILED_PRECONDITION: the set takes no more answers."""
+ERROR_REASON_SET_CHANGED: ErrorReason.ValueType  # 101
+"""FAILED_PRECONDITION: the set has another version than the request names."""
+ERROR_REASON_SET_EMPTY: ErrorReason.ValueType  # 102
+"""INVALID_ARGUMENT: an open set needs a question."""
+ERROR_REASON_QUESTION_HAS_ANSWERS: ErrorReason.ValueType  # 103
+"""FAILED_PRECONDITION: text, kind and choices of a question with answers can't change."""
+ERROR_REASON_NO_RIGHT_ANSWER: ErrorReason.ValueType  # 104
+"""INVALID_ARGUMENT: a question of a set lacks its right answer."""
+ERROR_REASON_BAD_CHOICES: ErrorReason.ValueType  # 105
+"""INVALID_ARGUMENT: a question needs at least 2 choices that all differ."""
+ERROR_REASON_NOT_A_CHOICE: ErrorReason.ValueType  # 106
+"""INVALID_ARGUMENT: the answer is none of the question's choices."""
+ERROR_REASON_NOT_A_NUMBER: ErrorReason.ValueType  # 107
+"""INVALID_ARGUMENT: the text can't be read as one number."""
+ERROR_REASON_UNCLEAR_NUMBER: ErrorReason.ValueType  # 108
+"""INVALID_ARGUMENT: a sign in the number could group thousands or begin the decimals."""
+ERROR_REASON_OTHER_UNIT: ErrorReason.ValueType  # 109
+"""INVALID_ARGUMENT: the number has another unit than its question."""
+ERROR_REASON_OTHER_FORM: ErrorReason.ValueType  # 110
+"""INVALID_ARGUMENT: the question asks for a decimal, or for a fraction."""
+ERROR_REASON_NOT_MARKED: ErrorReason.ValueType  # 111
+"""FAILED_PRECONDITION: an answer to a free question gets no mark."""
+ERROR_REASON_TOO_MANY_SETS: ErrorReason.ValueType  # 112
+"""RESOURCE_EXHAUSTED: the classroom has 200 sets."""
+ERROR_REASON_TOO_MANY_OPEN_SETS: ErrorReason.ValueType  # 113
+"""RESOURCE_EXHAUSTED: the classroom has 10 open sets."""
+ERROR_REASON_JOIN_CODES_OFF: ErrorReason.ValueType  # 114
+"""FAILED_PRECONDITION: the setting classroom.join_codes is off."""
+ERROR_REASON_OWN_CLASSES_OFF: ErrorReason.ValueType  # 115
+"""FAILED_PRECONDITION: the setting classroom.own_classes is off."""
+ERROR_REASON_CODE_IN_USE: ErrorReason.ValueType  # 116
+"""RESOURCE_EXHAUSTED: another classroom has the code that was drawn; repeat the call."""
+ERROR_REASON_NO_SUCH_CODE: ErrorReason.ValueType  # 117
+"""NOT_FOUND: the code is wrong, or has ended."""
+ERROR_REASON_NAME_HELD: ErrorReason.ValueType  # 118
+"""ALREADY_EXISTS: another device holds the name."""
+ERROR_REASON_NAME_FREED: ErrorReason.ValueType  # 119
+"""FAILED_PRECONDITION: the device holds the name no more."""
+ERROR_REASON_NOT_OWN_CLASS: ErrorReason.ValueType  # 120
+"""FAILED_PRECONDITION: no teacher has made this classroom, so none can change its roster."""
+ERROR_REASON_TOO_MANY_OWN_CLASSES: ErrorReason.ValueType  # 121
+"""RESOURCE_EXHAUSTED: the teacher has 20 classes of her own."""
+ERROR_REASON_TOO_MANY_STUDENTS: ErrorReason.ValueType  # 122
+"""RESOURCE_EXHAUSTED: an own class has 60 students, or a classroom 1,000 holds or typed names."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 
 @_typing.final

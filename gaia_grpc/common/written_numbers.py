@@ -1,0 +1,103 @@
+"""Reads a number as a student or teacher writes it, as an exact fraction.
+
+Apply uses it, so what it reads is part of a feature level. It asks no table of Unicode, since those
+differ between versions of Python.
+"""
+
+from __future__ import annotations
+
+import re
+from fractions import Fraction
+from typing import Final, NamedTuple
+
+from gaia_grpc.errors import InvalidArgumentError
+
+MAX_CHARACTERS: Final = 40
+WHOLE, DECIMAL, FRACTION = "whole", "decimal", "fraction"
+
+_SAME: Final = {
+    "-": "\u2010\u2011\u2012\u2013\u2014\u2212\uff0d",
+    " ": "\t\n\r\u00a0\u2009\u202f\u3000",
+    "/": "\u2044\u2215\uff0f",
+    "'": "\u2018\u2019",
+    ".": "\u066b\uff0e",
+    ",": "\uff0c",
+    "2": "²",
+    "3": "³",
+    "°": "º",
+    "\u03bc": "\u00b5",
+    "": "^\u200b\u200e\u200f",
+}
+_UNIT_SIGNS: Final = str.maketrans({each: same for same, all_ in _SAME.items() for each in all_})
+_NUMBER_SIGNS: Final = {
+    **{each: same for each, same in _UNIT_SIGNS.items() if chr(each) not in "²³^"},
+    **{zero + digit: str(digit) for zero in (0x660, 0x6F0, 0x966, 0xFF10) for digit in range(10)},
+    **str.maketrans({"½": " 1/2", "⅓": " 1/3", "⅔": " 2/3", "¼": " 1/4", "¾": " 3/4"}),
+}
+_PARTS: Final = re.compile(r"([+-]?) *([^0-9.,+-]*)([0-9.,'/ ]*[0-9]) *(.*?)\.?", re.DOTALL)
+_UNIT: Final = re.compile(r"[^0-9.,'/+*=:<>()!?²³^-][^+=:<>0-9]*")
+_FRACTION: Final = re.compile(r"(?:([0-9]+) +)?([0-9]+) */ *([0-9]+)")
+_GROUPED: Final = re.compile(r"([1-9][0-9]{0,2}([ '.,])[0-9]{3}(?:\2[0-9]{3})*)(?:([.,])([0-9]+))?")
+_PLAIN: Final = re.compile(r"([0-9]*)(?:[.,]([0-9]+))?")
+
+
+class Number(NamedTuple):
+    """A number and the form in which it was written."""
+
+    value: Fraction
+    form: str
+
+
+def read_number(text: str, *, unit: str = "", decimal_comma: bool = False) -> Number:
+    """Reads `0,75`, `.75`, `3/4`, `1 1/2`, `- 5` or `16 000`, with or without the unit.
+
+    Raises:
+        InvalidArgumentError: with the reason NOT_A_NUMBER, UNCLEAR_NUMBER or OTHER_UNIT. Its text
+            does not repeat what was written.
+    """
+    plain = text.strip(_SAME[" "] + " ")
+    parts = len(plain) <= MAX_CHARACTERS and _PARTS.fullmatch(
+        plain.translate(_NUMBER_SIGNS).strip()
+    )
+    if not parts:
+        raise _no_number()
+    sign, before, digits, after = parts.groups()
+    value, form = _read_digits(digits.strip(" "), "," if decimal_comma else ".")
+    written = (before + after).translate(_UNIT_SIGNS).replace(" ", "")
+    if written and written != unit.translate(_UNIT_SIGNS).replace(" ", "").removesuffix("."):
+        if before.strip(" ") or not _UNIT.fullmatch(after):
+            raise _no_number()
+        wanted = f"in {unit}" if unit else "without a unit"
+        raise InvalidArgumentError(f"write the number {wanted}", reason="OTHER_UNIT")
+    return Number(-value if sign == "-" else value, form)
+
+
+def _read_digits(digits: str, decimal_sign: str) -> Number:
+    if fraction := _FRACTION.fullmatch(digits):
+        whole, above, below = [int(each or 0) for each in fraction.groups()]
+        if below:
+            return Number(whole + Fraction(above, below), FRACTION)
+    elif (grouped := _GROUPED.fullmatch(digits)) and grouped[2] != grouped[3]:
+        groups, separator, _, decimals = grouped.groups()
+        if separator not in ".," or decimals or groups.count(separator) > 1:
+            return _decimal(groups.replace(separator, ""), decimals)
+        if separator != decimal_sign:
+            raise InvalidArgumentError(
+                f"the {separator!r} could group thousands or begin the decimals: leave it out, or "
+                f"write {decimal_sign!r}",
+                reason="UNCLEAR_NUMBER",
+            )
+    if plain := _PLAIN.fullmatch(digits):
+        return _decimal(*plain.groups())
+    raise _no_number()
+
+
+def _decimal(whole: str, decimals: str | None) -> Number:
+    if not decimals:
+        return Number(Fraction(int(whole)), WHOLE)
+    return Number(Fraction(int(whole + decimals), 10 ** len(decimals)), DECIMAL)
+
+
+def _no_number() -> InvalidArgumentError:
+    text = f"write one number of at most {MAX_CHARACTERS} characters, like 12, 0.75 or 3/4"
+    return InvalidArgumentError(text, reason="NOT_A_NUMBER")

@@ -1,0 +1,195 @@
+"""The commands and queries of sets. A set names its questions; table.py changes those."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from gaia.answer.v1 import answer_pb2
+from gaia.command.v1 import answer_record_pb2, command_pb2, query_pb2
+from gaia.command.v1.answer_record_pb2 import PutQuestion, QuestionForm
+
+from gaia_grpc.state.answers import kinds
+from gaia_grpc.state.answers.queries import visible_room, with_counts
+from gaia_grpc.state.answers.record import RECORD_BYTES, Answer, Question
+from gaia_grpc.state.answers.table import AnswerTable, full
+from gaia_grpc.state.base import page_tokens, refusal
+from gaia_grpc.state.base.commands import SETS_LEVEL
+from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
+from gaia_grpc.state.base.refusal import Refused, refused
+from gaia_grpc.state.base.snapshot import Part
+
+MAX_SETS: Final = 200
+MAX_OPEN_SETS: Final = 10
+MAX_SET_QUESTIONS: Final = 2_000
+"""Questions in all sets of one classroom."""
+QUESTION_US: Final = 60
+OPEN: Final = answer_pb2.SET_STATE_OPEN
+
+
+class SetTable:
+    """Its records are in the store of the answers."""
+
+    parts: Sequence[Part] = ()
+
+    def __init__(self, context: Context, answers: AnswerTable) -> None:
+        self._context = context
+        self._answers = answers
+        self._store = answers.store
+        self.commands: Mapping[str, CommandHandler] = {
+            "put_set": self.put,
+            "delete_set": self.delete,
+            "remove_answers": self.remove_answers,
+        }
+        self.queries: Mapping[str, QueryHandler] = {
+            "get_set": self.get,
+            "list_sets": self.list_page,
+        }
+
+    def settings_changed(self) -> None:
+        """No state here depends on settings."""
+
+    def _sets(self, classroom_id: str) -> Mapping[str, answer_pb2.QuestionSet]:
+        if self._context.feature_level < SETS_LEVEL:
+            raise refusal.feature_level_too_low("a set of questions", SETS_LEVEL)
+        return visible_room(self._context, self._store, classroom_id).sets
+
+    def _existing(self, classroom_id: str, set_id: str) -> answer_pb2.QuestionSet:
+        found = self._sets(classroom_id).get(set_id)
+        if found is None:
+            raise refusal.not_found("set", set_id)
+        return found
+
+    # --- commands
+
+    def put(self, body: answer_record_pb2.PutSet) -> command_pb2.CommandResult:
+        """Creates or replaces a set with its questions."""
+        store, now_ms = self._store, self._context.now_ms
+        known = answer_pb2.QuestionSet(classroom_id=body.classroom_id)
+        if body.set_id:
+            known = self._existing(body.classroom_id, body.set_id)
+            if known.version != body.version:
+                text = "the set has changed since it was read"
+                raise refused(refusal.FAILED_PRECONDITION, "SET_CHANGED", text, field="version")
+        self._check_limits(body, known)
+        set_id = body.set_id or store.next_set_id
+        left = {each.content.question_id: each for each in store.of_set(known)}
+        planned = [
+            (left.pop(given.question_id, None), *kinds.parts_of(given, body.classroom_id, set_id))
+            for given in body.questions
+        ]
+        growth = -sum([each.size_bytes for each in store.of_set(known)])
+        for place, (question, content, form) in enumerate(planned, 1):
+            self._check_question(place, question, content, form, body.decimal_comma)
+            content.question_id = question.content.question_id if question else ""
+            growth += RECORD_BYTES + content.ByteSize() + form.ByteSize()
+        if growth > 0 or not body.set_id:
+            self._answers.check_room(growth + (0 if body.set_id else RECORD_BYTES))
+
+        record = answer_pb2.QuestionSet(
+            classroom_id=body.classroom_id,
+            set_id=set_id,
+            title=body.title,
+            state=body.state or answer_pb2.SET_STATE_DRAFT,
+            version=self._context.calendar.next_number(known.version),
+            decimal_comma=body.decimal_comma,
+            update_ms=now_ms,
+            open_ms=now_ms if body.state == OPEN and known.state != OPEN else known.open_ms,
+            answers_expired=known.answers_expired,
+        )
+        concerned = self._answers.remove_questions(body.classroom_id, list(left.values()))
+        for question, content, form in planned:
+            content.question_id = content.question_id or store.new_question_id(body.classroom_id)
+            record.question_ids.append(content.question_id)
+            is_same = question and (question.content, question.form) == (content, form)
+            if not is_same or known.decimal_comma != body.decimal_comma:
+                concerned += self._answers.replace_question(content, form, body.decimal_comma)
+        store.put_set(record)
+        self._context.work.spent_us += len(planned) * QUESTION_US
+        result = self._result(concerned)
+        result.question_set.CopyFrom(record)
+        return result
+
+    def _check_limits(self, body: answer_record_pb2.PutSet, known: answer_pb2.QuestionSet) -> None:
+        others = [each for each in self._sets(body.classroom_id).values() if each is not known]
+        if len(others) >= MAX_SETS:
+            raise full(f"a classroom may have {MAX_SETS} sets: delete some", "TOO_MANY_SETS")
+        if (
+            sum([len(each.question_ids) for each in others]) + len(body.questions)
+            > MAX_SET_QUESTIONS
+        ):
+            text = f"the sets of a classroom may have {MAX_SET_QUESTIONS:,} questions: delete some"
+            raise full(text, "TOO_MANY_QUESTIONS")
+        if body.state == OPEN and sum([each.state == OPEN for each in others]) >= MAX_OPEN_SETS:
+            text = f"a classroom may have {MAX_OPEN_SETS} open sets: close one"
+            raise full(text, "TOO_MANY_OPEN_SETS")
+        if body.state == OPEN and not body.questions:
+            text = "an open set needs a question"
+            raise refused(refusal.INVALID_ARGUMENT, "SET_EMPTY", text, field="questions")
+
+    def _check_question(
+        self,
+        place: int,
+        known: Question | None,
+        content: PutQuestion,
+        form: QuestionForm,
+        decimal_comma: bool,
+    ) -> None:
+        """Raises `Refused` with the question's place, so that a page can point at it."""
+        try:
+            kinds.judge_of(content, form, decimal_comma)
+            if known and known.asks_other(content, form) and self._answers.has_answers(known):
+                text = "it has answers, so its text, kind and choices can't change"
+                raise refused(refusal.FAILED_PRECONDITION, "QUESTION_HAS_ANSWERS", text)
+        except Refused as error:
+            cause = error.refusal
+            raise refused(
+                cause.kind,
+                cause.reason,
+                f"question {place}: {cause.message}",
+                field=f"questions[{place - 1}].{cause.field}".removesuffix("."),
+                details={"question": str(place), "part": cause.field},
+            ) from None
+
+    def delete(self, body: answer_record_pb2.DeleteSet) -> command_pb2.CommandResult:
+        """Removes a set; counts its answers. Their metrics stay."""
+        record = self._existing(body.classroom_id, body.set_id)
+        answers = self._answers.remove_questions(body.classroom_id, self._store.of_set(record))
+        self._store.remove_set(record)
+        result = self._result(answers)
+        sees = self._context.sees
+        result.changed_count = sum([sees(body.classroom_id, each.student_id) for each in answers])
+        return result
+
+    def remove_answers(self, body: answer_record_pb2.RemoveAnswers) -> command_pb2.CommandResult:
+        """Lets a student start again; counts the answers."""
+        questions = self._store.of_set(self._existing(body.classroom_id, body.set_id))
+        answers = [answer for at in questions for answer in at.by_student.get(body.student_id, ())]
+        if not self._context.sees(body.classroom_id, body.student_id):
+            answers = []
+        self._answers.take_back(body.classroom_id, answers)
+        return command_pb2.CommandResult(changed_count=len(answers))
+
+    def _result(self, concerned: Sequence[Answer]) -> command_pb2.CommandResult:
+        student_ids = self._context.audited(each.student_id for each in concerned)
+        return command_pb2.CommandResult(audited_student_ids=student_ids)
+
+    # --- queries
+
+    def get(self, body: answer_pb2.GetSetRequest, now_ms: int) -> query_pb2.QueryResult:
+        del now_ms
+        record = self._existing(body.classroom_id, body.set_id)
+        questions = [with_counts(self._context, each) for each in self._store.of_set(record)]
+        found = answer_pb2.GetSetResponse(set=record, questions=questions)
+        return query_pb2.QueryResult(get_set=found)
+
+    def list_page(self, body: answer_pb2.ListSetsRequest, now_ms: int) -> query_pb2.QueryResult:
+        """Returns one page, oldest first."""
+        del now_ms
+        size = page_tokens.page_size(body.page_size)
+        after = page_tokens.decode(body, body.page_token)
+        left = [each for each in self._sets(body.classroom_id).values() if each.set_id > after]
+        page = answer_pb2.ListSetsResponse(sets=left[:size])
+        if len(left) > size:
+            page.next_page_token = page_tokens.encode(body, left[size - 1].set_id)
+        return query_pb2.QueryResult(list_sets=page)

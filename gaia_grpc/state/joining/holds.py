@@ -1,0 +1,289 @@
+"""Codes, and the holds of devices on names. Both end like tokens: by the calendar."""
+
+from __future__ import annotations
+
+from binascii import crc32
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from hashlib import sha256
+from typing import Final
+
+from gaia.command.v1 import command_pb2, join_record_pb2, query_pb2
+from gaia.command.v1.join_record_pb2 import HoldRecord
+from gaia.join.v1 import join_pb2
+
+from gaia_grpc.common.roster_limits import MAX_JOINED
+from gaia_grpc.state.answers.store import AnswerStore
+from gaia_grpc.state.base import refusal, topics
+from gaia_grpc.state.base.commands import SETS_LEVEL
+from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
+from gaia_grpc.state.base.refusal import Refused, refused
+from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
+from gaia_grpc.state.base.timers import Timer
+from gaia_grpc.state.joining.names import Names
+from gaia_grpc.state.schools.classrooms import ClassroomTable
+
+CODE_MS: Final = 15 * 60_000
+STAY_MS: Final = {join_pb2.STAY_LESSON: 3 * 3_600_000, join_pb2.STAY_WEEK: 7 * 86_400_000}
+TIMER: Final = "join"
+HOLD_US: Final = 2
+
+
+@dataclass(slots=True)
+class Room:
+    """The code and the holds of one classroom. Its messages are replaced, never changed."""
+
+    code: join_pb2.Code | None = None
+    holds: dict[str, HoldRecord] = field(default_factory=dict)
+    timer: Timer | None = None
+
+    def encode(self, classroom_id: str) -> bytes:
+        holds = [self.holds[each] for each in sorted(self.holds)]
+        stored = join_record_pb2.JoinRecord(classroom_id=classroom_id, code=self.code, holds=holds)
+        return stored.SerializeToString(deterministic=True)
+
+
+class HoldTable:
+    """Handles the calls of JoinService, except those about own classes."""
+
+    def __init__(
+        self, context: Context, classrooms: ClassroomTable, names: Names, answers: AnswerStore
+    ) -> None:
+        self._context = context
+        self._classrooms = classrooms
+        self._names = names
+        self._answers = answers
+        self._rooms: dict[str, Room] = {}
+        self._by_code: dict[str, str] = {}
+        self._frozen = Frozen(self._rooms, lambda classroom_id, room: room.encode(classroom_id))
+        context.timers.register(TIMER, self._due)
+        classrooms.followers.append(self._follow_roster)
+        self.commands: Mapping[str, CommandHandler] = {
+            "open_join": self.open,
+            "close_join": self.close,
+            "free_names": self.free,
+            "take_name": self.take,
+            "leave_name": self.leave,
+        }
+        self.queries: Mapping[str, QueryHandler] = {
+            "get_join": self.get,
+            "look_up_code": self.look_up,
+            "get_hold": self.get_hold,
+        }
+        self.parts: Sequence[Part] = (records_section("join", self._frozen, self._load), names.part)
+
+    def settings_changed(self) -> None:
+        """Signs everybody out when an operator turns codes off."""
+        if not self._context.settings.is_on("classroom.join_codes"):
+            self.drop_all()
+
+    def drop_all(self) -> None:
+        """Ends all codes and holds. A restore could bring back those that a teacher has ended."""
+        for classroom_id in sorted(self._rooms):
+            self._change(classroom_id, None, self._rooms[classroom_id].holds)
+
+    def end_lesson(self, classroom_id: str) -> None:
+        """Ends the holds that were for one lesson."""
+        room = self._room(classroom_id)
+        short = [at for at, each in room.holds.items() if each.hold.stay == join_pb2.STAY_LESSON]
+        if short:
+            self._change(classroom_id, room.code, short)
+
+    def _follow_roster(self, classroom_id: str, left: Collection[str], is_deleted: bool) -> None:
+        if room := self._rooms.get(classroom_id):
+            self._change(classroom_id, None if is_deleted else room.code, left)
+
+    # --- reading
+
+    def _room(self, classroom_id: str) -> Room:
+        return self._rooms.get(classroom_id) or Room()
+
+    def _check_level(self) -> None:
+        if self._context.feature_level < SETS_LEVEL:
+            raise refusal.feature_level_too_low("JoinService", SETS_LEVEL)
+
+    def _is_alive(self, end_ms: int, now_ms: int) -> bool:
+        return end_ms > now_ms + self._context.calendar.token_lag_ms
+
+    def _code_of(self, classroom_id: str, now_ms: int) -> join_pb2.Code | None:
+        code = self._room(classroom_id).code
+        return code if code is not None and self._is_alive(code.end_ms, now_ms) else None
+
+    def hold_on(self, classroom_id: str, student_id: str, now_ms: int) -> HoldRecord | None:
+        found = self._room(classroom_id).holds.get(student_id)
+        return found if found is not None and self._is_alive(found.hold.end_ms, now_ms) else None
+
+    def held(self, classroom_id: str, student_id: str, hold_key: str, now_ms: int) -> HoldRecord:
+        """Returns the hold of a device. Raises `Refused` if it has none."""
+        found = self.hold_on(classroom_id, student_id, now_ms)
+        is_own = found is not None and found.key_sha256 == sha256(hold_key.encode()).digest()
+        if found is None or not is_own or not self._context.sees(classroom_id):
+            text = "this device holds the name no more: join again"
+            raise refused(refusal.FAILED_PRECONDITION, "NAME_FREED", text)
+        return found
+
+    def _members(self, classroom_id: str, now_ms: int) -> list[join_pb2.Member]:
+        names, members = self._names.of(classroom_id), []
+        for each in self._classrooms.visible(classroom_id).student_ids:
+            found = self.hold_on(classroom_id, each, now_ms)
+            hold = None if found is None else found.hold
+            members.append(join_pb2.Member(student_id=each, name=names.get(each, ""), hold=hold))
+        return members
+
+    def get(self, body: join_pb2.GetJoinRequest, now_ms: int) -> query_pb2.QueryResult:
+        """Returns the picture of now; the service does the waiting."""
+        self._check_level()
+        settings = self._context.settings
+        found = join_pb2.GetJoinResponse(
+            members=self._members(body.classroom_id, now_ms) if body.classroom_id else (),
+            code=self._code_of(body.classroom_id, now_ms),
+            join_codes=settings.is_on("classroom.join_codes"),
+            own_classes=settings.is_on("classroom.own_classes"),
+        )
+        found.version = f"{crc32(found.SerializeToString(deterministic=True)):08x}"
+        return query_pb2.QueryResult(get_join=found)
+
+    def look_up(self, body: join_pb2.LookUpCodeRequest, now_ms: int) -> query_pb2.QueryResult:
+        self._check_level()
+        classroom_id = self._by_code.get(body.code, "")
+        stay = self._valid_code(classroom_id, body.code, now_ms).stay
+        roster = self._classrooms.visible(classroom_id)
+        found = join_pb2.LookUpCodeResponse(
+            classroom_id=classroom_id,
+            name=roster.name,
+            school_id=roster.school_id,
+            members=self._members(classroom_id, now_ms),
+            stay=stay,
+        )
+        return query_pb2.QueryResult(look_up_code=found)
+
+    def _valid_code(self, classroom_id: str, text: str, now_ms: int) -> join_pb2.Code:
+        code = self._code_of(classroom_id, now_ms)
+        if code is None or code.code != text or not self._context.sees(classroom_id):
+            raise refused(refusal.NOT_FOUND, "NO_SUCH_CODE", "the code is wrong, or has ended")
+        return code
+
+    def get_hold(self, body: join_pb2.GetHoldRequest, now_ms: int) -> query_pb2.QueryResult:
+        self._check_level()
+        hold = self.held(body.classroom_id, body.student_id, body.hold_key, now_ms).hold
+        return query_pb2.QueryResult(get_hold=join_pb2.GetHoldResponse(hold=hold))
+
+    # --- commands
+
+    def open(self, body: join_record_pb2.OpenJoin) -> command_pb2.CommandResult:
+        """Replaces the code. The same command again changes nothing."""
+        context, classroom_id = self._context, body.classroom_id
+        self._classrooms.visible(classroom_id)
+        if not context.settings.is_on("classroom.join_codes"):
+            raise switched_off("JOIN_CODES_OFF", "joining by a code", "classroom.join_codes")
+        if self._by_code.get(body.code, classroom_id) != classroom_id:
+            raise refusal.full("CODE_IN_USE", "another classroom has drawn this code")
+        code = self._room(classroom_id).code
+        if code is None or code.code != body.code:
+            stay = body.stay or join_pb2.STAY_LESSON
+            code = join_pb2.Code(code=body.code, end_ms=context.now_ms + CODE_MS, stay=stay)
+            self._change(classroom_id, code)
+            self._names.put(classroom_id, {})
+        return command_pb2.CommandResult(join_code=code)
+
+    def close(self, body: join_record_pb2.CloseJoin) -> command_pb2.CommandResult:
+        self._classrooms.visible(body.classroom_id)
+        self._change(body.classroom_id, None)
+        return command_pb2.CommandResult(done=command_pb2.Done())
+
+    def free(self, body: join_record_pb2.FreeNames) -> command_pb2.CommandResult:
+        """Ends holds; counts them."""
+        self._classrooms.visible(body.classroom_id)
+        room = self._room(body.classroom_id)
+        freed = sorted(room.holds if body.everybody else room.holds.keys() & body.student_ids)
+        self._change(body.classroom_id, room.code, freed)
+        audited = self._context.audited(freed)
+        return command_pb2.CommandResult(changed_count=len(freed), audited_student_ids=audited)
+
+    def take(self, body: join_record_pb2.HeldName) -> command_pb2.CommandResult:
+        """Gives a free name to a device. The same command again changes nothing."""
+        classroom_id, student_id, now_ms = body.classroom_id, body.student_id, self._context.now_ms
+        known = self.hold_on(classroom_id, student_id, now_ms)
+        if known and known.key_sha256 == body.key_sha256 and self._context.sees(classroom_id):
+            return command_pb2.CommandResult(hold=known.hold)
+        code = self._valid_code(classroom_id, body.code, now_ms)
+        # No text names the student: a log outlives the student's deletion.
+        if not student_id or not self._classrooms.names(classroom_id, "", student_id):
+            raise refused(refusal.NOT_FOUND, "NOT_FOUND", "the roster does not name the student")
+        if known is not None:
+            raise refused(refusal.ALREADY_EXISTS, "NAME_HELD", "another device has this name")
+        if len(self._room(classroom_id).holds) >= MAX_JOINED:
+            text = f"{MAX_JOINED:,} students of a classroom may join"
+            raise refused(refusal.RESOURCE_EXHAUSTED, "TOO_MANY_STUDENTS", text)
+        record = HoldRecord(
+            student_id=student_id,
+            key_sha256=body.key_sha256,
+            hold=join_pb2.Hold(start_ms=now_ms, end_ms=now_ms + STAY_MS[code.stay], stay=code.stay),
+            first_answer=self._answers.next_number,
+        )
+        self._change(classroom_id, code, taken=record)
+        return command_pb2.CommandResult(hold=record.hold)
+
+    def leave(self, body: join_record_pb2.HeldName) -> command_pb2.CommandResult:
+        room = self._room(body.classroom_id)
+        known = room.holds.get(body.student_id)
+        if known and known.key_sha256 == body.key_sha256 and self._context.sees(body.classroom_id):
+            self._change(body.classroom_id, room.code, [body.student_id])
+        return command_pb2.CommandResult(done=command_pb2.Done())
+
+    # --- changing
+
+    def _due(self, key: int | str) -> None:
+        room, now_ms = self._rooms[str(key)], self._context.now_ms
+        room.timer = None
+        ended = [at for at, each in room.holds.items() if each.hold.end_ms <= now_ms]
+        is_open = room.code is not None and room.code.end_ms > now_ms
+        self._change(str(key), room.code if is_open else None, ended)
+
+    def _change(
+        self,
+        classroom_id: str,
+        code: join_pb2.Code | None,
+        ended: Iterable[str] = (),
+        taken: HoldRecord | None = None,
+    ) -> None:
+        """Every change goes through here, so it also wakes those who wait."""
+        context = self._context
+        self._frozen.changing(classroom_id)
+        room = self._rooms.setdefault(classroom_id, Room())
+        if room.code is not None:
+            del self._by_code[room.code.code]
+        room.code = code
+        for student_id in sorted(ended):
+            if room.holds.pop(student_id, None):
+                context.touch(topics.student_marks(student_id))
+        if taken is not None:
+            room.holds[taken.student_id] = taken
+        context.work.spent_us += len(room.holds) * HOLD_US
+        context.touch(topics.joining(classroom_id))
+        self._index(classroom_id, room)
+
+    def _index(self, classroom_id: str, room: Room) -> None:
+        timers = self._context.timers
+        ends_ms = [each.hold.end_ms for each in room.holds.values()]
+        if room.code is not None:
+            self._by_code[room.code.code] = classroom_id
+            ends_ms.append(room.code.end_ms)
+        if room.timer is not None:
+            timers.cancel(room.timer)
+        if ends_ms:
+            room.timer = timers.schedule(min(ends_ms), TIMER, classroom_id)
+        else:
+            del self._rooms[classroom_id]
+
+    def _load(self, data: bytes) -> None:
+        stored = join_record_pb2.JoinRecord.FromString(data)
+        code = stored.code if stored.HasField("code") else None
+        room = Room(code, {each.student_id: each for each in stored.holds})
+        self._rooms[stored.classroom_id] = room
+        self._index(stored.classroom_id, room)
+
+
+def switched_off(reason: str, what: str, setting: str) -> Refused:
+    text = f"{what} is off: an operator turns it on with `gaia settings set {setting}=on`"
+    return refused(refusal.FAILED_PRECONDITION, reason, text, transient=True)
