@@ -18,6 +18,11 @@
     xapi.py         what an xAPI statement means, in an export or in a request
     spreadsheets.py writes CSV in which text stays text, and reads such a cell back
     lesson_tables.py  the rows of lessons, for such a file
+    question_sets.py  reads a set of questions from a file, and writes one
+    question_drafts.py  checks one question; why it is left out
+    question_tables.py  questions in a table, also Kahoot's
+    gift.py         questions in Moodle's GIFT
+    markup.py       the text of a question in HTML
     cells.py        reads the file with the addresses of all cells
     sorting.py      sorts more than fits into memory
 

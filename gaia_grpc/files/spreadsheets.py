@@ -23,11 +23,15 @@ _CONTROL = re.compile(
 )
 """A terminal or an editor would obey these: they also end a line, or reverse the rest of it."""
 _INNER_FORMULA = {
-    separator: re.compile(rf'[{other}\t\n](?=[ "]*[=+\-@])') for separator, other in (",;", ";,")
+    separator: re.compile(rf"""[{other}\t\n](?=[ "']*[=+\-@])""")
+    for separator, other in (",;", ";,")
 }
 """A spreadsheet that expects another separator than the file's ignores the quotes around a cell.
 It then begins a cell at each separator of its own, and at each line break."""
-_GUARDED_FORMULA = re.compile(r"""(?<=[;\t\n])'(?=[ "]*[=+\-@])""")
+_GUARDED_FORMULA = {
+    separator: re.compile(rf"""(?<=[{other}\t\n])'(?=[ "']*[=+\-@])""")
+    for separator, other in (",;", ";,")
+}
 
 
 class Verbatim(str):
@@ -57,10 +61,10 @@ def csv_text(
     return BYTE_ORDER_MARK + text.getvalue()
 
 
-def original_text(cell: str) -> str:
-    """Returns the text of a cell that `csv_text` has written with commas, without its added `'`."""
+def original_text(cell: str, separator: str = ",") -> str:
+    """Returns the text of a cell that `csv_text` has written, without its added `'`."""
     text = cell[1:] if cell.startswith("'") and _CHANGED.match(cell[1:]) else cell
-    return _GUARDED_FORMULA.sub("", text)
+    return _GUARDED_FORMULA[separator].sub("", text)
 
 
 def _cell(value: str | float | None, decimal_comma: bool, separator: str) -> str | float | None:

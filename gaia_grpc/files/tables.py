@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from itertools import islice
@@ -29,6 +29,11 @@ MAX_CELL_LENGTH = 32_767
 MAX_NAME_LENGTH = 256
 """A longer cell is not taken for the name of a column."""
 MAX_SHOWN_NAMES = 200
+TOO_WIDE = "more cells than the header"
+
+
+class MissingColumnError(InvalidArgumentError):
+    """No line has the names of all required columns."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,13 +54,17 @@ class Table:
         optional: Sequence[str] = (),
         *,
         values: bool = False,
+        prose: bool = False,
         spellings: Mapping[str, Sequence[str]] | None = None,
+        rename: Callable[[Sequence[str]], Sequence[str]] = list,
         sheet: Sheet | None = None,
     ) -> None:
         """Finds the columns. Raises `InvalidArgumentError` if a required one is missing.
 
-        A workbook's `25%` stays that text, or with `values` is 0.25. A column in `spellings` is the
-        first of these that the file has. With `sheet`, no other sheet of the workbook is looked at.
+        A workbook's `25%` stays that text, or with `values` is 0.25. With `prose`, a line within
+        quotes belongs to them even if it looks like a row. A column in `spellings` is the first of
+        these that the file has. `rename` gives the names for the cells of a header, such as those
+        that repeat. With `sheet`, no other sheet of the workbook is looked at.
         """
         refuse_other_kinds(source)
         self.name = source.name
@@ -65,9 +74,11 @@ class Table:
         """Rows of the last loop. Callers add those that they can't use."""
         self._source = source
         self._values = values
+        self._prose = prose
         self._names = (*required, *optional)
         self._required = tuple(required)
         self._spellings = spellings or {}
+        self._rename = rename
         self._sheet: Sheet | None = None
         self._separator = ""
         self._encoding = ""
@@ -126,24 +137,25 @@ class Table:
 
     def __iter__(self) -> Iterator[Row]:
         self.counts = RowCounts()
-        return self._read(self.counts)
+        return self.read(self.counts)
 
     def scan(self) -> Iterator[Row]:
         """Yields the rows for a look at all of them, also within another loop."""
-        return self._read(RowCounts())
+        return self.read(RowCounts())
 
-    def _read(self, counts: RowCounts) -> Iterator[Row]:
+    def read(self, counts: RowCounts) -> Iterator[Row]:
+        """Yields the rows, and tells `counts` of those that it skips."""
         header = self._header
         width = len(header.cells)
         missing = dict.fromkeys(self._names, "")
         places = list(header.places.items())
-        with self._records(self._separator, width) as records:
+        with self._records(self._separator, 0 if self._prose else width) as records:
             for line, cells in records:
                 if line <= header.line or not any(map(tidy, cells)) or cells == header.cells:
                     continue
                 counts.read += 1
                 if len(cells) > width and any(map(tidy, cells[width:])):
-                    counts.skip(line, f"more cells than the header, which has {width}")
+                    counts.skip(line, f"{TOO_WIDE}, which has {width}")
                     continue
                 row = Row(missing)
                 row.line = line
@@ -218,21 +230,22 @@ class Table:
         if missing:
             there = ", ".join(filter(None, map(tidy, header.cells)))[:MAX_SHOWN_NAMES]
             hint = "" if self._source.private else f"; its first row has {there or 'nothing'}"
-            raise InvalidArgumentError(
+            raise MissingColumnError(
                 f"{self.name} lacks the {'columns' if missing[1:] else 'column'} "
                 f"{', '.join(missing)}{hint}"
             )
         return header
 
     def _places(self, cells: Sequence[str]) -> dict[str, int]:
+        cells = self._rename([each if len(tidy(each)) <= MAX_NAME_LENGTH else "" for each in cells])
         by_key: dict[str, list[int]] = {}
         for place, cell in enumerate(cells):
-            if 0 < len(tidy(cell)) <= MAX_NAME_LENGTH:
-                by_key.setdefault(_key(cell), []).append(place)
+            if tidy(cell):
+                by_key.setdefault(name_key(cell), []).append(place)
         found: dict[str, int] = {}
         for name in self._names:
             for rank, spelling in enumerate(self._spellings.get(name, (name,))):
-                places = by_key.get(_key(spelling), [])
+                places = by_key.get(name_key(spelling), [])
                 places = [place for place in places if tidy(cells[place]) == spelling] or places
                 if len(places) == 1:
                     found[name] = places[0]
@@ -244,7 +257,7 @@ class Table:
         return found
 
 
-def _key(name: str) -> str:
+def name_key(name: str) -> str:
     """Returns what stays the same in all spellings of a name."""
     plain = unicodedata.normalize("NFKD", name).casefold()
     return re.sub(r"[\W_]+", "", plain)

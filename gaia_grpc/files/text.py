@@ -39,6 +39,10 @@ _CONTROL = re.compile(r"[\x00-\x08\x0e-\x1f]")
 _INVISIBLE = "\ufeff\u200b\u200e\u200f\u2060\x00"
 
 
+class UnknownEncodingError(InvalidArgumentError):
+    """The text is in none of the encodings that can be told apart."""
+
+
 def read_text(path: Path, most_bytes: int = MAX_SMALL_FILE_BYTES) -> str:
     """Returns the text of a file.
 
@@ -132,7 +136,7 @@ def _code_page(lines: list[bytes], source: Source) -> tuple[str, str]:
     example = shorten(next((word.decode(best, "replace") for word in words), ""))
     if likely[best] < 0.8 * len(words) or len(set(likely.values())) < len(likely):
         guess = "" if source.private else f" ({example!r}?)"
-        raise InvalidArgumentError(
+        raise UnknownEncodingError(
             f"{name}: the encoding of its accented letters can't be told{guess}: save it as UTF-8"
         )
     shown = "" if source.private else f", as in {example!r}"

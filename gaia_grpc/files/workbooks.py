@@ -74,7 +74,7 @@ def read_sheets(source: Source) -> list[Sheet]:
     content = source.read(MAX_UNPACKED_SIZE)
     if content.startswith(_OLD_FORMAT) and _ENCRYPTED in content:
         raise InvalidArgumentError(f"{source.name} {sheet_process.PASSWORD}")
-    packed = _convert(content, _unpacked_size(content, source.name), source.name)
+    packed = _convert(content, unpacked_size(content, source.name), source.name)
     sheets = []
     with gzip.open(io.BytesIO(packed)) as lines:
         for line in lines:
@@ -84,7 +84,7 @@ def read_sheets(source: Source) -> list[Sheet]:
     return sheets
 
 
-def _unpacked_size(content: bytes, name: str) -> int:
+def unpacked_size(content: bytes, name: str) -> int:
     try:
         with zipfile.ZipFile(io.BytesIO(content)) as archive:
             size = sum(member.file_size for member in archive.infolist())

@@ -38,6 +38,7 @@ NAMES = [
     "alerts",
     "audit",
     "lessons",
+    "sets",
     "questions",
     "answers",
     "locks",

@@ -16,6 +16,7 @@ from gaia_grpc.cli.output import (
     print_cut_off,
     print_json,
     print_note,
+    print_plain_json,
     print_table,
     time_text,
 )
@@ -24,7 +25,14 @@ from gaia_grpc.cli.schools.roster_import import import_rosters
 from gaia_grpc.cli.schools.student_export import export_student
 from gaia_grpc.cli.schools.student_id import prefix_hint
 from gaia_grpc.common.ids import name_first
-from gaia_grpc.errors import ConfigError, NotFoundError, UnavailableError
+from gaia_grpc.errors import (
+    ConfigError,
+    FailedPreconditionError,
+    NotFoundError,
+    PermissionDeniedError,
+    UnavailableError,
+    UnimplementedError,
+)
 
 if TYPE_CHECKING:
     from gaia.classroom.v1.classroom_pb2 import (
@@ -96,15 +104,17 @@ def show_classroom(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Show the teachers and students of one classroom."""
+    """Show the teachers and students of one classroom, and the names that a teacher has typed."""
     from gaia.classroom.v1 import classroom_pb2
+    from google.protobuf.json_format import MessageToDict
 
     from gaia_grpc.cli.ask import ask
 
     request = classroom_pb2.GetClassroomRequest(classroom_id=classroom)
     room = ask(cluster, lambda peer: peer.classrooms.GetClassroom, request).classroom
+    typed = _typed_names(cluster, classroom)
     if json_output:
-        print_json(room)
+        print_plain_json(MessageToDict(room) | ({"typedNames": typed} if typed else {}))
         return
     print_table(
         ("FIELD", "VALUE"),
@@ -117,6 +127,24 @@ def show_classroom(
         ),
         "",
     )
+    if typed:
+        print()
+        rows = sorted(typed.items(), key=lambda each: each[1])
+        print_table(("STUDENT", "TYPED NAME"), rows, "")
+
+
+def _typed_names(cluster: str, classroom: str) -> dict[str, str]:
+    """Returns them by id. An older cluster has none, and some who see a roster may not see them."""
+    from gaia.join.v1 import join_pb2
+
+    from gaia_grpc.cli.ask import ask
+
+    request = join_pb2.GetJoinRequest(classroom_id=classroom)
+    try:
+        members = ask(cluster, lambda peer: peer.joining.GetJoin, request).members
+    except (FailedPreconditionError, UnimplementedError, PermissionDeniedError):
+        return {}
+    return {each.student_id: each.name for each in members if each.name}
 
 
 @app.command("put")

@@ -1,0 +1,270 @@
+"""`gaia sets`: the sets of questions that students answer on GAIA's own page."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Awaitable, Callable
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, TypeVar
+
+import typer
+
+from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
+from gaia_grpc.cli.output import (
+    LOG_TIME,
+    counted,
+    enum_word,
+    moment_text,
+    print_json,
+    print_note,
+    print_plain_json,
+    print_table,
+    printable,
+)
+from gaia_grpc.cli.schools.lessons import ClassroomArgument
+from gaia_grpc.errors import ConfigError, InvalidArgumentError
+
+if TYPE_CHECKING:
+    from gaia.answer.v1.answer_pb2 import GetSetResponse, Question, QuestionSet
+
+    from gaia_grpc.client import Client
+    from gaia_grpc.files.question_sets import ImportedSet
+
+Result = TypeVar("Result")
+MAX_SETS = 1_000
+
+app = typer.Typer(help="Sets of questions: import, open, close and copy.", rich_markup_mode=None)
+
+SetArgument = Annotated[str, typer.Argument(metavar="SET", help="Id of the set.")]
+
+
+@app.command("import")
+def import_set(
+    classroom: ClassroomArgument,
+    file: Annotated[
+        Path, typer.Argument(metavar="FILE", help="A table, Kahoot's workbook, or GIFT.")
+    ],
+    title: Annotated[str, typer.Option("--title", help="Default: the name of the file.")] = "",
+    dry_run: Annotated[
+        bool, typer.Option("--dry-run", help="Show the questions; needs no cluster.")
+    ] = False,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Make a draft from a file, and name each line that is left out."""
+    from google.protobuf.json_format import MessageToDict
+
+    from gaia_grpc.cli.ask import ask
+
+    found = _read(file)
+    if not json_output or not found.questions:
+        for remark in sorted([*found.left_out, *found.notes], key=lambda each: each.line):
+            print_note(remark.text if remark in found.left_out else f"note: {remark.text}")
+    if not found.questions:
+        raise InvalidArgumentError(f"{file} has no question that GAIA can ask")
+    found.title = title or found.title
+    request = found.as_draft(classroom)
+    made = None if dry_run else ask(cluster, lambda peer: peer.answers.PutSet, request).set
+    if json_output:
+        remarks = {
+            key: [
+                {"line": at.line, "code": at.code, "parameters": at.parameters, "text": at.text}
+                for at in each
+            ]
+            for key, each in (("leftOut", found.left_out), ("notes", found.notes))
+        }
+        result = MessageToDict(request) if made is None else {"set": MessageToDict(made)}
+        print_plain_json(result | remarks)
+    elif made is None:
+        _print_questions(found.questions)
+    else:
+        _print_set(made, json_output=False)
+
+
+def _read(file: Path) -> ImportedSet:
+    from gaia_grpc.files.question_sets import MAX_FILE_BYTES, read_set
+    from gaia_grpc.files.sources import one_source
+
+    try:
+        source = one_source(file, MAX_FILE_BYTES)
+        return read_set(source.name, source.read(MAX_FILE_BYTES))
+    except OSError as error:
+        raise ConfigError(f"can't read {file}: {error.strerror}") from error
+
+
+@app.command("list")
+def list_sets(
+    classroom: ClassroomArgument,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """List the sets of a classroom, oldest first."""
+    from gaia.answer.v1 import answer_pb2
+
+    from gaia_grpc.cli.ask import ask_all
+
+    request = answer_pb2.ListSetsRequest(classroom_id=classroom)
+    found = ask_all(cluster, lambda peer: peer.answers.ListSets, request, "sets", MAX_SETS)
+    if json_output:
+        print_json(found)
+        return
+    print_table(
+        ("SET", "STATE", "QUESTIONS", f"CHANGED ({LOG_TIME}, UTC)", "TITLE"),
+        (
+            (at.set_id, _state(at), len(at.question_ids), moment_text(at.update_ms), at.title)
+            for at in found.sets
+        ),
+        "no sets",
+    )
+
+
+@app.command("show")
+def show_set(
+    classroom: ClassroomArgument,
+    set_id: SetArgument,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Show the questions of a set, with their right answers."""
+    found = _get(cluster, classroom, set_id)
+    if json_output:
+        print_json(found)
+        return
+    _print_set(found.set, json_output=False)
+    _print_questions(list(found.questions))
+
+
+@app.command("export")
+def export_set(
+    classroom: ClassroomArgument,
+    set_id: SetArgument,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Print a set as CSV, from which `gaia sets import` makes the same set."""
+    from gaia_grpc.files.question_sets import write_set
+
+    text = write_set(_get(cluster, classroom, set_id))
+    if json_output:
+        print_plain_json({"csv": text})
+    else:
+        sys.stdout.buffer.write(text.encode())
+
+
+@app.command("open")
+def open_set(
+    classroom: ClassroomArgument,
+    set_id: SetArgument,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Let the students see a set and answer."""
+    from gaia.answer.v1.answer_pb2 import SET_STATE_OPEN
+
+    changed = _run(cluster, lambda client: client.sets.set_state(classroom, set_id, SET_STATE_OPEN))
+    _print_set(changed, json_output)
+
+
+@app.command("close")
+def close_set(
+    classroom: ClassroomArgument,
+    set_id: SetArgument,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Take no more answers to a set. Those that it has stay."""
+    from gaia.answer.v1.answer_pb2 import SET_STATE_CLOSED as CLOSED
+
+    changed = _run(cluster, lambda client: client.sets.set_state(classroom, set_id, CLOSED))
+    _print_set(changed, json_output)
+
+
+@app.command("copy")
+def copy_set(
+    classroom: ClassroomArgument,
+    set_id: SetArgument,
+    to: Annotated[
+        str, typer.Argument(metavar="[TO]", help="Classroom of the copy; default: the same.")
+    ] = "",
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Make a draft with the same questions, and without answers."""
+    made = _run(cluster, lambda client: client.sets.copy(classroom, set_id, to or classroom))
+    _print_set(made, json_output)
+
+
+@app.command("delete")
+def delete_set(
+    classroom: ClassroomArgument,
+    set_id: SetArgument,
+    yes: Annotated[bool, typer.Option("--yes", help="Confirm the deletion.")] = False,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Delete a set with its questions and their answers. It can't be undone."""
+    from gaia.answer.v1 import answer_pb2
+
+    from gaia_grpc.cli.ask import ask
+
+    if not yes:
+        raise ConfigError(f"this deletes {set_id} with its answers and can't be undone: add --yes")
+    request = answer_pb2.DeleteSetRequest(classroom_id=classroom, set_id=set_id)
+    answer = ask(cluster, lambda peer: peer.answers.DeleteSet, request)
+    if json_output:
+        print_json(answer)
+    else:
+        print(f"{classroom}: deleted {set_id} with {counted(answer.removed_answers, 'answer')}")
+
+
+def _get(cluster: str, classroom: str, set_id: str) -> GetSetResponse:
+    from gaia.answer.v1 import answer_pb2
+
+    from gaia_grpc.cli.ask import ask
+
+    request = answer_pb2.GetSetRequest(classroom_id=classroom, set_id=set_id)
+    return ask(cluster, lambda peer: peer.answers.GetSet, request)
+
+
+def _run(cluster: str, work: Callable[[Client], Awaitable[Result]]) -> Result:
+    from gaia_grpc.cli.ask import DEFAULT_TIMEOUT_S
+    from gaia_grpc.cli.connect import connect
+
+    async def run() -> Result:
+        async with connect(cluster, timeout=DEFAULT_TIMEOUT_S) as client:
+            return await work(client)
+
+    return run_async(run())
+
+
+def _state(found: QuestionSet) -> str:
+    from gaia.answer.v1.answer_pb2 import SetState
+
+    return enum_word(SetState.Name, found.state, "SET_STATE")
+
+
+def _print_set(found: QuestionSet, json_output: bool) -> None:
+    from gaia.answer.v1.answer_pb2 import PutSetResponse
+
+    if json_output:
+        print_json(PutSetResponse(set=found))
+        return
+    about = f"{_state(found)}, {counted(len(found.question_ids), 'question')}"
+    print(f"{found.classroom_id}: {found.set_id} ({about}): {printable(found.title)}")
+
+
+def _print_questions(questions: list[Question]) -> None:
+    from gaia.answer.v1.answer_pb2 import QuestionKind
+
+    def row(question: Question) -> tuple[str, ...]:
+        rule = question.number
+        right = [" | ".join(question.references), rule.tolerance and f"± {rule.tolerance}"]
+        choices = f" ({' | '.join(question.choices)})" if question.choices else ""
+        return (
+            question.question_id or "-",
+            enum_word(QuestionKind.Name, question.kind, "QUESTION_KIND"),
+            " ".join(filter(None, [*right, rule.unit])) or "-",
+            question.text + choices,
+        )
+
+    print_table(("QUESTION", "KIND", "RIGHT", "TEXT"), map(row, questions), "no questions")

@@ -1,0 +1,13 @@
+"""How large a question and a set may be. The service checks it, and an import does so before."""
+
+from typing import Final
+
+MAX_TEXT_CHARACTERS: Final = 2_000
+MAX_HINT_CHARACTERS: Final = 300
+"""Also of a point of a rubric, and of a choice."""
+MAX_REFERENCES: Final = 20
+MAX_POINTS: Final = 8
+MAX_SET_SIZE: Final = 50
+MAX_CHOICES: Final = 6
+MAX_TITLE_CHARACTERS: Final = 120
+MAX_UNIT_CHARACTERS: Final = 20

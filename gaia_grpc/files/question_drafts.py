@@ -1,0 +1,239 @@
+"""A question as a file has it, and the checks that make it one that a cluster takes."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from fractions import Fraction
+from typing import Final
+
+from gaia.answer.v1 import answer_pb2
+
+from gaia_grpc.common import question_limits as limits
+from gaia_grpc.common import written_numbers
+from gaia_grpc.errors import InvalidArgumentError
+from gaia_grpc.files.rows import shorten
+
+KINDS: Final = {
+    "text": answer_pb2.QUESTION_KIND_TEXT,
+    "choice": answer_pb2.QUESTION_KIND_CHOICE,
+    "number": answer_pb2.QUESTION_KIND_NUMBER,
+    "free": answer_pb2.QUESTION_KIND_FREE,
+}
+FORMS: Final = {
+    "": answer_pb2.NUMBER_FORM_UNSPECIFIED,
+    "decimal": answer_pb2.NUMBER_FORM_DECIMAL,
+    "fraction": answer_pb2.NUMBER_FORM_FRACTION,
+}
+LEFT_OUT: Final = {
+    "no_text": "it has no question",
+    "no_right": "it has no right answer",
+    "several_right": "it has several right choices, and GAIA takes one",
+    "choice_count": "it has {count} choices, and GAIA takes 2 to {most}",
+    "right_and_wrong": "{value} is both right and wrong",
+    "too_long": "its {column} has more than {most} characters",
+    "too_many": "it has more than {most} entries for {column}",
+    "not_a_number": "{value} is no number",
+    "unclear_number": "{value} may be thousands or a decimal: write it without a mark of thousands",
+    "bad_value": "its {column} can't be {value}",
+    "not_for_kind": "a question of the kind {kind} has no {column}",
+    "more_cells": "it has more cells than the header: put quotes around a text with a separator",
+    "no_braces": "it has no answers in {{ }}",
+    "open_brace": "a {{ or }} lacks its partner",
+    "several_gaps": "it has several {{ }}: GAIA takes one gap, and an empty line ends a question",
+    "matching": "it is a matching question, which GAIA can't ask",
+    "picture": "it has a picture, a sound or a table, which GAIA can't show",
+    "several_tolerances": "its right numbers have different tolerances",
+    "set_full": "a set has at most {most} questions, so the file is not read from here on",
+    "gave_up": "{most} lines were left out, so the file is not read from here on",
+}
+NOTES: Final = {
+    "encoding": "{text}",
+    "workbook": "{text}",
+    "other_columns": "these columns are not read: {value}",
+    "date": "the workbook holds {value} as a date or time; if you typed a text, format it as one",
+    "feedback": "feedback is not imported, since it may give the answer away",
+    "partial_credit": "an answer with a part of the points counts as wrong",
+    "wildcard": "* stands for itself, and not for any text",
+    "formula": "a formula in TeX is shown as it is typed",
+}
+"""The English sentences by their codes. Pages have them in their own languages."""
+_CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
+
+
+@dataclass(frozen=True, slots=True)
+class Remark:
+    """Why a line is left out, or a note. `code` is a key of `LEFT_OUT` or `NOTES`."""
+
+    line: int
+    """From 1; 0 is the whole file."""
+    code: str
+    parameters: Mapping[str, str | int] = field(default_factory=dict)
+    """For the gaps of the sentence. `value` and `text` may quote the file."""
+
+    @property
+    def text(self) -> str:
+        sentence = (LEFT_OUT | NOTES)[self.code].format_map(self.parameters)
+        if self.code in LEFT_OUT:
+            return f"line {self.line:,} is left out: {sentence}"
+        return f"line {self.line:,}: {sentence}" if self.line else sentence
+
+
+class UnfitError(Exception):
+    """Why a question is left out."""
+
+    def __init__(self, code: str, **parameters: str | int) -> None:
+        super().__init__(code)
+        self.code = code
+        self.parameters = {
+            name: shorten(each) if isinstance(each, str) else each
+            for name, each in parameters.items()
+        }
+
+
+@dataclass(slots=True)
+class Draft:
+    """The fields have the names of a table's columns."""
+
+    line: int
+    question: str
+    kind: str
+    right: Sequence[str] = ()
+    wrong: Sequence[str] = ()
+    place: int = 0
+    """Of the right choice, from 1. Without it the choices are sorted."""
+    tolerance: str = ""
+    unit: str = ""
+    form: str = ""
+    hint: str = ""
+    point: Sequence[str] = ()
+    spelling_counts: bool = False
+    teacher_marks_all: bool = False
+    notes: list[Remark] = field(default_factory=list)
+
+    def note(self, code: str, **parameters: str) -> None:
+        self.notes.append(Remark(self.line, code, parameters))
+
+
+_ONLY_FOR: Final = {
+    "right": ("text", "choice", "number"),
+    "wrong": ("choice",),
+    "tolerance": ("number",),
+    "unit": ("number",),
+    "form": ("number",),
+}
+
+
+def make_question(draft: Draft, decimal_comma: bool) -> answer_pb2.Question:
+    """Raises `UnfitError`."""
+    for column, kinds in _ONLY_FOR.items():
+        if getattr(draft, column) and draft.kind not in kinds:
+            raise UnfitError("not_for_kind", kind=draft.kind, column=column)
+    question = answer_pb2.Question(
+        kind=KINDS[draft.kind],
+        text=_text(draft.question, "question", limits.MAX_TEXT_CHARACTERS),
+        hint=_text(draft.hint, "hint", limits.MAX_HINT_CHARACTERS),
+        rubric=_texts(draft.point, "point", limits.MAX_HINT_CHARACTERS, limits.MAX_POINTS),
+        spelling_counts=draft.spelling_counts,
+        teacher_marks_all=draft.teacher_marks_all,
+    )
+    if not question.text:
+        raise UnfitError("no_text")
+    most = limits.MAX_HINT_CHARACTERS if draft.kind == "choice" else limits.MAX_TEXT_CHARACTERS
+    right = _texts(draft.right, "right", most, limits.MAX_REFERENCES)
+    if not right and draft.kind != "free":
+        raise UnfitError("no_right")
+    if draft.kind == "choice":
+        question.choices.extend(_choices(right, _texts(draft.wrong, "wrong", most), draft.place))
+    if draft.kind == "number":
+        rule = answer_pb2.NumberRule(
+            tolerance=_one_line(draft.tolerance.lstrip("±")),
+            unit=_text(_one_line(draft.unit), "unit", limits.MAX_UNIT_CHARACTERS),
+            form=FORMS[draft.form],
+        )
+        for each in right:
+            value_of(each, rule.unit, decimal_comma)
+        if value_of(rule.tolerance or "0", rule.unit, decimal_comma) < 0:
+            raise UnfitError("bad_value", column="tolerance", value=draft.tolerance)
+        question.number.CopyFrom(rule)
+    question.references.extend(right)
+    return question
+
+
+def _one_line(text: str) -> str:
+    return " ".join(_CONTROL.sub(" ", text).split())
+
+
+def _text(text: str, column: str, most: int) -> str:
+    text = _CONTROL.sub(" ", text).strip()
+    if len(text) > most:
+        raise UnfitError("too_long", column=column, most=most)
+    return text
+
+
+def _texts(texts: Sequence[str], column: str, longest: int, most: int | None = None) -> list[str]:
+    found = list(filter(None, dict.fromkeys(_text(each, column, longest) for each in texts)))
+    if most is not None and len(found) > most:
+        raise UnfitError("too_many", column=column, most=most)
+    return found
+
+
+def _choices(right: list[str], wrong: list[str], place: int) -> list[str]:
+    if right[1:]:
+        raise UnfitError("several_right")
+    if right[0] in wrong:
+        raise UnfitError("right_and_wrong", value=right[0])
+    if not 0 < len(wrong) < limits.MAX_CHOICES:
+        raise UnfitError("choice_count", count=len(wrong) + 1, most=limits.MAX_CHOICES)
+    if place > len(wrong) + 1:
+        raise UnfitError("bad_value", column="place", value=place)
+    if place:
+        return [*wrong[: place - 1], *right, *wrong[place - 1 :]]
+    return sorted_choices([*right, *wrong])
+
+
+def sorted_choices(choices: Sequence[str]) -> list[str]:
+    """Returns them in an order that does not tell the right one: by size, or by the alphabet."""
+    try:
+        return sorted(
+            choices,
+            key=lambda each: (value_of(each, decimal_comma=decimal_sign(each) == ","), each),
+        )
+    except UnfitError:
+        return sorted(choices, key=lambda each: (_spelling(each), each))
+
+
+def _spelling(text: str) -> str:
+    """In it `9 m` comes before `10 m`."""
+    plain = unicodedata.normalize("NFKD", text).casefold()
+    return re.sub(r"[0-9]+", lambda digits: digits[0].zfill(20), plain)
+
+
+def value_of(text: str, unit: str = "", decimal_comma: bool = False) -> Fraction:
+    """Reads a number as the cluster will. Raises `UnfitError`."""
+    try:
+        return written_numbers.read_number(text, unit=unit, decimal_comma=decimal_comma).value
+    except InvalidArgumentError as error:
+        code = "unclear_number" if error.instance_reason == "UNCLEAR_NUMBER" else "not_a_number"
+        raise UnfitError(code, value=text) from None
+
+
+def is_number(text: str) -> bool:
+    """Whether it is one with either decimal sign."""
+    try:
+        value_of(text)
+    except UnfitError as error:
+        return error.code == "unclear_number"
+    return True
+
+
+def decimal_sign(text: str) -> str:
+    """Returns the decimal sign that a number shows; nothing for `16`, or for `16,000`."""
+    with suppress(InvalidArgumentError):
+        written_numbers.read_number(text, decimal_comma=True)
+        if written_numbers.read_number(text).form == written_numbers.DECIMAL:
+            return "," if text.rfind(",") > text.rstrip(".").rfind(".") else "."
+    return ""

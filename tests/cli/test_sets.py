@@ -1,0 +1,67 @@
+"""`gaia sets`, and the typed names of `gaia classrooms show`, on a real peer."""
+
+import json
+import shlex
+
+import pytest
+
+from gaia_grpc.cli.main import main
+from gaia_grpc.testing import Cluster
+from tests.files.test_question_sets import GIFT
+
+
+@pytest.mark.e2e
+def test_a_set_goes_from_a_file_to_a_class_and_back(capsys, monkeypatch, tmp_path):
+    def run(line, code=0):
+        ended, printed = main(shlex.split(line)), capsys.readouterr()
+        assert ended == code, printed
+        return printed
+
+    def data(line):
+        return json.loads(run(f"{line} --json").out)
+
+    def content(classroom, set_id):
+        found = data(f"sets show {classroom} {set_id}")
+        own = ("classroomId", "questionId", "setId", "updateMs")
+        questions = [{k: v for k, v in each.items() if k not in own} for each in found["questions"]]
+        return found["set"]["title"], questions
+
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "Ice.gift").write_text(GIFT, "utf-8")
+    (tmp_path / "none.gift").write_text("Read page 3.")
+    with Cluster(1) as cluster:
+        monkeypatch.setenv("GAIA_CLUSTER", cluster.addresses[0])
+        assert "line 1 is left out" in run("sets import 5b none.gift --json", 1).err
+        assert "can't read absent" in run("sets import 5b absent", 2).err
+        assert "line 21 is left out" in run("sets import 5b Ice.gift --dry-run").err
+        assert run("sets list 5b").out == "no sets\n"
+
+        made = data("sets import 5b Ice.gift")
+        first = made["set"]["setId"]
+        assert [(each["line"], each["code"]) for each in made["leftOut"]] == [
+            (21, "matching"),
+            (27, "no_braces"),
+        ]
+        assert run(f"sets open 5b {first}").out == f"5b: {first} (open, 8 questions): Ice\n"
+        assert "3.145 ± 0.005" in run(f"sets show 5b {first}").out
+        (tmp_path / "saved.csv").write_bytes(run(f"sets export 5b {first}").out.encode())
+        again = data("sets import 5b saved.csv")["set"]["setId"]
+        copy = data(f"sets copy 5b {first} 6a")["set"]["setId"]
+        assert content("5b", first) == content("5b", again) == content("6a", copy)
+
+        run(f"sets close 5b {first}")
+        assert [line.split()[1] for line in run("sets list 5b").out.splitlines()[1:]] == [
+            "closed",
+            "draft",
+        ]
+        assert "add --yes" in run(f"sets delete 5b {first}", 2).err
+        run(f"sets delete 5b {first} --yes")
+        assert [each["setId"] for each in data("sets list 5b")["sets"]] == [again]
+
+        run("settings set classroom.own_classes=on")
+        own = {"name": "7c", "teacherId": "kim", "addNames": ["Ana Berg"]}
+        room = json.loads(run(f"call JoinService/PutOwnClass '{json.dumps(own)}'").out)
+        shown = data(f"classrooms show {room['classroomId']}")
+        [student] = shown["studentIds"]
+        assert shown["typedNames"] == {student: "Ana Berg"}
+        assert f"{student}  Ana Berg" in run(f"classrooms show {room['classroomId']}").out
