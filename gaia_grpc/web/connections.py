@@ -1,14 +1,17 @@
 """HTTP connections: uvicorn's fast protocol, with limits for what comes before and after a body.
 
 uvicorn would wait for ever for the head of a request and keep all of it, and it would read the rest
-of a refused body for ever.
+of a refused body for ever. It would also drop the body of a request that offers an upgrade to
+HTTP/2, as those of Java's client do.
 """
 
 from __future__ import annotations
 
 import asyncio
+import sys
 from typing import Final
 
+import httptools
 from uvicorn.protocols.http.httptools_impl import STATUS_LINE, HttpToolsProtocol
 
 from gaia_grpc.common import open_files
@@ -34,6 +37,10 @@ class BoundedHttp(HttpToolsProtocol):
     _head_bytes = 0
     """Bytes of the present request so far, without its body."""
     _overdue: asyncio.TimerHandle | None = None
+    _plain_head = b""
+    """The head of the present request without its offer of an upgrade, until it is parsed again."""
+    _body_at = 0
+    """Where the body of that request begins in the data."""
 
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]
         super().connection_made(transport)
@@ -49,6 +56,11 @@ class BoundedHttp(HttpToolsProtocol):
     def data_received(self, data: bytes) -> None:
         self._head_bytes += len(data)
         super().data_received(data)
+        while self._plain_head and len(self.pipeline) <= MAX_PIPELINED:
+            data, self._plain_head = self._plain_head + data[self._body_at :], b""
+            self.parser = httptools.HttpRequestParser(self)
+            self.parser.set_dangerous_leniencies(lenient_data_after_close=True)  # as uvicorn does
+            super().data_received(data)
         if self not in self.connections:
             return  # it has become a WebSocket
         if len(self.pipeline) > MAX_PIPELINED:
@@ -61,13 +73,27 @@ class BoundedHttp(HttpToolsProtocol):
 
     def on_headers_complete(self) -> None:
         self._stop_timer()
-        super().on_headers_complete()
+        method = self.parser.get_method()
+        if self.parser.should_upgrade() and method != b"CONNECT" and not self._should_upgrade():
+            # The parser skips the body of such a request, whatever the server thinks of the offer.
+            lines = [b"%s %s HTTP/%s" % (method, self.url, self.parser.get_http_version().encode())]
+            lines += [b"%s: %s" % each for each in self.headers if each[0] != b"upgrade"]
+            self._plain_head = b"\r\n".join([*lines, b"", b""])
+        else:
+            super().on_headers_complete()
+
+    def _unsupported_upgrade_warning(self) -> None:
+        """uvicorn calls this while it handles the parser's exception, which has the place."""
+        if isinstance(offer := sys.exception(), httptools.HttpParserUpgrade):
+            self._body_at = offer.args[0]
 
     def on_body(self, body: bytes) -> None:
         self._head_bytes -= len(body) + _CHUNK_FRAME_BYTES
         super().on_body(body)
 
     def on_message_complete(self) -> None:
+        if self._plain_head:
+            return
         self._head_bytes = 0
         self.scope["state"][WHOLE] = True
         super().on_message_complete()
