@@ -16,6 +16,7 @@
     exports.py      the files and columns of OneRoster and School Data Sync; finds them in an export
     people.py       finds people and their names in an export or a table
     xapi.py         what an xAPI statement means, in an export or in a request
+    reported_together.py  gives the answers of a quiz that come at once times of their own
     spreadsheets.py writes CSV in which text stays text, and reads such a cell back
     lesson_tables.py  the rows of lessons, for such a file
     question_sets.py  reads a set of questions from a file, and writes one

@@ -26,6 +26,7 @@ H5P_SETS: Final = frozenset(
 """Content types whose questions have statements of their own. Others, such as Arithmetic Quiz,
 report only their total, so it counts."""
 
+_MOODLE_RESPONSE = "http://learninglocker.net/xapi/cmi/"
 _H5P_LIBRARY = re.compile(r"h5p\.org/libraries/(?:H5P\.)?(\w*)")
 _H5P_CONTENT = "http://h5p.org/x-api/h5p-local-content-id"
 _AMOUNT = r"(\d{1,12}(?:[.,]\d{1,30})?)"
@@ -53,6 +54,8 @@ class Answer(NamedTuple):
     whole: str
     """Its activity, if that is not said to be a question: it may be the parent of others."""
     bad_duration: bool
+    question: str
+    """The id of its object; empty for a hint."""
 
     def check_no_total(self, parents: Container[str]) -> None:
         """Raises `Skipped` if it sums up other answers, which name it as one of their `parents`."""
@@ -73,8 +76,8 @@ def read_answer(statement: Any) -> Answer:
     verb = verb_of(statement)
     evaluated = text_at(statement, "verb", "id") == EVALUATED
     if "hint" in verb or (verb == "asked" and _is_hint(part_at(statement, "object"))):
-        return _answer(statement, ("hint", 1.0), (), "")
-    if verb != "answered" and not evaluated:
+        return _answer(statement, ("hint", 1.0), (), "", "")
+    if verb not in ("answered", "responded") and not evaluated:
         raise Skipped("no_answer", "its verb is neither `answered` nor a hint", verb)
     kind = text_at(statement, "object", "definition", "interactionType")
     if (
@@ -87,9 +90,17 @@ def read_answer(statement: Any) -> Answer:
     activity = text_at(statement, "object", "id")
     parents = (text_at(parent, "id") for parent in _activities(statement, "parent"))
     others = tuple(parent for parent in parents if parent != activity)
-    return _answer(
-        statement, _grade(part_at(statement, "result")), others, "" if kind else activity
-    )
+    result = part_at(statement, "result")
+    grade = _grade(result)
+    if grade[0] == "error" and _is_blank(result):
+        raise Skipped("no_answer", "the question was left blank")
+    return _answer(statement, grade, others, "" if kind else activity, activity)
+
+
+def unwrap(record: Any) -> Any:
+    """Returns the statement in a record of Learning Locker, or else the value itself."""
+    inner = part_at(record, "statement")
+    return inner if isinstance(inner, Mapping) else record
 
 
 def read_actor(statement: Any) -> Actor:
@@ -114,7 +125,7 @@ def read_time_ms(statement: Any, *, default_ms: int | None = None) -> int:
     if not time and default_ms is not None:
         return default_ms
     try:
-        return iso_to_ms(time)
+        return iso_to_ms(time.upper())
     except (ValueError, OverflowError):
         raise Skipped("invalid", "timestamp is no time", time) from None
 
@@ -132,7 +143,8 @@ def course_of(statement: Any) -> str:
 
 def verb_of(statement: Any) -> str:
     """Returns the last word of the verb's id, in lower case."""
-    return text_at(statement, "verb", "id").rstrip("/").rpartition("/")[2].casefold()
+    verb_id = text_at(statement, "verb", "id").replace("#", "/")
+    return verb_id.rstrip("/").rpartition("/")[2].casefold()
 
 
 def part_at(value: Any, *names: str) -> Any:
@@ -149,12 +161,12 @@ def text_at(value: Any, *names: str) -> str:
 
 
 def _answer(
-    statement: Any, metric: tuple[str, float], parents: tuple[str, ...], whole: str
+    statement: Any, metric: tuple[str, float], parents: tuple[str, ...], whole: str, question: str
 ) -> Answer:
     """Adds the response time. H5P's duration is none: it runs on over all tries."""
     duration = text_at(statement, "result", "duration")
     if not duration or _is_from_h5p(statement):
-        return Answer((metric,), parents, whole, bad_duration=False)
+        return Answer((metric,), parents, whole, bad_duration=False, question=question)
     found = _DURATION.fullmatch(duration)
     amounts = found.groups("0") if found else ()
     seconds = sum(
@@ -163,7 +175,7 @@ def _answer(
     )
     response_ms = round(seconds * 1_000)
     timed = (("response_time", float(response_ms)),) if 0 < response_ms <= MAX_RESPONSE_MS else ()
-    return Answer((metric, *timed), parents, whole, bad_duration=found is None)
+    return Answer((metric, *timed), parents, whole, bad_duration=found is None, question=question)
 
 
 def _grade(result: Any) -> tuple[str, float]:
@@ -184,6 +196,22 @@ def _grade(result: Any) -> tuple[str, float]:
     if 0 < scaled < 1:
         return ("accuracy", scaled)
     return ("correct" if scaled >= 1 else "error", 1.0)
+
+
+def _is_blank(result: Mapping[str, Any]) -> bool:
+    """Whether the student gave no answer. An empty `response` alone does not say so.
+
+    Moodle's plugin drops all letters but a to z from it, and has the whole text in an extension.
+    It calls some blanks complete.
+    """
+    if result.get("response", "not sent") not in ("", None):
+        return False
+    extensions = result.get("extensions")
+    named = extensions.items() if isinstance(extensions, Mapping) else ()
+    whole = [text for name, text in named if name.startswith(_MOODLE_RESPONSE)]
+    if result["response"] is None and whole:
+        return True  # of a numerical question, whose extension is 0 then
+    return result.get("completion") is False or whole == [""]
 
 
 def _number(value: Any) -> float | None:

@@ -59,6 +59,13 @@ def test_of_statements_with_one_id_the_first_counts(read, monkeypatch):
     assert recording.notes == ["1 row skipped: a statement before it has the same id (statement 3)"]
 
 
+def test_answers_of_one_time_are_no_burst(read):
+    time = answer(1)["timestamp"]
+    quiz = [answer(each, timestamp=time, object={"id": f"urn:q{each}"}) for each in range(3)]
+    first, *later = [each.at_ms for each in read(*quiz).metrics]
+    assert [each - first for each in later] == [35_000, 70_000]
+
+
 def test_voided_statements_do_not_count(read):
     marked = [{"voided": voided, "statement": answer(3 + voided)} for voided in (False, True)]
     recording = read(voiding(1), answer(1), answer(2), voiding(2), *marked)

@@ -162,6 +162,44 @@ async def test_the_batch_of_a_moodle_quiz_counts_once(doors):
     assert await counts(doors, "oak:17", "moodle") == {"correct": 1, "error": 2}
 
 
+async def test_a_class_ends_a_moodle_quiz_together_and_only_who_failed_gets_an_alert(doors):
+    students = [str(each) for each in range(100, 130)]
+    token = await doors.add_class("oak:3", *[f"oak:{each}" for each in students])
+    course = in_course("https://oak.example/course/view.php?id=3")
+    quiz = partial(answer, id=None, timestamp=timestamp(20), context=course)
+    long_id = "urn:" + "q" * 4_000  # so the body has more than 4 MiB
+    batch = [
+        quiz(student, (number % 7 == 1) == (student == "129"), object={"id": f"{long_id}{number}"})
+        for student in students
+        for number in range(35)
+    ]
+    sent = await send(doors.web, batch, token, "/xapi/lms/oak/statements", app="moodle")
+    assert outcome(sent) == (200, "counted=1050")
+    alerts = doors.client.alerts.list(classroom_id="oak:3")
+    assert [each.student_id async for each in alerts] == ["oak:129"]
+    [lesson] = (await doors.client.lessons.latest("oak:3")).lessons
+    assert [(each.right, each.wrong) for each in lesson.students] == [(30, 5)] * 29 + [(5, 30)]
+
+
+async def test_storyline_sends_a_quiz_at_once_in_single_requests(doors):
+    passed = await doors.get_pass(await doors.add_class("1s", "sol"), "sol", "1s")
+    quiz = [answer(success=each % 7 > 0, object={"id": f"urn:q{each}"}) for each in range(40)]
+    connections = []
+    for each in quiz:
+        body = json.dumps(each)
+        head = f"PUT {STATEMENTS} HTTP/1.1\r\nAuthorization: Bearer {passed}\r\n"
+        reader, writer = await asyncio.open_connection(*doors.web.address.split(":"))
+        writer.write(f"{head}Content-Length: {len(body)}\r\n\r\n".encode())
+        connections.append((reader, writer, body))
+    for _, writer, body in connections:  # only now, so that all are open together
+        writer.write(body.encode())
+    statuses = [(await reader.readline()).split()[1] for reader, _, _ in connections]
+    for _, writer, _ in connections:
+        writer.close()
+    assert statuses == [b"204"] * len(quiz)
+    assert [each async for each in doors.client.alerts.list(classroom_id="1s")] == []
+
+
 async def test_the_address_names_the_classroom_of_a_student_who_has_two(doors):
     for classroom in ("2a", "2/b"):
         await doors.client.classrooms.put(classroom, student_ids=["dan"])
@@ -202,15 +240,15 @@ async def test_bad_requests_get_a_reason(doors):
     one = answer("fay")
     for body in (b"", b"{", b"7", b"{}", b"[1]", b"[" * 100_000, json.dumps(one).encode()[:-1]):
         assert (await ask(body, token)).refusal == (400, "NO_STATEMENTS"), body[:20]
-    for body in ([one] * 1_001, {**one, "more": [{}] * 200_000}):
+    for body in ([{"verb": one["verb"]}] * 10_001, {**one, "more": [{}] * 200_000}):
         assert (await ask(body, token)).refusal == (413, "TOO_LARGE")
-    bomb = gzip.compress(b" " * (8 << 20))
+    bomb = gzip.compress(b" " * (17 << 20))
     refused = [
         (await ask(bomb, token, Content_Encoding="gzip"), 413, "TOO_LARGE"),
-        (await ask(b"", token, Content_Length=str(5 << 20)), 413, "TOO_LARGE"),
+        (await ask(b"", token, Content_Length=str(17 << 20)), 413, "TOO_LARGE"),
         (await ask(one, token, Content_Type="multipart/mixed; boundary=b"), 400, "NO_STATEMENTS"),
         (await ask([], token, STATEMENTS + "?statementId=1"), 400, "NO_STATEMENTS"),
-        (await ask(one, token, STATEMENTS + "?method=PUT"), 400, "NO_STATEMENTS"),
+        (await ask(one, "", STATEMENTS + "?method=PUT"), 400, "NO_STATEMENTS"),
         (await ask(one, token, method="DELETE"), 405, "METHOD"),
         (await ask(one, token, "/xapi/"), 404, "NOT_FOUND"),
         (await ask(one, token, "/xapi/class/%3C/statements"), 400, "INVALID_ARGUMENT"),

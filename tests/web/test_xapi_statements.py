@@ -10,6 +10,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from gaia_grpc.files import reported_together
+from gaia_grpc.files.reported_together import Reports
+from gaia_grpc.files.xapi import read_answer
 from gaia_grpc.web.doors.statements import Sender, convert, parse
 from tests.classroom.test_statements import SAMPLES
 from tests.web import statements
@@ -20,8 +23,9 @@ SERVER, DEVICE = Sender("math"), Sender("math", "5b", student_id="ben")
 timestamp = partial(statements.timestamp, now_s=NOW_S)
 
 
-def read(*found, sender=SERVER):
-    return convert(parse(json.dumps(found).encode(), "application/json"), sender, NOW_S * 1000)
+def read(*found, sender=SERVER, reports=None):
+    parsed = parse(json.dumps(found).encode(), "application/json")
+    return convert(parsed, sender, NOW_S * 1000, reports or Reports())
 
 
 def ages_s(converted):
@@ -64,6 +68,65 @@ def test_the_newest_statement_of_a_device_is_now(behind_s):
     assert converted.skipped == {"no_answer": 1, "too_old": 1}
 
 
+def to_question(number, age_s=30.0, student="ana", right=True):
+    return answer(student, right, object={"id": f"urn:q{number}"}, timestamp=timestamp(age_s))
+
+
+def test_answers_of_one_time_go_back_in_steps_for_each_student():
+    quiz = [to_question(each, student=name) for name in ("ana", "ben") for each in range(3)]
+    reports = Reports()
+    for _ in range(2):  # a repeated request
+        assert ages_s(read(*quiz, reports=reports)) == [100, 65, 30] * 2
+    long_quiz = ages_s(read(*[to_question(each, 600) for each in range(200)]))
+    assert (len(long_quiz), max(long_quiz)) == (200, 55 * 60)
+
+
+def test_a_quiz_in_single_requests_is_one_report():
+    one = partial(read, sender=DEVICE, reports=Reports())
+    ages = [ages_s(one(to_question(each, age_s))) for each, age_s in enumerate((9, 8.9, 9.1, 2))]
+    assert ages == [[0], [35], [70], [0]]
+
+
+def test_quick_tries_at_one_question_and_answers_a_second_apart_keep_their_times():
+    assert ages_s(read(*[to_question(1) for _ in range(3)])) == [30] * 3
+    assert ages_s(read(*[to_question(each, 30 - each) for each in range(3)])) == [30, 29, 28]
+
+
+def test_reports_end_and_are_bounded(monkeypatch):
+    monkeypatch.setattr(reported_together, "KEPT_REPORTS", 2)
+    reports = Reports()
+
+    def steps(student, number, time_ms):
+        return reports.earlier_ms(student, read_answer(to_question(number)), time_ms) // 35_000
+
+    assert [steps("ana", each, 500 * each) for each in range(22)] == [*range(20), 0, 1]
+    for student in ("ben", "cem"):
+        steps(student, 1, 11_000)
+    assert steps("ana", 99, 11_000) == 0
+
+
+@pytest.mark.parametrize(
+    ("marks", "burst"),
+    [
+        ("+" * 25 + "-" * 5, 2),
+        ("-+" * 15, 1),
+        ("-" * 8 + "+" * 22, 0),
+        ("-" * 30, 5),
+        ("--+" * 10, 4),
+    ],
+)
+def test_only_a_quiz_that_went_badly_has_three_errors_in_its_last_minute(marks, burst):
+    quiz = [to_question(each, right=mark == "+") for each, mark in enumerate(marks)]
+    ages = zip(ages_s(read(*quiz)), marks, strict=True)
+    assert sum(age_s < 90 and mark == "-" for age_s, mark in ages) == burst
+
+
+def test_a_record_of_learning_locker_and_a_time_in_lower_case_are_read():
+    one = answer(timestamp=timestamp(7).replace("+00:00", "Z").lower())
+    converted = read({"_id": "1", "statement": one})
+    assert (converted.ids, ages_s(converted)) == ([one["id"]], [7])
+
+
 def test_one_absurd_time_does_not_make_the_others_of_a_device_old():
     found = [answer(timestamp=each) for each in ("9999-01-01T00:00:00Z", timestamp(5))]
     assert ages_s(read(*found, sender=DEVICE)) == [0, 0]
@@ -86,7 +149,9 @@ def test_an_lms_stands_before_student_and_course(context, classroom):
 def test_broken_characters_and_huge_numbers_fail_nothing():
     text = json.dumps([answer(timestamp=None, a="A", b="B", c="C", id="\ud800")]).encode()
     text = text.replace(b'"A"', b'"\xff"').replace(b'"B"', b'"\n"').replace(b'"C"', b"9" * 5_000)
-    assert len(convert(parse(b"\xef\xbb\xbf" + text, ""), SERVER, 1).request.batches) == 1
+    assert (
+        len(convert(parse(b"\xef\xbb\xbf" + text, ""), SERVER, 1, Reports()).request.batches) == 1
+    )
 
 
 @pytest.mark.parametrize("boundary", ["a+b", '"a+b"; charset=utf-8'])

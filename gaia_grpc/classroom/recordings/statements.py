@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import zlib
 from collections.abc import Iterator
-from itertools import islice
+from itertools import groupby, islice
 from operator import attrgetter
 from typing import Any, NamedTuple
 
 from gaia_grpc.classroom.recordings.metric import RecordedMetric
 from gaia_grpc.files import xapi
 from gaia_grpc.files.objects import read_objects
+from gaia_grpc.files.reported_together import Reports
 from gaia_grpc.files.rows import CellError, RowCounts, checked_id
 from gaia_grpc.files.sorting import Sorted
 from gaia_grpc.files.sources import Source
@@ -49,12 +50,7 @@ class Statements:
 
     def read(self, limit: int | None) -> Iterator[list[RecordedMetric]]:
         untimed = 0
-        for read in _mark_repeats(self._read_all(limit)):
-            try:
-                self._check(read)
-            except CellError as error:
-                self.counts.skip(read.number, error.reason, error.text)
-                continue
+        for read in _with_own_times(self._usable(limit)):
             untimed += read.answer.bad_duration
             student_id = self._student_of(read.actor)
             yield [
@@ -68,11 +64,20 @@ class Statements:
                 f"account names that several systems use get their home page in front: {shared:,}"
             )
 
+    def _usable(self, limit: int | None) -> Iterator[_Read]:
+        for read in _mark_repeats(self._read_all(limit)):
+            try:
+                self._check(read)
+            except CellError as error:
+                self.counts.skip(read.number, error.reason, error.text)
+            else:
+                yield read
+
     def _read_all(self, limit: int | None) -> Iterator[_Read]:
         for found in islice(read_objects(self._source, "statements", self.notes), limit):
             self.counts.read += 1
             # Learning Locker puts each statement into an object of its own, and marks it there.
-            statement = found.get("statement", found)
+            statement = xapi.unwrap(found)
             if xapi.verb_of(statement) == "voided":
                 self._voided.add(xapi.text_at(statement, "object", "id").casefold())
             try:
@@ -129,3 +134,16 @@ def _mark_repeats(reads: Iterator[_Read]) -> Sorted[_Read]:
         marked.add(read._replace(repeated=True) if repeated else read)
         last_id = read.statement_id
     return marked
+
+
+def _with_own_times(reads: Iterator[_Read]) -> Iterator[_Read]:
+    """Moves answers that were reported together apart, as the door `/xapi/` does."""
+    reports = Reports()
+    for _, same in groupby(reads, attrgetter("actor", "app_name", "at_ms")):
+        while quiz := list(islice(same, IN_MEMORY)):
+            # Backwards, so that the last question counts as the newest.
+            for place, read in reversed(list(enumerate(quiz))):
+                student = (read.actor, read.app_name)
+                if earlier_ms := reports.earlier_ms(student, read.answer, read.at_ms):
+                    quiz[place] = read._replace(at_ms=max(read.at_ms - earlier_ms, 0))
+            yield from quiz

@@ -19,11 +19,14 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.common.ids import normalize_school_id
 from gaia_grpc.files import xapi
+from gaia_grpc.files.reported_together import Reports
 from gaia_grpc.web.doors.codecs import check_json_size
 from gaia_grpc.web.doors.permits import MAX_AGE_MS
 from gaia_grpc.web.doors.refusals import HttpError
 
-MAX_STATEMENTS: Final = 1_000
+MAX_STATEMENTS: Final = 10_000
+MAX_BODY_BYTES: Final = 16 << 20
+"""With a token. Moodle sends up to 30 quizzes at once, with 2 kB or more for each question."""
 MAX_AHEAD_MS: Final = 86_400_000
 """A timestamp further ahead is no hint at the time of a device, if the request has others."""
 _BOUNDARY: Final = re.compile(r'boundary="?([^";]{1,70})', re.IGNORECASE)
@@ -54,7 +57,7 @@ class Converted:
     """Statements without a batch, by their outcome."""
 
 
-def parse(body: bytes, content_type: str) -> list[Any]:
+def parse(body: bytes, content_type: str, most: int = MAX_STATEMENTS) -> list[Any]:
     """Returns the statements of a body. Raises `HttpError` if it has none, or too many."""
     if content_type.lower().startswith("multipart/"):
         body = _first_part(body, content_type)
@@ -68,14 +71,15 @@ def parse(body: bytes, content_type: str) -> list[Any]:
     except RecursionError:
         raise _no_statements("the body is nested too deeply") from None
     statements = found if isinstance(found, list) else [found]
-    if len(statements) > MAX_STATEMENTS:
-        raise HttpError(413, "TOO_LARGE", f"send at most {MAX_STATEMENTS:,} statements at once")
+    if len(statements) > most:
+        raise HttpError(413, "TOO_LARGE", f"send at most {most:,} statements at once")
+    statements = list(map(xapi.unwrap, statements))
     if statements and not any(map(xapi.verb_of, statements)):
         raise _no_statements("the body must be a statement or a list of them, with `verb.id`")
     return statements
 
 
-def convert(statements: list[Any], sender: Sender, now_ms: int) -> Converted:
+def convert(statements: list[Any], sender: Sender, now_ms: int, reports: Reports) -> Converted:
     """Returns the id of each statement, and a batch or an outcome for it."""
     converted = Converted([_id_of(statement) for statement in statements])
     answers: list[tuple[str, Any, xapi.Answer]] = []
@@ -88,16 +92,20 @@ def convert(statements: list[Any], sender: Sender, now_ms: int) -> Converted:
             converted.skipped[skipped.outcome] += 1
     parents = {parent for _, _, answer in answers for parent in answer.parents}
     clock_ms = _device_time_ms(statements, now_ms) if sender.student_id else now_ms
-    for statement_id, statement, answer in answers:
+    # Backwards, so that the last question of a quiz counts as the newest.
+    for statement_id, statement, answer in reversed(answers):
         try:
             answer.check_no_total(parents)
-            age_ms = max(clock_ms - xapi.read_time_ms(statement, default_ms=clock_ms), 0)
+            time_ms = xapi.read_time_ms(statement, default_ms=clock_ms)
+            age_ms = max(clock_ms - time_ms, 0)
             if age_ms > MAX_AGE_MS:
                 raise xapi.Skipped("too_old", "it is too old")
             student_id, classroom_id = _student_and_classroom(statement, sender)
         except xapi.Skipped as skipped:
             converted.skipped[skipped.outcome] += 1
             continue
+        student = (sender.app_name, classroom_id, student_id)
+        age_ms = min(age_ms + reports.earlier_ms(student, answer, time_ms), MAX_AGE_MS)
         batch = converted.request.batches.add(
             # Some senders' ids are no UUIDs, and may hold any text.
             event_id=sha256(ascii(statement_id.casefold()).encode()).hexdigest()[:32],
@@ -108,6 +116,7 @@ def convert(statements: list[Any], sender: Sender, now_ms: int) -> Converted:
         )
         for metric_type, value in answer.metrics:
             batch.metrics.add(metric_type=metric_type, value=value, event_time_ms=now_ms - age_ms)
+    converted.request.batches.reverse()
     return converted
 
 

@@ -17,10 +17,13 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
 from gaia_grpc.common.ids import check_school_id
+from gaia_grpc.files.reported_together import Reports
 from gaia_grpc.web.doors import permits, statements
 from gaia_grpc.web.doors.arrivals import COUNTED, DUPLICATE
+from gaia_grpc.web.doors.codecs import off_loop
 from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, Caller, Entrance
-from gaia_grpc.web.doors.exchange import Exchange
+from gaia_grpc.web.doors.exchange import SMALL_BODY_BYTES, Exchange
+from gaia_grpc.web.doors.pass_metrics import MAX_PASS_BATCHES
 from gaia_grpc.web.doors.refusals import HttpError
 
 VERSION: Final = "1.0.3"
@@ -29,6 +32,8 @@ DEFAULT_APP: Final = "xapi"
 NOT_YOUR_CLASS: Final = "NOT_YOUR_CLASS"
 PASS_TIMEOUT_S: Final = 30.0
 """A sender repeats a whole request, so the largest must get through at the rate of one holder."""
+BATCHES_A_CALL: Final = 1_000
+"""What a peer takes by default."""
 
 _PATH: Final = re.compile(
     r"/xapi(?:/class/(?P<classroom>.+?)|/lms/(?P<lms>[^/]+))?//?"
@@ -42,6 +47,7 @@ class XapiDoor:
 
     def __init__(self, entrance: Entrance) -> None:
         self._entrance = entrance
+        self._reports = Reports()
 
     async def __call__(self, exchange: Exchange) -> None:
         path = _PATH.fullmatch(exchange.path)
@@ -53,6 +59,12 @@ class XapiDoor:
             exchange.require_method(*_READS)
             await exchange.answer(200, json.dumps({"version": [VERSION]}).encode())
             return
+        if "method" in _query(exchange):
+            # Before the caller is known: this syntax has its password in the body.
+            text = "the form-encoded syntax is not supported; send JSON"
+            refusal = HttpError(400, "NO_STATEMENTS", text)
+            self._entrance.note_refusal(None, refusal)
+            raise refusal
         sends = resource == "statements" and exchange.method not in _READS
         caller = await self._entrance.admit(exchange, permits.XAPI, metrics=sends)
         if sends:
@@ -80,12 +92,28 @@ class XapiDoor:
         try:
             exchange.require_method("POST", "PUT")
             sender = _sender(caller, path)
-            convert = partial(_convert, exchange, await exchange.body(), sender)
-            converted = convert() if caller.call is None else await caller.call.parse(convert)
+            if caller.call is None:
+                exchange.most_bytes = statements.MAX_BODY_BYTES
+            body = await exchange.body()
+            convert = partial(_convert, exchange, body, sender, self._reports)
+            if caller.call is not None:
+                converted = await caller.call.parse(convert)
+            else:
+                converted = await off_loop(convert) if len(body) > SMALL_BODY_BYTES else convert()
         except errors.GaiaError as error:
             self._entrance.note_refusal(caller, error)
             raise
-        outcomes = await self._publish(exchange, caller, converted.request)
+        outcomes: Counter[str] = Counter()
+        batches, begin_s = converted.request.batches, time.monotonic()
+        for first in range(0, len(batches), BATCHES_A_CALL):
+            part = metrics_pb2.PublishMetricsRequest(
+                batches=batches[first : first + BATCHES_A_CALL]
+            )
+            # Its metrics have aged while the parts before it were sent.
+            waited_ms = int((time.monotonic() - begin_s) * 1000) if first else 0
+            for batch in part.batches:
+                batch.sent_at_ms += waited_ms
+            outcomes += await self._publish(exchange, caller, part)
         for outcome, count in converted.skipped.items():
             self._entrance.arrivals.note(sender.app_name, outcome, count)
         told = sorted((outcomes + converted.skipped).items())
@@ -99,8 +127,6 @@ class XapiDoor:
         self, exchange: Exchange, caller: Caller, request: metrics_pb2.PublishMetricsRequest
     ) -> Counter[str]:
         """Returns the outcomes of the batches; raises if the sender should send them again."""
-        if not request.batches:
-            return Counter()
         timeout_s = CALL_TIMEOUT_S if caller.pass_ is None else PASS_TIMEOUT_S
         try:
             answer = await self._entrance.publish(exchange, caller, request, timeout_s)
@@ -124,18 +150,19 @@ def _sender(caller: Caller, path: re.Match[str]) -> statements.Sender:
     )
 
 
-def _convert(exchange: Exchange, body: bytes, sender: statements.Sender) -> statements.Converted:
+def _convert(
+    exchange: Exchange, body: bytes, sender: statements.Sender, reports: Reports
+) -> statements.Converted:
     """Returns what is left of a body."""
     query = _query(exchange)
-    if "method" in query:
-        raise HttpError(400, "NO_STATEMENTS", "the form-encoded syntax is not supported; send JSON")
-    found = statements.parse(body, exchange.header("content-type"))
+    most = MAX_PASS_BATCHES if sender.student_id else statements.MAX_STATEMENTS
+    found = statements.parse(body, exchange.header("content-type"), most)
     # Ralph forwards a PUT without its query; the statement has the id then.
     if query.get("statementId"):
         if len(found) != 1:
             raise HttpError(400, "NO_STATEMENTS", "with a statementId, send one statement")
         found[0]["id"] = query["statementId"]
-    return statements.convert(found, sender, time.time_ns() // 1_000_000)
+    return statements.convert(found, sender, time.time_ns() // 1_000_000, reports)
 
 
 def _query(exchange: Exchange) -> dict[str, str]:

@@ -10,6 +10,7 @@ import pytest
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.files.lesson_tables import student_table
+from gaia_grpc.files.reported_together import Reports
 from gaia_grpc.state.metrics.answer_steps import ANSWER_STEP_MS
 from gaia_grpc.web.doors.statements import Sender, convert
 from tests.state.answers.quiz import APP, CORRECT, GRADE, REGRADE, ROOM, WRONG, Quiz
@@ -114,7 +115,7 @@ class Week(Quiz):
         else:
             name, at = str(len(self.entries)), statements.timestamp(now_s=self.now_ms // 1_000)
             said = statements.answer(student, kind == "correct", id=name, timestamp=at)
-            [batch] = convert([said], Sender(APP, ROOM), self.now_ms).request.batches
+            [batch] = convert([said], Sender(APP, ROOM), self.now_ms, Reports()).request.batches
             for metric in batch.metrics:
                 metric.event_time_ms = self.now_ms  # a timestamp has whole seconds
             self.send(batch)
