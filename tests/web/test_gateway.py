@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import base64
 import gzip
 import json
 import shutil
@@ -15,9 +16,10 @@ import grpc
 import pytest
 import pytest_asyncio
 from gaia.access.v1 import access_pb2
+from gaia.task.v1 import task_pb2
 from google.protobuf import json_format
 from google.protobuf.message_factory import GetMessageClass
-from google.rpc import error_details_pb2
+from google.rpc import error_details_pb2, status_pb2
 
 from gaia_grpc.benchmarks.figures import peak_resident_mb
 from gaia_grpc.client.rpc_errors import to_gaia_error
@@ -251,6 +253,8 @@ BAD = {
     "native gRPC": (envelope(b""), {"Content-Type": "application/grpc"}, 415, "CONTENT_TYPE"),
     "a form": (b"a=1", {"Content-Type": "application/x-www-form-urlencoded"}, 415, "CONTENT_TYPE"),
     "bad time": (b"{}", {"Connect-Timeout-Ms": "soon"}, 400, "BAD_HEADER"),
+    "other version": (b"{}", {"Connect-Protocol-Version": "2"}, 400, "BAD_HEADER"),
+    "no number": (b'{"batches": [{"metrics": [{"value": 1e999}]}]}', {}, 400, "BAD_MESSAGE"),
     "odd header": (b"[", {"Connect-Odd": "\xff"}, 400, "BAD_JSON"),
 }
 
@@ -263,6 +267,63 @@ async def test_bad_input_gets_a_status_and_a_reason(doors, name):
         assert answer.refusal == tuple(refusal), (path, answer.body)
         assert answer.json["message"]
         assert answer.headers["Access-Control-Allow-Origin"] == "*"
+
+
+async def test_bytes_must_be_base64_but_may_look_like_a_word(doors):
+    def enqueue(payload):
+        body = {"taskType": "bytes", "payload": payload}
+        return fetch(doors.web, ENQUEUE, body, doors.operator_token)
+
+    for payload in ("hello world!", "essay 7", {"essay": 7}, 7):
+        answer = await enqueue(payload)
+        assert answer.refusal == (400, "BAD_MESSAGE")
+        assert "payload is bytes in base64" in answer.json["message"]
+    inner = {"calls": [{"request": "hello world!"}]}
+    path = "/api/gaia.batch.v1.BatchService/RunBatch"
+    answer = await fetch(doors.web, path, inner, doors.operator_token)
+    assert "request is bytes in base64" in answer.json["message"]
+    for payload, stored in (("test", "test"), ("-_8", "+/8="), ("ZXNz\nYXk=\n", "ZXNzYXk=")):
+        task_id = (await enqueue(payload)).json["task"]["taskId"]
+        assert (await doors.client.tasks.get(task_id)).task.payload == base64.b64decode(stored)
+
+
+@pytest.mark.parametrize("form", ["grpc-web+proto", "grpc-web-text"])
+async def test_a_refusal_of_grpc_web_has_its_status_in_the_headers(doors, form):
+    """The package grpc-web reads no other type of content, and no message after another status."""
+    answer = await fetch(doors.web, ENQUEUE, b"", headers={"Content-Type": f"application/{form}"})
+    told = [answer.headers[name] for name in ("Content-Type", "Grpc-Status", "Gaia-Reason")]
+    assert told == ["application/grpc-web", "16", "UNAUTHENTICATED"]
+    assert (answer.status, answer.body) == (200, b"")
+    status = status_pb2.Status.FromString(
+        base64.b64decode(answer.headers["Grpc-Status-Details-Bin"])
+    )
+    assert (status.code, len(status.details)) == (16, 1)
+
+
+async def test_grpc_web_has_a_text_form(doors):
+    text = {"Content-Type": "application/grpc-web-text"}
+    framed = envelope(task_pb2.EnqueueTaskRequest(task_type="as-text").SerializeToString())
+    body = base64.b64encode(framed[:5]) + base64.b64encode(framed[5:])
+    answer = await fetch(doors.web, ENQUEUE, body, doors.operator_token, headers=text)
+    assert answer.headers["Content-Type"] == "application/grpc-web-text+proto"
+    fours = range(0, len(answer.body), 4)  # as the package grpc-web decodes it
+    data = b"".join(base64.b64decode(answer.body[at : at + 4], validate=True) for at in fours)
+    end = 5 + int.from_bytes(data[1:5])
+    assert task_pb2.EnqueueTaskResponse.FromString(data[5:end]).task.task_type == "as-text"
+    assert b"grpc-status: 0" in data[end:]
+    answer = await fetch(doors.web, ENQUEUE, framed, doors.operator_token, headers=text)
+    assert answer.refusal == (200, "BAD_MESSAGE")
+
+
+async def test_clients_get_the_headers_and_codes_that_they_wait_for(doors):
+    for agent, offered in (("curl/8", ["Bearer", 'Basic realm="GAIA"']), ("Mozilla/5", ["Bearer"])):
+        answer = await fetch(doors.web, PUBLISH, {}, headers={"User-Agent": agent})
+        assert answer.headers.get_all("WWW-Authenticate") == offered
+    asking = {"Access-Control-Request-Headers": "authorization,x.trace"}
+    allowed = await fetch(doors.web, PUBLISH, method="OPTIONS", headers=asking)
+    assert allowed.headers["Access-Control-Allow-Headers"] == "authorization,x.trace"
+    packed = await fetch(doors.web, PUBLISH, {}, doors.app, headers={"Content-Encoding": "br"})
+    assert packed.json["code"] == "unimplemented"
 
 
 async def test_a_bomb_is_not_unpacked_beyond_the_limit(doors):

@@ -14,6 +14,7 @@ arrivals.py      counts by app what arrived, and why not
 
 gateway.py       /api/: every public RPC, by Connect and gRPC-Web
 codecs.py        its messages as JSON and binary
+grpc_web.py      the text form of gRPC-Web, and its refusals
 issuing.py       /passes
 script.py        /sdk/v1/: the files of the JavaScript SDK
 xapi.py          /xapi/: the requests of xAPI

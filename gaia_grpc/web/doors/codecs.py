@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import math
 from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -19,12 +20,11 @@ from google.protobuf import json_format
 from google.protobuf.descriptor import FieldDescriptor
 from google.protobuf.message import DecodeError, Message
 
+from gaia_grpc.common.json_requests import parse_request
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.web.doors.exchange import SMALL_BODY_BYTES
 from gaia_grpc.web.doors.refusals import too_large
 
-MAX_DEPTH: Final = 20
-"""No request is nested half as deep."""
 MAX_VALUES: Final = 400_000
 """4 MiB of metrics have 280,000. Each takes up to 160 bytes of memory, however short it is sent."""
 _VARINT: Final = 0
@@ -108,8 +108,8 @@ class JsonCodec(BinaryCodec):
         if not isinstance(fields, dict):
             raise InvalidArgumentError("the body is no JSON object", reason="BAD_JSON")
         try:
-            return json_format.ParseDict(fields, kind(), max_recursion_depth=MAX_DEPTH)
-        except Exception as error:  # it lets OverflowError and others through
+            return parse_request(fields, kind)
+        except ValueError as error:
             raise InvalidArgumentError(str(error), reason="BAD_MESSAGE") from None
 
 
@@ -190,6 +190,13 @@ def _rename(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     return {_REQUEST_NAMES[name, type(value)]: value for name, value in pairs}
 
 
+def _finite(text: str) -> float:
+    """Raises `ValueError` for NaN and Infinity, which are no JSON, and for such as 1e999."""
+    if not math.isfinite(number := float(text)):
+        raise ValueError(text)
+    return number
+
+
 def _usual_types(field: Any) -> tuple[type, ...]:
     """Returns the JSON types for which a message's constructor is as strict as the long way."""
     if field.is_repeated:
@@ -214,5 +221,6 @@ _REQUEST_NAMES: Final = {
     for kind in _usual_types(field)
 }
 _ENCODE: Final = json.JSONEncoder(separators=(",", ":")).encode
-# `int` refuses NaN and Infinity, which are no JSON.
-_DECODE_SIMPLE: Final = json.JSONDecoder(object_pairs_hook=_rename, parse_constant=int).decode
+_DECODE_SIMPLE: Final = json.JSONDecoder(
+    object_pairs_hook=_rename, parse_float=_finite, parse_constant=_finite
+).decode

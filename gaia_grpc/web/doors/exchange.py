@@ -6,18 +6,17 @@ import asyncio
 import zlib
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final
-from urllib.parse import quote
 
 from connectrpc.code import Code
 from starlette.types import Message, Receive, Scope, Send
 
 from gaia_grpc.errors import GaiaError, OverloadedError
+from gaia_grpc.web.doors import grpc_web
 from gaia_grpc.web.doors.refusals import (
     HttpError,
     code_and_status,
     error_headers,
     error_json,
-    error_text,
     too_large,
 )
 
@@ -75,7 +74,7 @@ class Exchange:
         self._held_bytes = 0
         self._headers: dict[bytes, bytes] = dict(scope["headers"])
         self.most_bytes = MAX_BODY_BYTES
-        """Limit of the body, which a door may lower before it reads."""
+        """Limit of the body, which a door may change before it reads."""
         self.answered = False
         """Whether the answer has begun."""
         self.on_bytes: Callable[[int], None] | None = None
@@ -120,7 +119,8 @@ class Exchange:
         """
         encoding = self._headers.get(b"content-encoding", b"identity").lower()
         if encoding not in (b"identity", b"gzip", b""):
-            raise HttpError(415, "ENCODING", "Content-Encoding must be gzip or identity")
+            text = "Content-Encoding must be gzip or identity"
+            raise HttpError(415, "ENCODING", text, Code.UNIMPLEMENTED)
         length = self._headers.get(b"content-length", b"")
         if length.isdigit() and int(length) > self.most_bytes:
             raise too_large(self.most_bytes)
@@ -215,14 +215,14 @@ class Exchange:
 
     async def refuse(self, error: GaiaError) -> None:
         """Answers with an error."""
-        code, status = code_and_status(error)
         headers = error_headers(error)
+        if self.header("content-type").lower().startswith(grpc_web.BINARY):
+            await self.answer(200, headers=[*headers, *grpc_web.refusal_headers(error)])
+            return
+        status = code_and_status(error)[1]
         if status == 401:
-            headers.append(
-                ("www-authenticate", "Bearer")
-            )  # Basic would make browsers ask the child
-        if self.header("content-type").startswith("application/grpc"):
-            # Clients of gRPC-Web read no body of JSON.
-            headers.append(("grpc-status", str(list(Code).index(code) + 1)))
-            headers.append(("grpc-message", quote(error_text(error))))
+            headers.append(("www-authenticate", "Bearer"))
+            # Some clients send a password only after this. A browser would ask the child for one.
+            if not self.header("user-agent").startswith("Mozilla/"):
+                headers.append(("www-authenticate", 'Basic realm="GAIA"'))
         await self.answer(status, error_json(error), headers=headers)

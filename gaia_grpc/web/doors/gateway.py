@@ -1,8 +1,8 @@
 """/api/: every public RPC, by Connect and gRPC-Web.
 
 The endpoints come from the descriptors, and `connectrpc` speaks the protocols. Before it sees a
-request, the caller is known and the body is read. A refusal up to then has an HTTP status in every
-protocol; a later one has the form of its protocol.
+request, the caller is known and the body is read. In a stream of Connect, only a refusal up to then
+has an HTTP status.
 
 Nearly all calls are a plain POST of PublishMetrics. Those go past the library, whose tasks, timers
 and compression would cost more than all the rest of such a call.
@@ -27,7 +27,7 @@ from connectrpc.server import ConnectASGIApplication, Endpoint
 from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest
 from google.protobuf.descriptor import MethodDescriptor
 from google.protobuf.message_factory import GetMessageClass
-from starlette.types import Message
+from starlette.types import Message, Send
 
 from gaia_grpc.client.connection import REQUEST_ID, Connection
 from gaia_grpc.client.peer import Peer
@@ -39,7 +39,7 @@ from gaia_grpc.errors import (
     PermissionDeniedError,
     UnavailableError,
 )
-from gaia_grpc.web.doors import permits
+from gaia_grpc.web.doors import grpc_web, permits
 from gaia_grpc.web.doors.codecs import BinaryCodec, JsonCodec, Unparsed, off_loop
 from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S, Attempts, Caller, Entrance, say_ignored
 from gaia_grpc.web.doors.exchange import MAX_BODY_BYTES, SMALL_BODY_BYTES, Exchange
@@ -70,10 +70,9 @@ FOR_APPS: Final = (
 """The calls of the apps' token in an open cluster."""
 ANSWER_S: Final = 0.05
 """Kept back from the caller's time, so that it learns why a call failed."""
-_GRPC_WEB: Final = tuple(f"application/grpc-web{end}" for end in ("", "+proto", "+json"))
 CODECS: Final = {"application/json": JsonCodec(), "application/proto": BinaryCodec()}
-UNARY_TYPES: Final = (*CODECS, *_GRPC_WEB)
-STREAM_TYPES: Final = ("application/connect+json", "application/connect+proto", *_GRPC_WEB)
+UNARY_TYPES: Final = (*CODECS, *grpc_web.TYPES)
+STREAM_TYPES: Final = ("application/connect+json", "application/connect+proto", *grpc_web.TYPES)
 
 _CALL: Final[ContextVar[tuple[Caller, Exchange]]] = ContextVar("call")
 """Takes the caller through the library to the endpoint."""
@@ -281,7 +280,8 @@ class Gateway:
             raise PermissionDeniedError(f"the apps' token may only call {names}", reason="ROLE")
         content_type = exchange.header("content-type").partition(";")[0].strip().lower()
         codec = CODECS.get(content_type)
-        short = metrics and not exchange.header("connect-timeout-ms")
+        is_usual = exchange.header("connect-protocol-version") in ("", "1")
+        short = metrics and is_usual and not exchange.header("connect-timeout-ms")
         try:
             if content_type not in rpc.content_types:
                 text = f"Content-Type must be one of {', '.join(rpc.content_types)}"
@@ -304,6 +304,10 @@ class Gateway:
         self, exchange: Exchange, caller: Caller, content_type: str, body: bytes
     ) -> None:
         """Lets the library answer. It gets the body unpacked, and only the headers for it."""
+        send: Send = partial(_send, exchange)
+        if content_type.startswith(grpc_web.TEXT):
+            content_type, body = grpc_web.BINARY, grpc_web.from_text(body)
+            send = partial(grpc_web.send_as_text, send)
         headers = [(b"content-type", content_type.encode())]
         headers += [
             (name, value)
@@ -317,7 +321,7 @@ class Gateway:
         await library(
             {**exchange.scope, "headers": headers},
             partial(_receive, unread, exchange),
-            partial(_send, exchange),
+            send,
         )
 
 

@@ -30,7 +30,7 @@ SHARED: Final = (
     # Without cookies `*` means all, Gaia-Reason and Retry-After among them.
     ("Access-Control-Expose-Headers", "*"),
 )
-_HEADER_NAMES: Final = re.compile(r"[\w, -]*", re.ASCII)
+_HEADER_NAMES: Final = re.compile(r"[\w, !#$%&'*+.^`|~-]*", re.ASCII)
 
 Door = Callable[[Exchange], Awaitable[None]]
 
