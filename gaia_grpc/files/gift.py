@@ -15,9 +15,10 @@ from fractions import Fraction
 from typing import Final, NamedTuple
 
 from gaia_grpc.files.markup import plain_text
-from gaia_grpc.files.question_drafts import Draft, Remark, UnfitError, value_of
+from gaia_grpc.files.question_drafts import Draft, Remark, UnfitError, value_of, without_exponent
 from gaia_grpc.files.text import tidy
 
+MAX_ANSWERS: Final = 100
 GAP: Final = "_____"
 _ESCAPED: Final = {each: chr(0x10FF00 + place) for place, each in enumerate("\\~=#{}:n")}
 """While the syntax is read, a character of private use stands for each escaped one."""
@@ -25,7 +26,8 @@ _UNESCAPED: Final = {ord(mask): "\n" if each == "n" else each for each, mask in 
 _FORMAT: Final = re.compile(r"\s*\[(html|markdown|plain|moodle)\]")
 _LOOKS_LIKE_HTML: Final = re.compile(r"</[a-z]{1,10}>|<img |<br ?/?>", re.IGNORECASE)
 _WEIGHT: Final = re.compile(r"\s*%(-?[0-9]{1,3}(?:\.[0-9]{1,20})?)%")
-_EXPONENT: Final = re.compile(r"[+-]?[0-9]{1,20}(\.[0-9]{1,20})?[eE][+-]?[0-9]{1,2}")
+_FENCE: Final = re.compile(r"\A\s*+```[a-z]*+$|^```\s*+\Z", re.MULTILINE)
+"""Around a text that was copied from a chat or a wiki."""
 _TRUTH: Final = {"T": True, "TRUE": True, "F": False, "FALSE": False}
 
 
@@ -37,7 +39,7 @@ class _Answer(NamedTuple):
 
 def read_gift(text: str, true_false: tuple[str, str]) -> Iterator[Draft | Remark]:
     """Yields each question, or why it is left out."""
-    text = text.translate(dict.fromkeys(_UNESCAPED))
+    text = _FENCE.sub("", text.translate(dict.fromkeys(_UNESCAPED)))
     masked = re.sub(r"\\([\\~=#{}:n])", lambda found: _ESCAPED[found[1]], text)
     for line, block in _blocks(masked):
         try:
@@ -124,6 +126,8 @@ def _shown(text: str, markup: str) -> str:
 def _answers(draft: Draft, body: str) -> list[_Answer]:
     """A single right answer needs no mark."""
     first, *others = re.split("(?=[=~])", body)
+    if others[MAX_ANSWERS:]:
+        raise UnfitError("too_many", column="answer", most=MAX_ANSWERS)
     found = []
     for each in ["=" + first, *others] if first.strip() else others:
         mark, text = each[0], each[1:].partition("#")[0]
@@ -170,8 +174,7 @@ def _range(text: str) -> tuple[Fraction, Fraction]:
 
 
 def _value(text: str) -> Fraction:
-    text = text.strip().translate(_UNESCAPED)
-    return Fraction(text) if _EXPONENT.fullmatch(text) else value_of(text)
+    return value_of(without_exponent(text.strip().translate(_UNESCAPED)))
 
 
 def _written(value: Fraction) -> str:

@@ -7,6 +7,7 @@ import unicodedata
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from decimal import Decimal
 from fractions import Fraction
 from typing import Final
 
@@ -61,6 +62,7 @@ NOTES: Final = {
     "formula": "a formula in TeX is shown as it is typed",
 }
 """The English sentences by their codes. Pages have them in their own languages."""
+_EXPONENT: Final = re.compile(r"[+-]?[0-9]{1,20}([.,][0-9]{1,20})?[eE][+-]?[0-9]{1,2}")
 _CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 
 
@@ -149,8 +151,9 @@ def make_question(draft: Draft, decimal_comma: bool) -> answer_pb2.Question:
     if draft.kind == "choice":
         question.choices.extend(_choices(right, _texts(draft.wrong, "wrong", most), draft.place))
     if draft.kind == "number":
+        right = [without_exponent(each, decimal_comma) for each in right]
         rule = answer_pb2.NumberRule(
-            tolerance=_one_line(draft.tolerance.lstrip("±")),
+            tolerance=without_exponent(_one_line(draft.tolerance.lstrip("±")), decimal_comma),
             unit=_text(_one_line(draft.unit), "unit", limits.MAX_UNIT_CHARACTERS),
             form=FORMS[draft.form],
         )
@@ -168,7 +171,7 @@ def _one_line(text: str) -> str:
 
 
 def _text(text: str, column: str, most: int) -> str:
-    text = _CONTROL.sub(" ", text).strip()
+    text = unicodedata.normalize("NFC", _CONTROL.sub(" ", text)).strip()  # as keyboards type it
     if len(text) > most:
         raise UnfitError("too_long", column=column, most=most)
     return text
@@ -221,10 +224,17 @@ def value_of(text: str, unit: str = "", decimal_comma: bool = False) -> Fraction
         raise UnfitError(code, value=text) from None
 
 
+def without_exponent(text: str, decimal_comma: bool = False) -> str:
+    """Returns `0.00001` for `1E-05`, as spreadsheets save it; any other text as it is."""
+    if not _EXPONENT.fullmatch(text):
+        return text
+    return f"{Decimal(text.replace(',', '.')):f}".replace(".", "," if decimal_comma else ".")
+
+
 def is_number(text: str) -> bool:
     """Whether it is one with either decimal sign."""
     try:
-        value_of(text)
+        value_of(without_exponent(text))
     except UnfitError as error:
         return error.code == "unclear_number"
     return True

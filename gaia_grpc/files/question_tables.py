@@ -25,6 +25,9 @@ from gaia_grpc.files.sources import Source
 from gaia_grpc.files.spreadsheets import csv_text, original_text
 from gaia_grpc.files.tables import MAX_CELL_LENGTH, TOO_WIDE, Table, name_key
 
+MAX_EMPTY_ROWS: Final = 1_000
+"""Later ones count as left out, which ends the reading."""
+
 
 def _words(**spellings: str) -> dict[str, str]:
     return {word: name for name, words in spellings.items() for word in (name, *words.split())}
@@ -64,6 +67,8 @@ _OPTIONAL: Final = (
     *(f"{name} {number}" for name in _REPEATED for number in _NUMBERS),
 )
 _KAHOOT_ADDS: Final = re.compile(r"(max[0-9]+characters|chooseatleastone|(?<=timelimit)sec.*)$")
+_EMPTY: Final = re.compile(r"|```|:?---+:?")
+"""Kahoot numbers its empty rows, and a pasted text may have the fence or rule of Markdown."""
 _DATE: Final = re.compile(r"\d{4}-\d\d-\d\d(T[\d:.]+)?|\d\d:\d\d:\d\d")
 _WITH_UNIT: Final = re.compile(r"([^A-Za-z%°€$£µ]*[0-9]) ?((?![eE][-+]?[0-9])[A-Za-z%°€$£µ].*)")
 
@@ -133,8 +138,9 @@ class QuestionTable:
         skipped = _Skipped()
         for row in self._table.read(skipped):
             yield from skipped.take()
-            if not any(text for name, text in row.items() if name != "timelimit"):
-                continue  # Kahoot numbers its empty rows
+            cells = (text for name, text in row.items() if name != "timelimit")
+            if skipped.read <= MAX_EMPTY_ROWS and all(map(_EMPTY.fullmatch, cells)):
+                continue
             if self._table.separator:
                 separator = ";" if self._table.separator == ";" else ","
                 row.update({name: original_text(text, separator) for name, text in row.items()})

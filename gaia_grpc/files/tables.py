@@ -77,7 +77,10 @@ class Table:
         self._prose = prose
         self._names = (*required, *optional)
         self._required = tuple(required)
-        self._spellings = spellings or {}
+        self._spellings = {
+            name: [(each, name_key(each)) for each in (spellings or {}).get(name, (name,))]
+            for name in self._names
+        }
         self._rename = rename
         self._sheet: Sheet | None = None
         self._separator = ""
@@ -244,8 +247,8 @@ class Table:
                 by_key.setdefault(name_key(cell), []).append(place)
         found: dict[str, int] = {}
         for name in self._names:
-            for rank, spelling in enumerate(self._spellings.get(name, (name,))):
-                places = by_key.get(name_key(spelling), [])
+            for rank, (spelling, key) in enumerate(self._spellings[name]):
+                places = by_key.get(key, [])
                 places = [place for place in places if tidy(cells[place]) == spelling] or places
                 if len(places) == 1:
                     found[name] = places[0]

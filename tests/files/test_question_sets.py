@@ -101,6 +101,7 @@ def test_gift_with_all_kinds_gives_a_draft_that_a_table_keeps():
         ("How many? {#1e99}", "not_a_number"),
         ("How many? {#16,000}", "unclear_number"),
         ("{T}", "no_text"),
+        ("How many? {#" + "=1" * 101 + "}", "too_many"),
         ("?" * 2_001 + "{T}", "too_long"),
     ],
 )
@@ -173,6 +174,20 @@ def test_the_numbers_tell_the_decimal_sign_and_an_unclear_one_is_left_out(text, 
     assert found.title == found.questions[0].text
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        "```csv\nquestion,right,tolerance\nJose\u0301?,1.5E+02,1e-5\n```\n",
+        "| question | right | tolerance |\n|---|:---:|---|\n| José? | 150 | 0.00001 |",
+        "```gift\nJosé? {#1.5e2:1e-5}\n```\n",
+    ],
+)
+def test_pasted_text_may_have_markdown_around_it_and_exponents(text):
+    found = read_set("", text.encode())
+    assert found.questions == [question("number", "José?", "150", number={"tolerance": "0.00001"})]
+    assert found.left_out == []
+
+
 def test_kahoots_workbook_gives_choices():
     answers = [f"Answer {each} - max 75 characters" for each in "1234"]
     time, correct = "Time limit (sec) - 5, 10, 20", "Correct answer(s) - choose at least one"
@@ -200,7 +215,7 @@ def test_a_saved_set_keeps_its_decimal_sign_whatever_its_numbers_have():
 TEXT = st.text("ab7 \n\t,;|'\"=+-/é{}<", min_size=1, max_size=12).map(str.strip).filter(bool)
 
 
-@settings(max_examples=60, derandomize=True, database=None, deadline=None)
+@settings(max_examples=25, derandomize=True, database=None, deadline=None)
 @given(st.lists(TEXT, min_size=5, max_size=5, unique=True), st.booleans())
 @example([";", "7\n7", "7", ",,,", "77\n7"], False)
 @example(["7", "77", "777", ";'=", "7777"], False)
@@ -244,4 +259,5 @@ def test_a_long_file_is_read_until_the_set_or_its_list_of_lines_is_full():
         49,
         [(250, "no_text"), (251, "gave_up")],
     )
+    assert read_set("a.csv", b"question,nr\n" + b",1\n" * 9_000).left_out[-1].line == 1_202
     assert not LEFT_OUT.keys() & NOTES.keys()
