@@ -15,7 +15,7 @@ const ROOT = dirname(HERE);
 const NOT_SOURCE = /^(\..*|__pycache__|node_modules|build|dist|htmlcov)$/;
 const VENDORED_OR_BUILT = /^gaia_grpc\/web\/(static\/vendor|sdk)\//;
 /** Biome checks the JSON and CSS of these folders too. */
-const WHOLE_FOLDERS = ["js", "gaia_grpc/web/static/practice"];
+const WHOLE_FOLDERS = ["js"];
 
 /**
  * Returns the scripts below a folder. All paths here start at the root.

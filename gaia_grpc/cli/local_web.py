@@ -10,7 +10,6 @@ from pathlib import Path
 from gaia.access.v1 import access_pb2
 
 from gaia_grpc.cli.options import run_async
-from gaia_grpc.cli.practice import practice_line
 from gaia_grpc.cli.web import MISSING_EXTRA, has_extra
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import FailedPreconditionError, GaiaError, StartupError
@@ -20,25 +19,40 @@ from gaia_grpc.web.access import Tokens, load_tokens
 from gaia_grpc.web.config import OWN_TOKEN, link_lines
 
 HOST = "127.0.0.1"
+ALL_HOSTS = "0.0.0.0"
 PORTS_TRIED = 100
 READY_TIMEOUT_S = 30.0
 POLL_INTERVAL_S = 0.05
+ONLY_HERE = "only this machine reaches the pages; with --room the tablets of a room do"
+ROOM_WARNING = (
+    "warning: there is no TLS, so others in this network can read names, answers and the teachers' "
+    "token; the links for operators and apps work only on this machine"
+)
 
 
 class LocalPages:
     """One process with `gaia web`. Its output goes to `web.log` in the cluster's directory."""
 
     def __init__(
-        self, data_dir: Path, cluster: Sequence[str], first_port: int, doors: Path | None = None
+        self,
+        data_dir: Path,
+        cluster: Sequence[str],
+        first_port: int,
+        doors: Path | None = None,
+        room_host: str = "",
     ) -> None:
-        """Starts nothing yet. `doors` is the file of `gaia web --doors`."""
+        """Starts nothing yet. `doors` is the file of `gaia web --doors`.
+
+        With `room_host`, the address of this machine in a room, the pages listen on the network.
+        """
+        self._room_host = room_host
+        self._host = ALL_HOSTS if room_host else HOST
         self._doors = doors
         self._secret_file = data_dir / "web-tokens.json"
         self._credentials = data_dir / "web.json"
         self._cluster = cluster
         self._first_port = first_port
         self._port = 0
-        self._operator: Path | None = None
         self._process = Companion(data_dir / "web.log")
         self.trouble = ""
         """Why there are no pages; empty while they run."""
@@ -49,19 +63,21 @@ class LocalPages:
         `operator` is the credentials file of a secure cluster that answers already. The process
         gets a file of its own instead.
         """
-        self._operator = operator
         try:
             if not has_extra():
                 raise StartupError(MISSING_EXTRA)
             load_tokens(self._secret_file)
             if operator is not None:
                 run_async(_keep_door(operator, self._credentials))
-            self._port = _free_port(self._first_port)
+            self._port = _free_port(self._host, self._first_port)
         except (GaiaError, OSError) as error:
             self.trouble = str(error)
             return
         arguments = ["web", "--cluster", ",".join(self._cluster)]
-        arguments += ["--listen", f"{HOST}:{self._port}", "--secret-file", str(self._secret_file)]
+        arguments += ["--listen", f"{self._host}:{self._port}"]
+        arguments += ["--secret-file", str(self._secret_file)]
+        if self._room_host:
+            arguments += ["--room", self._base]
         if self._doors is not None:
             arguments += ["--doors", str(self._doors)]
         self._process.start(arguments, self._credentials if operator else None)
@@ -87,14 +103,21 @@ class LocalPages:
             return [f"no web pages: {self.trouble}"]
         own = find_credentials(None)  # of the operator, if the cluster is secure
         tokens = Tokens(OWN_TOKEN, own.token) if own else load_tokens(self._secret_file)
-        return link_lines(f"{HOST}:{self._port}", tokens)
+        lines = link_lines(f"{HOST}:{self._port}", tokens)
+        # Only the teachers' link works on other machines.
+        lines[0] = lines[0].replace(f"http://{HOST}:{self._port}", self._base)
+        return lines
 
-    def practice_lines(self) -> list[str]:
-        """Returns the link to the practice page, if there are pages."""
+    def student_lines(self) -> list[str]:
+        """Returns the links to the students' page and its example, if there are pages."""
         if self.check():
             return []
-        rights = self._operator or load_tokens(self._secret_file)
-        return [practice_line(f"http://{HOST}:{self._port}", rights)]
+        links = [f"students  {self._base}/join", f"practice  {self._base}/practice"]
+        return [*links, ROOM_WARNING if self._room_host else ONLY_HERE]
+
+    @property
+    def _base(self) -> str:
+        return f"http://{self._room_host or HOST}:{self._port}"
 
     def stop(self) -> None:
         """Ends the process, if needed by SIGKILL."""
@@ -111,13 +134,13 @@ async def _keep_door(operator: Path, file: Path) -> None:
         await keep_principal(operator, door, file)
 
 
-def _free_port(first: int) -> int:
+def _free_port(host: str, first: int) -> int:
     """Returns the first free port from `first` on."""
     for port in range(first, min(first + PORTS_TRIED, 65_536)):
         with socket.socket() as probe:
             probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             try:
-                probe.bind((HOST, port))
+                probe.bind((host, port))
             except OSError:
                 continue
             return port

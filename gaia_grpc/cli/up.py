@@ -13,6 +13,7 @@ import typer
 from gaia_grpc.cli.options import TransportOption, parse_pairs, use_transport
 from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.secure.credentials import use_none
+from gaia_grpc.errors import ConfigError
 
 if TYPE_CHECKING:
     from gaia_grpc.cli.local_cluster import LocalCluster
@@ -45,6 +46,15 @@ DataDir = Annotated[
         "--data-dir", metavar="DIR", help="Data of the peers; the next run uses it again."
     ),
 ]
+Room = Annotated[
+    bool, typer.Option("--room", help="Let the tablets of the room reach the pages, without TLS.")
+]
+RoomAddress = Annotated[
+    str,
+    typer.Option(
+        "--room-address", metavar="HOST", help="As --room, with this address of this machine."
+    ),
+]
 RESTART_HINT = "to start it again, stop with Ctrl-C and run `gaia up` (or `gaia up --restart`)"
 
 
@@ -59,6 +69,8 @@ def up(
     web_port: Annotated[
         int, typer.Option("--web-port", help="Port of the web pages, or the next free one.")
     ] = 8_080,
+    room: Room = False,
+    room_address: RoomAddress = "",
     no_grader: NoGrader = False,
     metrics_port: MetricsPort = 0,
     settings: Settings = None,
@@ -69,16 +81,20 @@ def up(
 ) -> int:
     """Run a cluster on this machine until Ctrl-C. Its data stays for the next run."""
     from gaia_grpc.cli.local_cluster import plan_cluster
+    from gaia_grpc.cli.local_room import room_host, turn_on_joining
     from gaia_grpc.cli.local_web import LocalPages
     from gaia_grpc.cli.workers.local import LocalGrader
 
     given = settings or []
-    parse_pairs("--set", given)
+    named = dict(parse_pairs("--set", given))
+    if (room or room_address) and no_web:
+        raise ConfigError("--room needs the web pages: leave out --no-web")
+    host = room_host(room_address) if room or room_address else ""
     use_none()
     use_transport(context, transport)
     cluster = plan_cluster(data_dir, peers, base_port, given, secure=secure, engine=engine or "")
     cluster.metrics_port = metrics_port
-    pages = None if no_web else LocalPages(data_dir, cluster.addresses, web_port)
+    pages = None if no_web else LocalPages(data_dir, cluster.addresses, web_port, None, host)
     grader = None if no_grader else LocalGrader(data_dir, cluster.addresses)
     stopping = threading.Event()
 
@@ -93,6 +109,8 @@ def up(
         if leader := _start(cluster, pages, stopping):
             if grader is not None:
                 grader.start(cluster.authority.credentials if cluster.authority else None)
+            if warning := turn_on_joining(data_dir, cluster.addresses, named):
+                print(warning)
             _print_started(cluster, leader, data_dir, pages, grader)
             code = _watch_peers(cluster, grader, stopping, restart)
         print("stopping ...", flush=True)
@@ -145,7 +163,7 @@ def _print_started(
     print(f"export GAIA_CLUSTER={','.join(cluster.addresses)}")
     if cluster.authority is not None:
         print(f"export GAIA_CREDENTIALS={cluster.authority.credentials.resolve()}")
-    for line in (*pages.lines(), *pages.practice_lines()) if pages is not None else ():
+    for line in (*pages.lines(), *pages.student_lines()) if pages is not None else ():
         print(line)
     print("ready; Ctrl-C stops the cluster", flush=True)
 

@@ -52,6 +52,15 @@ Doors = Annotated[
         "--doors", metavar="FILE", help="TOML file for names, sign-in and launches from an LMS."
     ),
 ]
+Room = Annotated[
+    str,
+    typer.Option(
+        "--room",
+        metavar="URL",
+        help="Address for a room without TLS. Other machines may use only passes and teachers' "
+        "tokens.",
+    ),
+]
 
 
 def web(
@@ -64,6 +73,7 @@ def web(
     insecure: Insecure = False,
     with_cells: WithCells = "",
     doors: Doors = None,
+    room: Room = "",
 ) -> None:
     """Serve the web pages and the HTTP API until Ctrl-C."""
     from gaia_grpc.cli.connect import tls_mismatch
@@ -89,6 +99,7 @@ def web(
         insecure,
         parse_cells(with_cells, secure=find_credentials(None) is not None),
         doors=_doors(doors, secret_file, secure=find_credentials(None) is not None),
+        room=next(iter(parse_origins("--room", room)), ""),
     )
     if not has_extra():
         raise StartupError(MISSING_EXTRA)

@@ -23,8 +23,10 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from starlette.websockets import WebSocket
 from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
+from gaia_grpc.web import room
 from gaia_grpc.web.doors import routes
 from gaia_grpc.web.doors.exchange import raw_headers
+from gaia_grpc.web.join.door import JOIN_HEADERS, JoinDoor
 from gaia_grpc.web.prefix import prefix_of, with_prefix
 from gaia_grpc.web.signin.lti import LtiDoor
 from gaia_grpc.web.signin.oidc import SignInDoor
@@ -51,13 +53,13 @@ mimetypes.add_type("text/javascript", ".mjs")
 def create_app(site: Site) -> ASGIApp:
     """Returns the app: the pages with their security headers, and the doors with theirs."""
     page = (STATIC / "index.html").read_text(encoding="utf-8")
-    practice = (STATIC / "practice" / "index.html").read_text(encoding="utf-8")
+    students = (STATIC / "join" / "index.html").read_text(encoding="utf-8")
 
     async def show_page(request: Request) -> Response:
         return HTMLResponse(with_prefix(page, prefix_of(request.scope)))
 
-    async def show_practice(request: Request) -> Response:
-        return HTMLResponse(with_prefix(practice, prefix_of(request.scope)))
+    async def show_students(request: Request) -> Response:
+        return HTMLResponse(with_prefix(students, prefix_of(request.scope)))
 
     async def open_socket(websocket: WebSocket) -> None:
         await serve_socket(site, websocket)
@@ -65,7 +67,7 @@ def create_app(site: Site) -> ASGIApp:
     pages = Starlette(
         routes=[
             *(Route(path, show_page) for path in PAGES),
-            Route("/practice", show_practice),
+            *(Route(path, show_students) for path in ("/join", "/practice")),
             WebSocketRoute("/ws", open_socket),
             Mount("/static", StaticFiles(directory=STATIC)),
         ]
@@ -78,8 +80,10 @@ def create_app(site: Site) -> ASGIApp:
     for_people = {
         "signin": routes.Route(SignInDoor(*parts), SIGN_IN_HEADERS),
         "lti": routes.Route(LtiDoor(*parts), LAUNCH_HEADERS),
+        "join/": routes.Route(JoinDoor(site, proxies), JOIN_HEADERS),
     }
-    return routes.Routes(site.entrance, _with_headers(behind_proxy, page, site.also), for_people)
+    app = routes.Routes(site.entrance, _with_headers(behind_proxy, page, site.also), for_people)
+    return room.guard(app) if config.room else app
 
 
 def _with_headers(pages: ASGIApp, page: str, also: Sequence[str]) -> ASGIApp:

@@ -97,11 +97,11 @@ async def check_exposure(config: WebConfig, *, secure: bool) -> None:
     """Raises `ConfigError` if people would send tokens of a secure cluster in plain text.
 
     The pages of an open cluster go on, with a warning: anybody who reaches its peers may do
-    everything anyway. An unknown name is an `OSError`.
+    everything anyway. So do those of a room, whose option says so. An unknown name is an `OSError`.
     """
     if config.certificate or config.insecure or await is_loopback(config.listen):
         return
-    if secure:
+    if secure and not config.room:
         raise ConfigError(
             f"others would send their tokens to {config.listen} in plain text: add --tls-cert FILE "
             "--tls-key FILE, or --insecure if a proxy in front adds TLS"

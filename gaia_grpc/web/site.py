@@ -6,7 +6,9 @@ import asyncio
 from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
 
-from gaia_grpc.web.access import Tokens, Visitor, ask_who
+from gaia_grpc.client.connection import Connection
+from gaia_grpc.web import room
+from gaia_grpc.web.access import TEACHER, Tokens, Visitor, ask_who
 from gaia_grpc.web.cells import Cells, open_cell
 from gaia_grpc.web.config import WebConfig, netloc
 from gaia_grpc.web.doors.entrance import Entrance
@@ -26,7 +28,8 @@ class Site:
         """Without `tokens` the cluster is secure and says whose token it is."""
         self.cells = cells
         self._tokens = tokens
-        self.entrance = Entrance(cells.own.client.connection, tokens, config.pass_key)
+        own = cells.own.client.connection
+        self.entrance = Entrance(own, tokens, config.pass_key, self._connection_to)
         self.config = config
         self.names = Names(config.doors.name_files)
         self.remote = Remote()
@@ -36,6 +39,9 @@ class Site:
         """Set when all sockets must end."""
         self.sockets = 0
         self._empty = asyncio.Event()
+
+    async def _connection_to(self, cell: str) -> Connection:
+        return (await self.cells.get(cell)).client.connection
 
     def allows(self, origin: str, hosts: Sequence[str]) -> bool:
         """Returns whether a page of `origin` may open a socket at one of the `hosts`.
@@ -51,8 +57,10 @@ class Site:
     async def identify(self, token: str) -> Visitor | None:
         """Returns whose token it is; None if it is nobody's. Raises `UnavailableError`."""
         if self._tokens is not None:
-            return self._tokens.identify(token)
-        return await ask_who(self.cells.own.client, token)
+            visitor = self._tokens.identify(token)
+        else:
+            visitor = await ask_who(self.cells.own.client, token)
+        return None if visitor and visitor.role != TEACHER and room.is_outside() else visitor
 
     def enter(self) -> None:
         """Counts a new socket."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import itertools
-import re
 import threading
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -136,10 +135,3 @@ async def counters(page):
 async def stored(page):
     """Returns the batches in IndexedDB."""
     return await page.evaluate(STORED)
-
-
-async def answer_practice(page, *, right):
-    a, b = map(int, re.findall(r"\d+", await page.inner_text("#question")))
-    choices = await page.locator("#choices button").all_inner_texts()
-    choice = next(each for each in choices if (int(each) == a * b) == right)
-    await page.get_by_role("button", name=choice, exact=True).click()

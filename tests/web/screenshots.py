@@ -23,7 +23,6 @@ from gaia_grpc.testing import Cluster
 from gaia_grpc.testing._past import write_past
 from tests.support.doors import fetch
 from tests.web.browser import open_browser, visit
-from tests.web.lesson import answer_practice
 from tests.web.stage import set_stage, stage_pause, stage_quiz
 from tests.web.support import WebProcess, web_processes
 
@@ -69,7 +68,6 @@ async def take_all() -> None:
                 async with embedded_grader(client), open_browser() as browser:
                     for picture in PICTURES[:-1]:
                         await take(browser, web, picture)
-                    await take_practice(browser, web)
                     await fetch(web, "/xapi/statements", [], "a-token-with-a-typing-error")
                     await take(browser, web, Picture("apps", "/cluster/apps", height=420))
                     await take(browser, web, Picture("visit", BOARD, height=620, key="g"))
@@ -123,17 +121,6 @@ async def take(browser: object, web: WebProcess, picture: Picture) -> None:
         await page.wait_for_timeout(DRAWN_MS)
         await page.screenshot(path=IMAGES / f"{picture.name}.png")
         print(f"{IMAGES}/{picture.name}.png")
-
-
-async def take_practice(browser: object, web: WebProcess) -> None:
-    """Saves the picture of the practice page after five wrong answers."""
-    link = f"{web.origin}/practice#{web.app_token}.{web.tokens.teacher}"
-    async with visit(browser, link, viewport={"width": 1100, "height": 760}) as visitor:
-        for _ in range(5):
-            await answer_practice(visitor.page, right=False)
-        await visitor.page.get_by_text("5 answers have reached GAIA").wait_for()
-        await visitor.page.screenshot(path=IMAGES / "practice.png")
-        print(f"{IMAGES}/practice.png")
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@ refusals.py      code, HTTP status and details of each error
 entrance.py      what all doors share: who calls, and publishing that caller's metrics
 passes.py        seals and opens passes
 permits.py       the calls, fields and ages that a pass may use
+holds.py         whether the device of a pass from a code still has its name
 holders.py       the limits of each holder of a pass
 lane.py          the slow lane, in which holders who send much take turns
 pass_metrics.py  the batches of a pass: their sources, ages and work; sends many in parts

@@ -11,7 +11,7 @@ import asyncio
 import base64
 import time
 from collections import OrderedDict
-from collections.abc import Awaitable, Iterable
+from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, Final
@@ -31,11 +31,13 @@ from gaia_grpc.errors import (
     UnauthenticatedError,
     UnavailableError,
 )
+from gaia_grpc.web import room
 from gaia_grpc.web.access import APP, OPERATOR, Tokens
 from gaia_grpc.web.doors import passes, permits
 from gaia_grpc.web.doors.arrivals import COUNTED, DUPLICATE, UNKNOWN_APP, Arrivals
 from gaia_grpc.web.doors.exchange import Exchange
 from gaia_grpc.web.doors.holders import HolderCall, Holders
+from gaia_grpc.web.doors.holds import Holds
 from gaia_grpc.web.doors.pass_metrics import PassBatches
 from gaia_grpc.web.doors.passes import Pass, Seal
 
@@ -75,12 +77,20 @@ class Caller:
 class Entrance:
     """See the module."""
 
-    def __init__(self, connection: Connection, tokens: Tokens | None, pass_key: str) -> None:
-        """Without `tokens` the cluster is secure."""
+    def __init__(
+        self,
+        connection: Connection,
+        tokens: Tokens | None,
+        pass_key: str,
+        other_cell: Callable[[str], Awaitable[Connection]] | None = None,
+    ) -> None:
+        """Without `tokens` the cluster is secure. `other_cell` finds a cell by its name."""
         self._connection = connection
+        self._other_cell = other_cell
         self._tokens = tokens
         self._callers: OrderedDict[tuple[str, str, str], Caller] = OrderedDict()
         self._holders = Holders()
+        self.holds = Holds()
         self.seal = Seal(pass_key)
         self.arrivals = Arrivals()
         self.closing = asyncio.Event()
@@ -97,22 +107,29 @@ class Entrance:
         Raises:
             UnauthenticatedError: the credential is missing, unknown, changed or ended.
             ResourceExhaustedError: the holder of the pass sends too much.
-            PermissionDeniedError: a pass may not make this call.
+            PermissionDeniedError: a pass may not make this call, or a token comes from the room.
+            FailedPreconditionError: the hold of the pass has ended.
+            UnavailableError: no peer says whether it has.
         """
         key = exchange.header(HEADER), exchange.header(SCHOOL_KEY), exchange.header(CLIENT_KEY)
         caller = self._callers.get(key)
         try:
+            if room.is_outside() and not _credential(key[0])[1].startswith(passes.PREFIX):
+                raise room.only_here()
             if caller is None:
                 caller = await self._identify(*key)
                 self._remember(key, caller)
             if caller.pass_ is not None:
                 if time.time() >= caller.pass_.end_s:
                     raise UnauthenticatedError("the pass has ended", reason="PASS_EXPIRED")
+                # First, so that a freed device uses nothing of the next holder's limits.
+                await self.holds.check(caller.connection, caller.pass_)
                 own = HolderCall(self._holders, caller.pass_.holder, large=not exchange.is_short)
                 exchange.on_bytes, exchange.on_release = own.count_body, own.end
                 exchange.most_bytes = MAX_PASS_BODY_BYTES
                 await own.begin(metrics=metrics)
-                permits.check_call(call)
+                permits.check_call(caller.pass_, call)
+                await self.holds.check(caller.connection, caller.pass_)  # it may have waited
                 if any(key[1:]):
                     say_ignored(exchange, filter(exchange.header, permits.IGNORED_HEADERS))
                 return Caller(
@@ -138,9 +155,13 @@ class Entrance:
             token, school_id, client_id = found.token, found.school_id, ""
         check_plain_ids(**{SCHOOL_KEY: school_id, CLIENT_KEY: client_id})
         named = ((SCHOOL_KEY, school_id), (CLIENT_KEY, client_id))
-        connection = self._connection.with_metadata(tuple(each for each in named if each[1]))
+        connection = self._connection
+        if found is not None and found.cell and self._other_cell is not None:
+            connection = await self._other_cell(found.cell)
+        connection = connection.with_metadata(tuple(each for each in named if each[1]))
         if self._tokens is not None:
-            is_app = _open_principal(self._tokens, token).role == access_pb2.ROLE_APP
+            is_own = found is not None and not found.token
+            is_app = is_own or _open_principal(self._tokens, token).role == access_pb2.ROLE_APP
             return Caller(connection, token, is_app, user, found)
         if found is None or found.token:
             connection = connection.with_token(token)

@@ -161,6 +161,11 @@ class _Rpc:
         make = peer.channel.unary_stream if self._streams else peer.channel.unary_unary
         return make(self._path, self._info.input.SerializeToString, self._info.output.FromString)
 
+    def _own_stub(self, peer: Peer) -> Any:
+        """Returns the method that adds the token of this process, for a pass that has none."""
+        service = peer.joining if self._path == permits.LEAVE_NAME else peer.answers
+        return getattr(service, self._info.name)
+
     async def _parse(self, unparsed: Unparsed) -> tuple[Caller, Any]:
         caller = _CALL.get()[0]
         try:
@@ -194,14 +199,12 @@ class _Rpc:
             say_ignored(exchange, permits.CALLS[self._path].bind(caller.pass_, request))
             caller.call.counted()
             if wait_s:
-                caller.call.count_wait()
-            # A pass from an LMS has no token, and this stub adds that of the process.
-            answer = call(
-                lambda peer: getattr(peer.answers, self._info.name),
-                request,
-                before_attempt=Attempts(caller.call).count,
-            )
-            return await (_while_connected(exchange, answer) if wait_s else answer)
+                caller.call.count_wait("work" if self._path == permits.GET_WORK else "a mark")
+            answer = call(self._own_stub, request, before_attempt=Attempts(caller.call).count)
+            response = await (_while_connected(exchange, answer) if wait_s else answer)
+            if self._path == permits.LEAVE_NAME:
+                self._entrance.holds.forget(caller.pass_)
+            return response
         except GaiaError as error:
             if isinstance(error, OutcomeUnknownError) and not named:
                 raise CallError(UnrepeatableError(error.message, metadata=error.metadata)) from None
@@ -275,7 +278,7 @@ class Gateway:
         call = path.removeprefix(PREFIX)
         metrics = call == PUBLISH
         caller = await self._entrance.admit(exchange, call, metrics=metrics)
-        if caller.is_limited and call not in FOR_APPS:
+        if caller.is_limited and caller.pass_ is None and call not in FOR_APPS:
             names = ", ".join([each.rpartition("/")[2] for each in FOR_APPS])
             raise PermissionDeniedError(f"the apps' token may only call {names}", reason="ROLE")
         content_type = exchange.header("content-type").partition(";")[0].strip().lower()

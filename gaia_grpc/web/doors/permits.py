@@ -9,12 +9,13 @@ from collections.abc import Mapping
 from enum import Enum, auto
 from typing import Any, Final
 
-from gaia.answer.v1.answer_pb2 import GetMarkRequest, SubmitAnswerRequest
+from gaia.answer.v1.answer_pb2 import GetMarkRequest, GetWorkRequest, SubmitAnswerRequest
+from gaia.join.v1.join_pb2 import LeaveNameRequest
 from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest
 
 from gaia_grpc.common.ids import check_school_id
 from gaia_grpc.errors import PermissionDeniedError
-from gaia_grpc.web.doors.passes import Pass
+from gaia_grpc.web.doors.passes import OWN_APP, Pass
 
 
 class Use(Enum):
@@ -97,9 +98,13 @@ def _not_yours(message: str) -> PermissionDeniedError:
 
 PUBLISH: Final = "/gaia.metrics.v1.MetricsService/PublishMetrics"
 ANSWERS: Final = "/gaia.answer.v1.AnswerService/"
+GET_WORK: Final = f"{ANSWERS}GetWork"
+LEAVE_NAME: Final = "/gaia.join.v1.JoinService/LeaveName"
 XAPI: Final = "/xapi/"
 
 _IDS: Final = dict.fromkeys(("student_id", "classroom_id", "app_name"), Use.OWN)
+_HOLD: Final = dict.fromkeys(("student_id", "classroom_id", "hold_key"), Use.OWN)
+_WAIT: Final = {"wait": _free("seconds", "nanos")}
 _BATCH: Final[Fields] = {
     **_IDS,
     **_free("source_id", "source_epoch", "sequence", "event_id", "sent_at_ms"),
@@ -122,10 +127,16 @@ CALLS: Final = {
         {
             **_IDS,
             **_free("answer_key", "until_open", "consistency", "more_keys", "known_version"),
-            "wait": _free("seconds", "nanos"),
+            **_WAIT,
         },
     ),
+    GET_WORK: Permit(
+        GetWorkRequest.DESCRIPTOR, {**_HOLD, **_free("known_version", "consistency"), **_WAIT}
+    ),
+    LEAVE_NAME: Permit(LeaveNameRequest.DESCRIPTOR, _HOLD),
 }
+FOR_OWN_APP: Final = (GET_WORK, LEAVE_NAME)
+"""No other app may read a student's sets and answers, or end her hold."""
 MAX_AGE_MS: Final = 55 * 60_000
 """The age of a metric, omission or statement. The cluster recognises a repetition for an hour."""
 AGE_GRACE_MS: Final = 5_000
@@ -136,8 +147,9 @@ TIME_HEADERS: Final = ("connect-timeout-ms", "grpc-timeout")
 IGNORED_HEADER: Final = "gaia-ignored"
 
 
-def check_call(call: str) -> None:
-    """Raises `PermissionDeniedError` unless a pass may make this call."""
-    if call not in CALLS:
-        names = ", ".join(each.rpartition("/")[2] or each for each in CALLS)
+def check_call(found: Pass, call: str) -> None:
+    """Raises `PermissionDeniedError` unless the pass may make this call."""
+    closed = () if found.app_name == OWN_APP else FOR_OWN_APP
+    if call not in CALLS or call in closed:
+        names = ", ".join(each.rpartition("/")[2] or each for each in CALLS if each not in closed)
         raise PermissionDeniedError(f"a pass may only call {names}", reason="ROLE")

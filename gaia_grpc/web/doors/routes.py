@@ -50,7 +50,10 @@ class Routes:
     def __init__(
         self, entrance: Entrance, pages: ASGIApp, more: Mapping[str, Route] | None = None
     ) -> None:
-        """`more` has further doors, by the first segment of their paths."""
+        """`more` has further doors, by the first segment of their paths.
+
+        One whose segment ends with a slash takes only what is below it, and the rest is a page.
+        """
         self._pages = pages
         self._room = Room()
         self._closing = entrance.closing
@@ -63,7 +66,8 @@ class Routes:
         }
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        route = self._routes.get(scope["path"][1:].partition("/")[0])
+        first, _, below = scope["path"][1:].partition("/")
+        route = self._routes.get(first) or (self._routes.get(f"{first}/") if below else None)
         if route is None or scope["type"] != "http":
             await self._pages(scope, receive, send)
             return

@@ -36,14 +36,11 @@ async def school(tmp_path_factory):
     with up(*options, "--base-port", str(port), "--web-port", str(free_port())) as running:
         async with open_browser() as browser:
             printed = await asyncio.to_thread(running.read_until, READY)
-            [(practice, origin, token)] = re.findall(
-                r"^practice  ((\S+)/practice#\S+\.(\S+))$", printed, re.M
-            )
+            [(origin, token)] = re.findall(r"^teachers  (\S+)/#(\S+)$", printed, re.M)
             async with Client.connect(f"127.0.0.1:{port}") as client:
                 yield SimpleNamespace(
                     client=client,
                     browser=browser,
-                    practice=practice,
                     teach=lambda path, **more: visit(
                         browser, f"{origin}{path}#{token}", "kim", **more
                     ),
@@ -212,29 +209,3 @@ async def test_a_run_of_wrong_answers_reaches_the_board_of_a_student_called_answ
         )
         await page.locator(".to-answers[href$='~']").click()
         await expect(page.locator("h1")).to_have_text("2 + 2?")
-
-
-async def test_the_practice_page_shows_a_question_and_its_mark(school):
-    client, room = school.client, "gaia-practice"
-    await client.questions.put(room, "ice", WICKED, ["It is less dense."], hint="<b>Weigh</b> it.")
-    async with visit(school.browser, school.practice) as child:
-        page, status = child.page, child.page.locator("#questions [role=status]")
-        await page.get_by_label(WICKED).fill("it is cold")
-        await page.get_by_role("button", name="Hand in").click()
-        await expect(status).to_have_text("Your teacher will look at it.")
-        await page.reload()
-        await expect(status).to_have_text("Your teacher will look at it.")
-        [answer] = [each async for each in client.answers.list(room)]
-        await client.answers.mark(room, [answer.answer_id], False)
-        await expect(status).to_have_text(
-            "Not quite. Hint: <b>Weigh</b> it. Marked by your teacher."
-        )
-        await page.get_by_label(WICKED).fill("It is less dense.")
-        await page.get_by_role("button", name="Hand in").click()
-        await expect(status).to_have_text("Right! Marked by a program, which can be wrong.")
-        await expect(page.locator(".left")).to_have_text("3 tries left")
-        await check_access(page)
-        await page.get_by_label("You are").select_option(
-            "Zebra" if answer.student_id == "Otter" else "Otter"
-        )
-        await expect(status).to_have_text("")

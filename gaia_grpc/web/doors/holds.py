@@ -1,0 +1,84 @@
+"""Whether the device of a pass from a code still has its name. The cluster knows, and is asked."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections import OrderedDict
+from collections.abc import Awaitable, Callable, Hashable
+from typing import Final, Generic, TypeVar
+
+from gaia.join.v1.join_pb2 import GetHoldRequest
+
+from gaia_grpc.client.connection import Connection
+from gaia_grpc.errors import FailedPreconditionError, GaiaError, UnavailableError
+from gaia_grpc.web.doors.passes import Pass
+
+REMEMBERED_S: Final = 2.0
+ASK_TIMEOUT_S: Final = 4.0
+"""With the 10 s of the call that follows, less than the JavaScript SDK waits."""
+NAME_FREED: Final = "NAME_FREED"
+
+Answer = TypeVar("Answer")
+
+
+class Recent(Generic[Answer]):
+    """Lets all who ask the same within a moment share one call."""
+
+    def __init__(self, kept_s: float, now_s: Callable[[], float] = time.monotonic) -> None:
+        self._kept_s, self._now_s = kept_s, now_s
+        self._calls: OrderedDict[Hashable, tuple[float, asyncio.Future[Answer]]] = OrderedDict()
+        """With the time at which each began, in that order."""
+
+    async def get(self, key: Hashable, ask: Callable[[], Awaitable[Answer]]) -> Answer:
+        """Returns the answer of a call that began at most `kept_s` ago."""
+        calls, now_s = self._calls, self._now_s()
+        while calls and next(iter(calls.values()))[0] <= now_s - self._kept_s:
+            calls.popitem(last=False)
+        if key not in calls:
+            calls[key] = now_s, asyncio.ensure_future(ask())
+        # One caller may leave, and the others still need the answer.
+        return await asyncio.shield(calls[key][1])
+
+    def forget(self, key: Hashable) -> None:
+        """Makes the next caller ask anew."""
+        self._calls.pop(key, None)
+
+
+class Holds:
+    """Asks for the hold of a pass, at most once in `REMEMBERED_S`."""
+
+    def __init__(self, now_s: Callable[[], float] = time.monotonic) -> None:
+        self._recent: Recent[GaiaError | None] = Recent(REMEMBERED_S, now_s)
+
+    async def check(self, connection: Connection, found: Pass) -> None:
+        """Returns if the pass has its hold, or needs none.
+
+        Raises:
+            FailedPreconditionError: the hold has ended, and the page must forget all.
+            UnavailableError: the cluster does not say. The page keeps all, and tries again.
+        """
+        if not found.hold_key:
+            return
+        error = await self._recent.get(found, lambda: _ask(connection, found))
+        if error is None:
+            return
+        if error.instance_reason == NAME_FREED:
+            raise FailedPreconditionError("this device no longer has the name", reason=NAME_FREED)
+        text = f"no peer says whether this device still has the name ({error.instance_reason})"
+        raise UnavailableError(text, retry_after_ms=round(REMEMBERED_S * 1000))
+
+    def forget(self, found: Pass) -> None:
+        """Forgets the answer for a pass whose hold has just ended."""
+        self._recent.forget(found)
+
+
+async def _ask(connection: Connection, found: Pass) -> GaiaError | None:
+    request = GetHoldRequest(
+        classroom_id=found.classroom_id, student_id=found.student_id, hold_key=found.hold_key
+    )
+    try:
+        await connection.call(lambda peer: peer.joining.GetHold, request, timeout=ASK_TIMEOUT_S)
+    except GaiaError as error:
+        return error
+    return None

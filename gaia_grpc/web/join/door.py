@@ -1,0 +1,221 @@
+"""/join/names and /join/take: the names of a code, and the pass for one of them.
+
+A student sees no id. Each free name comes with a ticket: its code, cell and ids, sealed. So taking
+a name is no way to try codes, and can be repeated after the code has ended.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import math
+import re
+import time
+from collections.abc import Mapping, Sequence
+from typing import Any, Final, NamedTuple
+
+import structlog
+from gaia.join.v1 import join_pb2
+from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
+
+from gaia_grpc import errors
+from gaia_grpc.common.rate import Rate
+from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S
+from gaia_grpc.web.doors.exchange import JSON, Exchange
+from gaia_grpc.web.doors.holds import ASK_TIMEOUT_S, Recent
+from gaia_grpc.web.doors.passes import OWN_APP, Pass, cipher_for, lock, unlock
+from gaia_grpc.web.doors.refusals import HttpError
+from gaia_grpc.web.doors.routes import PRIVATE
+from gaia_grpc.web.join.codes import Guesses, read_code, tag_of
+from gaia_grpc.web.signin.names import Names, make_name, short_names
+from gaia_grpc.web.site import Site
+
+JOIN_HEADERS: Final = (*PRIVATE, ("Cache-Control", "no-store"))
+MAX_REQUEST_BYTES: Final = 4 << 10
+SHARED_S: Final = 0.25
+"""A class that scans at once costs a few calls, and so does one page that asks without pause."""
+TAKES_A_SECOND: Final = 1
+"""For one name, after 10 at once. Each is an entry of the log."""
+HOLD_KEY: Final = re.compile(r"[A-Za-z0-9]{16,128}")
+NO_DOOR: Final = (
+    "students can't join by a code, because the token of this web process is not a door's: make "
+    "one with `gaia access add NAME --role door`, and start `gaia web` with its --credentials"
+)
+
+log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
+
+Found = tuple[str, join_pb2.LookUpCodeResponse]
+"""The cell of a code, and its class."""
+
+
+class Ticket(NamedTuple):
+    """The offer of one name."""
+
+    code: str
+    cell: str
+    school_id: str
+    classroom_id: str
+    student_id: str
+
+
+class JoinDoor:
+    """See the module."""
+
+    def __init__(self, site: Site, proxies: str) -> None:
+        """`proxies` has the addresses whose X-Forwarded-For is believed."""
+        self._site = site
+        self._tickets = cipher_for(site.config.pass_key, "ticket for a name")
+        self._proxies: Any = ProxyHeadersMiddleware(_do_nothing, proxies)
+        self._guesses = Guesses()
+        self._classes: Recent[Found | list[errors.GaiaError]] = Recent(SHARED_S)
+        self._takes = Rate()
+        self._has_warned = False
+
+    async def __call__(self, exchange: Exchange) -> None:
+        if exchange.path == "/join/names":
+            answer = await self._names(exchange, *await _read(exchange, "code"))
+        elif exchange.path == "/join/take":
+            answer = await self._take(*await _read(exchange, "ticket", "key"))
+        else:
+            raise errors.NotFoundError("students join at /join")
+        await exchange.answer(200, json.dumps(answer).encode())
+
+    async def _names(self, exchange: Exchange, text: str) -> dict[str, object]:
+        site = self._site
+        code, is_scanned = read_code(site.config.pass_key, text)
+        if not code:
+            raise errors.InvalidArgumentError("a code has 8 letters", reason="NOT_A_CODE")
+        address = await self._address(exchange)
+        if not is_scanned:
+            self._guesses.count(address)
+        found = await self._classes.get(code, lambda: self._look_up(code))
+        failures = found if isinstance(found, list) else []
+        if not is_scanned and not any(map(_is_wrong, failures)):
+            self._guesses.take_back(address)
+        if isinstance(found, list):
+            # It may be the code of a cell that does not answer.
+            silent = [each for each in found if not isinstance(each, errors.DomainError)]
+            raise self._refusal([*silent, *filter(_is_wrong, found), *found][0])
+        cell, classroom = found
+        names = await _short_names(site.names, classroom.members)
+        offered: list[dict[str, str]] = []
+        for member in sorted(classroom.members, key=lambda each: names.get(each.student_id, "")):
+            if member.student_id in names:
+                offered.append({"name": names[member.student_id]})
+                if not member.HasField("hold"):
+                    ids = classroom.school_id, classroom.classroom_id, member.student_id
+                    offered[-1]["ticket"] = lock(self._tickets, Ticket(code, cell, *ids))
+        return {
+            "title": classroom.name,
+            "scan": f"{code}.{tag_of(site.config.pass_key, code)}",
+            "class": site.entrance.seal.holder("", cell, classroom.classroom_id),
+            "names": offered,
+        }
+
+    async def _address(self, exchange: Exchange) -> str:
+        scope = dict(exchange.scope)
+        await self._proxies(scope, None, None)
+        return str(scope["client"][0]) if scope.get("client") else ""
+
+    async def _look_up(self, code: str) -> Found | list[errors.GaiaError]:
+        """Returns the class of a code, or the error of each cell. No cell waits for another."""
+        cells = ("", *self._site.cells.others)
+        asks = [asyncio.create_task(self._look_up_in(cell, code)) for cell in cells]
+        failures: list[errors.GaiaError] = []
+        try:
+            for ask in asyncio.as_completed(asks):
+                try:
+                    return await ask
+                except errors.GaiaError as error:
+                    failures.append(error)
+        finally:
+            for task in asks:
+                task.cancel()
+            await asyncio.gather(*asks, return_exceptions=True)
+        return failures
+
+    async def _look_up_in(self, cell: str, code: str) -> Found:
+        client = (await self._site.cells.get(cell)).client
+        return cell, await client.joining.look_up(code, timeout=ASK_TIMEOUT_S)
+
+    async def _take(self, text: str, key: str) -> dict[str, object]:
+        if not HOLD_KEY.fullmatch(key):
+            raise errors.InvalidArgumentError("key must be 16 to 128 random letters and digits")
+        if not (fields := unlock(self._tickets, text)):
+            raise self._refusal(errors.NotFoundError(""))
+        ticket = Ticket(*fields)
+        if wait_s := self._takes.missing_s(ticket, TAKES_A_SECOND):
+            text = "too many devices ask for this name"
+            raise errors.ResourceExhaustedError(text, retry_after_ms=math.ceil(wait_s * 1000))
+        self._takes.count(ticket, TAKES_A_SECOND)
+        ids = ticket.student_id, ticket.classroom_id, OWN_APP
+        try:
+            client = (await self._site.cells.get(ticket.cell)).client
+            hold = await client.joining.take(
+                ticket.code, ticket.classroom_id, ticket.student_id, key, timeout=CALL_TIMEOUT_S
+            )
+        except errors.GaiaError as error:
+            raise self._refusal(error) from None
+        self._classes.forget(ticket.code)
+        # Log time may differ from this machine's, so only the length of the hold is used.
+        lifetime_s = math.ceil((hold.end_ms - hold.start_ms) / 1000)
+        seal, end_s = self._site.entrance.seal, math.ceil(time.time()) + lifetime_s
+        # The holder is the student's, or each new hold would bring new limits.
+        holder = seal.holder("", *ids, *filter(None, [ticket.cell]))
+        return {
+            "pass": seal.close(Pass(holder, "", *ids, ticket.school_id, end_s, key, ticket.cell)),
+            "expiresInS": lifetime_s,
+            "week": hold.stay == join_pb2.STAY_WEEK,
+        }
+
+    def _refusal(self, error: errors.GaiaError) -> errors.GaiaError:
+        """Returns the error for a stranger: the cluster's own may name ids and addresses."""
+        reason = error.instance_reason
+        if isinstance(error, errors.PermissionDeniedError | errors.UnauthenticatedError):
+            if not self._has_warned:
+                log.warning("no_door", reason=reason, meaning=NO_DOOR)
+            self._has_warned = True
+            return errors.FailedPreconditionError(NO_DOOR, reason="NO_DOOR")
+        if isinstance(error, errors.AlreadyExistsError):
+            return errors.AlreadyExistsError("another device has this name", reason="NAME_HELD")
+        if _is_wrong(error):
+            return errors.NotFoundError("the code is wrong, or has ended", reason="NO_SUCH_CODE")
+        if isinstance(error, errors.FailedPreconditionError | errors.UnimplementedError):
+            text = "joining needs the setting classroom.join_codes, and feature level 22"
+            return errors.FailedPreconditionError(f"{text} ({reason})", reason="JOIN_CODES_OFF")
+        return errors.UnavailableError(f"the cluster does not answer ({reason}): try again")
+
+
+def _is_wrong(error: errors.GaiaError) -> bool:
+    return isinstance(error, errors.NotFoundError | errors.InvalidArgumentError)
+
+
+async def _short_names(known: Names, members: Sequence[join_pb2.Member]) -> Mapping[str, str]:
+    """Returns the short name of each student who has a name; a typed one comes first."""
+    typed = {each.student_id: each.name for each in members if each.name}
+    served = await known.of((), [each.student_id for each in members if not each.name])
+    if not typed:
+        return {student_id: each["short"] for student_id, each in served.items()}
+    whole = {student_id: each["name"] for student_id, each in served.items()} | typed
+    return short_names({key: name for key in whole if (name := make_name("", "", whole[key]))})
+
+
+async def _read(exchange: Exchange, *fields: str) -> list[str]:
+    """Returns these texts of a request's JSON. Raises `InvalidArgumentError`."""
+    exchange.require_method("POST")
+    # So a page of another site can't use up a school's wrong codes: it would need a preflight.
+    if exchange.header("content-type").partition(";")[0].strip().lower() != JSON:
+        raise HttpError(415, "CONTENT_TYPE", f"Content-Type must be {JSON}")
+    exchange.most_bytes = MAX_REQUEST_BYTES
+    try:
+        given = json.loads(await exchange.body())
+        texts = [given[name] for name in fields]
+        if all(isinstance(each, str) for each in texts):
+            return texts
+    except (ValueError, RecursionError, KeyError, TypeError):
+        pass
+    raise errors.InvalidArgumentError(f"send a JSON object with the texts {' and '.join(fields)}")
+
+
+async def _do_nothing(*_: object) -> None:
+    return

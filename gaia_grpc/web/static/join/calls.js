@@ -1,0 +1,87 @@
+// The page's calls to the web process. The SDK sends the answers and the requests for help.
+
+// @ts-expect-error The web process serves this address.
+import * as sdk from "../../sdk/v1/gaia.mjs";
+import { ROOT } from "../root.js";
+
+/** @type {typeof import("../../../../js/src/index.js")} */
+const { connect } = sdk;
+/** Longer than the web process tries. */
+const TIMEOUT_MS = 15_000;
+/** Proxies end a request that is silent for 30 s or more. */
+const WAIT_S = 25;
+export const NO_ANSWER = "NO_ANSWER";
+
+/**
+ * @typedef {object} Link The way to one student's work.
+ * @property {Pick<ReturnType<typeof connect>, "handIn" | "onAnswer" | "help" | "flush" | "close">} app
+ * @property {(version: string, abort: AbortController) => Promise<Outcome<Work>>} getWork
+ *   Waits until the work differs from a version.
+ * @property {() => Promise<Outcome<unknown>>} leave
+ * @typedef {import("./desk.js").Work} Work
+ */
+/**
+ * @template Answer
+ * @typedef {{ answer?: Answer, reason: string, isPassing?: boolean }} Outcome
+ *   With `isPassing` the same call may work later.
+ */
+
+/**
+ * @template Answer
+ * @param {string} path
+ * @param {object} request
+ * @param {{ pass?: string, waitS?: number, abort?: AbortController }} options
+ * @returns {Promise<Outcome<Answer>>}
+ */
+export async function post(path, request, { pass, waitS = 0, abort = new AbortController() } = {}) {
+  const timer = setTimeout(() => abort.abort(), TIMEOUT_MS + waitS * 1000);
+  try {
+    const response = await fetch(ROOT + path, {
+      method: "POST",
+      headers: {
+        "Content-Type": "application/json",
+        ...(pass && { Authorization: `Bearer ${pass}` }),
+      },
+      body: JSON.stringify(request),
+      signal: abort.signal,
+    });
+    const answer = await response.json();
+    if (response.ok) return { answer, reason: "" };
+    const reason = response.headers.get("Gaia-Reason");
+    // Without a reason it is not from GAIA, but from a proxy or the login of a guest network.
+    if (reason && (response.status < 500 || response.status === 501)) {
+      return { reason, isPassing: response.status === 429 };
+    }
+  } catch {
+    // As below.
+  } finally {
+    clearTimeout(timer);
+  }
+  return { reason: NO_ANSWER, isPassing: true };
+}
+
+/** @param {string} pass @returns {Link} */
+export function linkTo(pass) {
+  return {
+    app: connect({ url: location.origin + ROOT, pass }),
+    getWork(knownVersion, abort) {
+      const waitS = knownVersion ? WAIT_S : 0;
+      const request = knownVersion ? { knownVersion, wait: `${waitS}s` } : {};
+      return post("/api/gaia.answer.v1.AnswerService/GetWork", request, { pass, waitS, abort });
+    },
+    leave: () => post("/api/gaia.join.v1.JoinService/LeaveName", {}, { pass }),
+  };
+}
+
+/**
+ * Waits for about this time, so that a class does not come back in one moment.
+ * @param {number} ms
+ * @param {AbortSignal} [signal] ends the wait early
+ * @returns {Promise<unknown>}
+ */
+export function pause(ms, signal) {
+  return new Promise((resolve) => {
+    setTimeout(resolve, ms * (0.75 + Math.random() / 2));
+    signal?.addEventListener("abort", resolve);
+  });
+}

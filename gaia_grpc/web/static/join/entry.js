@@ -1,0 +1,173 @@
+// The code and the name.
+
+import { NO_ANSWER, pause, post } from "./calls.js";
+import { inTab, seats } from "./device.js";
+import { draw, html, language, onInput, onSubmit, sentence, words } from "./view.js";
+
+/**
+ * @typedef {import("./device.js").Seat} Seat
+ * @typedef {{ name: string, ticket?: string }} Name Without a ticket it is taken.
+ * @typedef {{ title: string, scan: string, class: string, names: Name[] }} Offer
+ * @typedef {{ ticket: string, key: string, name: string, title: string, classKey: string }} Taking
+ */
+
+const REFRESH_MS = 3_000;
+const RETRY_MS = 1_500;
+const byName = new Intl.Collator(language, { numeric: true }).compare;
+
+export class Entry {
+  /**
+   * @param {string} notice
+   * @param {(seat: Seat) => void} arrive gets the name that this device holds
+   */
+  constructor(notice, arrive) {
+    this.notice = notice;
+    this.arrive = arrive;
+    this.typed = "";
+    this.chosen = "";
+    /** @type {Offer | undefined} */
+    this.offer = undefined;
+    this.isBusy = false;
+    this.isClosed = false;
+  }
+
+  /** Goes on where this tab was, or with a scanned code. @param {string} [scanned] */
+  async begin(scanned) {
+    if (scanned) inTab.set("scan", scanned);
+    if (inTab.get("taking")) await this.take(inTab.get("taking"));
+    if (scanned) this.typed = scanned.replace(/\..*/, "");
+    for (let isFirst = true; !this.isClosed; isFirst = false) {
+      const scan = inTab.get("scan");
+      // Others take names, and the teacher frees them.
+      if (scan && !this.isBusy && (isFirst || !document.hidden)) {
+        await this.lookUp(scan, Boolean(scanned || this.offer));
+      }
+      await pause(REFRESH_MS);
+    }
+  }
+
+  close() {
+    this.isClosed = true;
+  }
+
+  async submit() {
+    if (this.isBusy) return;
+    inTab.set("scan", undefined);
+    this.change({ isBusy: true, notice: "" });
+    await this.lookUp(this.typed, true);
+    this.change({ isBusy: false });
+  }
+
+  /**
+   * @param {string} code
+   * @param {boolean} tellsOfEnd false for a code that this tab only remembers
+   */
+  async lookUp(code, tellsOfEnd) {
+    const before = inTab.get("scan");
+    /** @type {import("./calls.js").Outcome<Offer>} */
+    const { answer, reason } = await post("/join/names", { code });
+    if (this.isClosed || before !== inTab.get("scan")) return;
+    if (reason === NO_ANSWER) return this.change({ notice: sentence(reason) });
+    inTab.set("scan", answer?.scan);
+    if (!answer) {
+      const text = before && reason === "NO_SUCH_CODE" ? words.codeEnded : sentence(reason);
+      return this.change({ offer: undefined, notice: tellsOfEnd ? text : this.notice });
+    }
+    const held = seats().find((seat) => seat.classKey === answer.class);
+    if (held) return this.arrive(held);
+    answer.names.sort((one, other) => byName(one.name, other.name));
+    const isLost = answer.names.some((each) => each.name === this.chosen && !each.ticket);
+    if (this.notice === sentence(NO_ANSWER)) this.notice = "";
+    if (isLost && !this.isBusy) this.change({ chosen: "", notice: sentence("NAME_HELD") });
+    this.change({ offer: answer });
+  }
+
+  async confirm() {
+    const { offer, chosen: name } = this;
+    const ticket = offer?.names.find((each) => each.name === name)?.ticket;
+    if (!offer || !ticket || this.isBusy) return;
+    const bytes = [...crypto.getRandomValues(new Uint8Array(16))];
+    const key = bytes.map((each) => each.toString(16).padStart(2, "0")).join("");
+    await this.take({ ticket, key, name, title: offer.title, classKey: offer.class });
+    if (!this.isClosed) await this.lookUp(offer.scan, true);
+  }
+
+  /** Asks until there is an answer: the name may be this device's already. @param {Taking} taking */
+  async take(taking) {
+    const { ticket, key, ...names } = taking;
+    inTab.set("taking", taking);
+    this.change({ isBusy: true, notice: "" });
+    while (!this.isClosed) {
+      /** @type {import("./calls.js").Outcome<{ pass: string, expiresInS: number, week: boolean }>} */
+      const { answer, reason, isPassing } = await post("/join/take", { ticket, key });
+      if (this.isClosed) return;
+      if (!isPassing) inTab.set("taking", undefined);
+      if (answer) {
+        const endMs = Date.now() + answer.expiresInS * 1000;
+        return this.arrive({ ...names, pass: answer.pass, week: answer.week, endMs });
+      }
+      if (!isPassing) return this.change({ isBusy: false, chosen: "", notice: sentence(reason) });
+      this.change({ notice: words.stillTrying });
+      await pause(RETRY_MS);
+    }
+  }
+
+  /** @param {Partial<Entry>} changes */
+  change(changes) {
+    Object.assign(this, changes);
+    if (!this.isClosed) draw();
+  }
+}
+
+/** @param {{ entry: Entry, seats: Seat[], sit: (seat: Seat) => void }} props */
+export function EntryScreen({ entry, seats, sit }) {
+  if (entry.offer) return html`<${Names} entry=${entry} offer=${entry.offer} />`;
+  const type = onInput((typed) => entry.change({ typed }));
+  return html`
+    <header>GAIA</header>
+    <main>
+      <form onSubmit=${onSubmit(() => entry.submit())}>
+        <h1 tabindex="-1"><label for="code">${words.typeCode}</label></h1>
+        <input id="code" class="code" value=${entry.typed} onInput=${type} aria-describedby="notice"
+          autocomplete="off" autocapitalize="characters" autocorrect=${false} spellcheck=${false} enterkeyhint="go" />
+        <p id="notice" class="refusal" role="alert">${entry.notice}</p>
+        <button class="main" aria-disabled=${entry.isBusy}>${entry.isBusy ? words.oneMoment : words.goOn}</button>
+      </form>
+      ${seats.map(
+        (seat) => html`<button class="seat" onClick=${() => sit(seat)}>
+          ${words.backTo(seat.title)}<small>${seat.name}</small>
+        </button>`,
+      )}
+    </main>`;
+}
+
+/** @param {{ entry: Entry, offer: Offer }} props */
+function Names({ entry, offer }) {
+  const back = () => {
+    inTab.set("scan", undefined);
+    entry.change({ offer: undefined, chosen: "", typed: "", notice: "" });
+  };
+  /** @param {Name} each */
+  const button = ({ name, ticket }) => html`
+    <button key=${name} disabled=${!ticket} aria-pressed=${name === entry.chosen}
+      onClick=${() => entry.isBusy || entry.change({ chosen: name, notice: "" })}>
+      <bdi>${name}</bdi>${ticket ? "" : html` <small>${words.taken}</small>`}
+    </button>`;
+  return html`
+    <header>
+      <bdi>${offer.title || "GAIA"}</bdi>
+      <button class="bare" disabled=${entry.isBusy} onClick=${back}>${words.otherCode}</button>
+    </header>
+    <main>
+      <h1 tabindex="-1">${words.whoAreYou}</h1>
+      <p class="soft">${offer.names.length > 0 ? words.nameMissing : words.noNames}</p>
+      <div class="names">${offer.names.map(button)}</div>
+      <p class="soft"><small>${words.whoReads}</small></p>
+    </main>
+    <footer>
+      <p class="refusal" role="alert">${entry.notice}</p>
+      <button class="main" disabled=${!entry.chosen} aria-disabled=${entry.isBusy} onClick=${() => entry.confirm()}>
+        ${entry.chosen ? words.iAm(entry.chosen) : words.pickName}
+      </button>
+    </footer>`;
+}

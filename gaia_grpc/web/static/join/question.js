@@ -1,0 +1,147 @@
+// One question: its text, the mark of the last answer, and the field for the next one.
+
+import { isAnswered } from "./desk.js";
+import { html, onInput, onSubmit, sentence, sign, words } from "./view.js";
+
+/**
+ * @typedef {import("./desk.js").Desk} Desk
+ * @typedef {import("./desk.js").Question} Question
+ * @typedef {{ desk: Desk, set: import("./desk.js").WorkSet, question: Question }} Props
+ */
+
+const NUMBER = "QUESTION_KIND_NUMBER";
+/** A longer question is a text to read, and no headline. */
+const HEADLINE_CHARACTERS = 160;
+
+/** Returns the answer that counts: the teacher may have found an earlier one right. @param {Question} question */
+function answerOf({ answers = [] }) {
+  return (
+    answers.find((each) => each.mark?.verdict === "VERDICT_CORRECT") ?? answers[answers.length - 1]
+  );
+}
+
+/** @param {Desk} desk @param {Question} question */
+export function outcomeOf(desk, question) {
+  if (desk.sending.has(question.questionId)) return "sending";
+  const verdict = answerOf(question)?.mark?.verdict;
+  if (verdict) return verdict === "VERDICT_CORRECT" ? "right" : "wrong";
+  return isAnswered(question) ? "handedIn" : undefined;
+}
+
+/** @param {Props} props */
+export function QuestionPart(props) {
+  const { desk, set, question } = props;
+  const { questionId, attemptsLeft = 0, text } = question;
+  const [outcome, answer] = [outcomeOf(desk, question), answerOf(question)];
+  const draft = desk.drafts.get(questionId);
+  const mayAnswer = attemptsLeft > 0 && outcome !== "sending";
+  const hasForm = mayAnswer && (!answer || outcome === "wrong" || draft !== undefined);
+  const all = set.questions ?? [];
+  const at = all.indexOf(question);
+  const next = [...all.slice(at + 1), ...all.slice(0, at)].find((each) => !desk.isDone(each));
+  const reason = desk.refused.get(questionId);
+  return html`
+    <section>
+      <h1 id="question" tabindex="-1" dir="auto" class=${text.length > HEADLINE_CHARACTERS ? "long" : ""}>${text}</h1>
+      <div class="outcome" role="status" tabindex="-1">${outcome && html`<${Outcome} ...${props} />`}</div>
+      ${hasForm && html`<${Form} ...${props} />`}
+      ${
+        !hasForm &&
+        reason &&
+        html`<p class="refusal" role="alert">${sentence(reason)}</p><p class="written" dir="auto">${draft}</p>`
+      }
+      ${outcome && next && html`<button class=${hasForm ? "" : "main"} onClick=${() => desk.goTo(next)}>${words.next}</button>`}
+      ${outcome && outcome !== "sending" && !next && !hasForm && html`<p><b>${words.allDone}</b></p>`}
+      ${
+        mayAnswer &&
+        !hasForm &&
+        html`<button class="bare" onClick=${() => desk.type(question, answer?.text ?? "")}>${words.change}</button>`
+      }
+    </section>`;
+}
+
+/** @param {Props} props */
+function Outcome({ desk, question }) {
+  const outcome = outcomeOf(desk, question);
+  const { text, mark = {} } = answerOf(question) ?? {};
+  if (outcome === "sending") {
+    const isStuck = desk.sending.get(question.questionId)?.problem;
+    return html`<div class="card">
+      <strong>${sign(outcome)} ${words.outcomes.sending}</strong>
+      <p class="written" dir="auto">${desk.drafts.get(question.questionId)}</p>
+      ${isStuck && html`<p>${words.keptHere}</p>`}
+    </div>`;
+  }
+  if (!outcome) return null;
+  const title =
+    outcome === "wrong" && question.attemptsLeft ? words.notYet : words.outcomes[outcome];
+  const notes = new Map(Object.entries(words.marks));
+  const note =
+    text === undefined
+      ? words.earlier
+      : (notes.get(mark.marker ?? "") ?? notes.get(mark.state ?? ""));
+  return html`<div class="card ${outcome}">
+    <strong>${sign(outcome)} ${title}</strong>
+    ${text && html`<p class="written"><span class="soft">${words.yourAnswer} </span><bdi>${text}</bdi></p>`}
+    ${mark.hint && html`<p class="written"><b>${words.hint} </b><bdi>${mark.hint}</bdi></p>`}
+    ${note && html`<p class="soft"><small>${note}</small></p>`}
+  </div>`;
+}
+
+/** @param {Props} props */
+function Form({ desk, set, question }) {
+  const { questionId, kind, choices, unit, attemptsLeft = 0 } = question;
+  const last = answerOf(question);
+  // A text is improved, and a number is worked out anew.
+  const value =
+    desk.drafts.get(questionId) ?? (kind === NUMBER || choices ? "" : (last?.text ?? ""));
+  const type = onInput((text) => desk.type(question, text));
+  const field = {
+    value,
+    onInput: type,
+    "aria-label": words.yourAnswer,
+    "aria-describedby": "unit rule refusal",
+    autocomplete: "off",
+  };
+  const [rule, reason] = [ruleOf(set, question), desk.refused.get(questionId)];
+  let input = html`<textarea ...${field} rows="4" dir="auto"></textarea>`;
+  if (choices) {
+    input = html`<div class="choices" role="radiogroup" aria-labelledby="question">
+      ${choices.map(
+        (each) => html`<label><input type="radio" name="choice" checked=${each === value}
+          onChange=${() => desk.type(question, each)} /><bdi>${each}</bdi></label>`,
+      )}
+    </div>`;
+  } else if (kind === NUMBER) {
+    // The full keyboard: that for numbers has no minus or slash on many phones.
+    input = html`<div class="number">
+      <input ...${field} autocapitalize="none" autocorrect=${false} spellcheck=${false} />${unit && html`<b id="unit">${unit}</b>`}
+    </div>`;
+  }
+  return html`
+    <form onSubmit=${onSubmit(() => desk.handIn(question, value))}>
+      ${input}
+      <p id="rule" class="soft">${reason === "OTHER_FORM" ? "" : rule}</p>
+      <p id="refusal" class="refusal" role="alert">${reason && refusalOf(reason, set, question)}</p>
+      <button class="main">${last?.mark?.verdict ? words.tryAgain : words.handIn}</button>
+      <p class="soft">${isAnswered(question) ? words.triesLeft(attemptsLeft) : words.tries(attemptsLeft)}</p>
+    </form>`;
+}
+
+/** @param {Props["set"]} set @param {Question} question */
+function ruleOf({ decimalComma }, { form }) {
+  if (form === "NUMBER_FORM_FRACTION") return words.asFraction;
+  return form === "NUMBER_FORM_DECIMAL" ? words.asDecimal(decimalComma ? "2,5" : "2.5") : "";
+}
+
+/** @param {string} reason @param {Props["set"]} set @param {Question} question */
+function refusalOf(reason, set, question) {
+  const example = set.decimalComma ? "2,5" : "2.5";
+  const ofNumbers = new Map([
+    ["NOT_A_NUMBER", words.notANumber(example)],
+    ["UNCLEAR_NUMBER", words.unclearNumber(example)],
+    ["OTHER_UNIT", question.unit ? words.otherUnit(question.unit) : words.noUnit],
+    ["OTHER_FORM", ruleOf(set, question)],
+  ]);
+  return ofNumbers.has(reason) ? `${ofNumbers.get(reason)} ${words.noTryLost}` : sentence(reason);
+}

@@ -1,0 +1,80 @@
+// Templates, signs and words. Values in a template are text: they never become markup.
+
+import htm from "../vendor/htm.mjs";
+import * as preact from "../vendor/preact.mjs";
+import de from "./words/de.js";
+import en from "./words/en.js";
+import es from "./words/es.js";
+
+/** @typedef {import("preact").ComponentChildren} Shown */
+
+const { h, render } = /** @type {typeof import("preact")} */ (/** @type {unknown} */ (preact));
+/** @type {(strings: TemplateStringsArray, ...values: unknown[]) => Shown} */
+export const html = /** @type {typeof import("htm").default} */ (/** @type {unknown} */ (htm)).bind(
+  h,
+);
+
+const LANGUAGES = new Map(Object.entries({ en, de, es }));
+export const language =
+  navigator.languages
+    .map((each) => each.toLowerCase().replace(/-.*/, ""))
+    .find((each) => LANGUAGES.has(each)) ?? "en";
+export const words = LANGUAGES.get(language) ?? en;
+document.documentElement.lang = language;
+
+const SIGNS = {
+  right: "M5 13l4 4L19 7",
+  wrong: "M6 6l12 12M18 6L6 18",
+  handedIn: "M12 9a3 3 0 1 0 0 6a3 3 0 1 0 0-6M12 11.5v1",
+  sending: "M12 4a8 8 0 1 0 0 16a8 8 0 1 0 0-16M12 8v4l3 2",
+  hand: "M8 12V5a1.5 1.5 0 0 1 3 0v5-7a1.5 1.5 0 0 1 3 0v7-5a1.5 1.5 0 0 1 3 0v9a7 7 0 0 1-7 7c-3 0-4.5-1.5-6-4l-2-3.5a1.5 1.5 0 0 1 2.5-1.5L8 14",
+};
+
+/** @param {keyof typeof SIGNS} name */
+export const sign = (name) =>
+  html`<svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path d=${SIGNS[name]} /></svg>`;
+
+/** Returns the sentence for a refusal. @param {string} reason */
+export function sentence(reason) {
+  return new Map(Object.entries(words.refusals)).get(reason) ?? words.otherRefusal(reason);
+}
+
+/** @type {() => Shown} */
+let screen = () => null;
+/** @type {Element | null} */
+let heading = null;
+
+/** @param {() => Shown} next */
+export function show(next) {
+  screen = next;
+  draw();
+}
+
+/** Draws the screen anew, after any change. */
+export function draw() {
+  const focused = document.activeElement;
+  render(screen(), document.body);
+  const before = heading;
+  heading = document.querySelector("h1");
+  // A screen reader goes on at a new heading, and must not be left on a button that has gone.
+  if (before && heading !== before) {
+    scrollTo(0, 0);
+    /** @type {HTMLElement | null} */ (heading)?.focus({ preventScroll: true });
+  } else if (focused && !focused.isConnected) {
+    /** @type {HTMLElement | null} */ (document.querySelector(".outcome"))?.focus();
+  }
+  if (heading === before) return;
+  const step = /** @type {HTMLElement | null} */ (document.querySelector(".steps [aria-current]"));
+  const row = step?.parentElement;
+  if (step && row) row.scrollLeft = step.offsetLeft - (row.clientWidth - step.offsetWidth) / 2;
+}
+
+/** Returns a handler for a form. @param {() => unknown} action */
+export const onSubmit = (action) => (/** @type {Event} */ event) => {
+  event.preventDefault();
+  action();
+};
+
+/** Returns a handler for a field. @param {(text: string) => unknown} take */
+export const onInput = (take) => (/** @type {Event} */ event) =>
+  take(/** @type {HTMLInputElement} */ (event.target).value);

@@ -1,0 +1,116 @@
+// The words of the students' page in German; en.js says how they are meant.
+
+/** @type {typeof import("./en.js").default} */
+const words = {
+  typeCode: "Gib den Code von der Tafel ein",
+  goOn: "Weiter",
+  oneMoment: "Einen Moment …",
+  backTo: (title) => `Zurück zu ${title}`,
+  codeEnded: "Dieser Code ist abgelaufen. Frag deine Lehrkraft nach einem neuen.",
+  signedOut: "Du wurdest auf diesem Gerät abgemeldet. Was du abgegeben hast, bleibt erhalten.",
+  openAgain: "Öffne diese Seite noch einmal aus deinem Kurs.",
+  stillTrying: "Noch keine Verbindung. Die Seite versucht es weiter.",
+
+  whoAreYou: "Wer bist du?",
+  nameMissing: "Dein Name ist vergeben oder fehlt? Sag es deiner Lehrkraft.",
+  noNames: "Diese Klasse hat noch keine Namen. Sag es deiner Lehrkraft.",
+  taken: "vergeben",
+  otherCode: "Anderer Code",
+  whoReads:
+    "Deine Lehrkräfte lesen, was du abgibst. Sie können es der Klasse zeigen, ohne deinen Namen.",
+  pickName: "Wähle deinen Namen",
+  iAm: (name) => `Ich bin ${name}`,
+  notYou: (name) => `Nicht ${name}?`,
+  leaving:
+    "Wenn du dich abmeldest, ist der Name wieder frei. Was abgegeben wurde, bleibt bei der Lehrkraft. Zum Zurückkommen brauchst du einen Code.",
+  signOut: "Abmelden",
+  otherClass: "Andere Klasse",
+
+  noQuestions: "Du bist dabei",
+  questionsWillCome:
+    "Gerade sind keine Fragen offen. Sie erscheinen hier, wenn deine Lehrkraft sie öffnet.",
+  offline: "Keine Verbindung. Arbeite weiter: Deine Antworten werden später gesendet.",
+  sets: "Offene Fragensets",
+  questions: "Fragen",
+  question: (number) => `Frage ${number}`,
+  yourAnswer: "Deine Antwort:",
+  handIn: "Abgeben",
+  tryAgain: "Noch einmal versuchen",
+  change: "Meine Antwort ändern",
+  next: "Nächste Frage",
+  allDone: "Du hast alle Fragen beantwortet.",
+  tries: (count) => (count === 1 ? "Du hast einen Versuch." : `Du hast ${count} Versuche.`),
+  triesLeft: (count) => (count === 1 ? "Noch ein Versuch." : `Noch ${count} Versuche.`),
+  outcomes: {
+    right: "Richtig",
+    wrong: "Nicht richtig",
+    handedIn: "Abgegeben",
+    sending: "Unterwegs",
+  },
+  notYet: "Noch nicht",
+  hint: "Tipp:",
+  earlier: "Unter deinem Namen wurde schon eine Antwort abgegeben, bevor du hier dabei warst.",
+  keptHere: "Deine Antwort ist auf diesem Gerät gespeichert. Sie wird gesendet, sobald es geht.",
+  notHandedIn: "Diese Antwort wurde nicht abgegeben.",
+  toQuestion: "Zur Frage",
+  marks: {
+    ANSWER_STATE_WAITING: "Sie wird gerade geprüft.",
+    ANSWER_STATE_OPEN: "Deine Lehrkraft sieht sie sich an.",
+    MARKER_TEACHER: "Von deiner Lehrkraft geprüft.",
+    MARKER_EMBEDDED: "Von einem Programm geprüft. Es kann sich irren.",
+    MARKER_MODEL: "Von einer KI geprüft. Sie kann sich irren.",
+  },
+
+  needHelp: "Ich brauche Hilfe",
+  helpSending: "Deine Bitte um Hilfe ist unterwegs.",
+  helpAsked: "Du hast um Hilfe gebeten.",
+  helpPrivate: "Das sehen nur deine Lehrkräfte.",
+
+  asFraction: "Schreib es als Bruch, zum Beispiel 2/3.",
+  asDecimal: (example) => `Schreib es als Dezimalzahl, zum Beispiel ${example}.`,
+  notANumber: (example) =>
+    `Das lässt sich nicht als Zahl lesen. Schreib eine Zahl, zum Beispiel 12 oder ${example}.`,
+  unclearNumber: (example) =>
+    `Diese Zahl kann man auf zwei Arten lesen. Schreib Tausender wie 16000 und Dezimalzahlen wie ${example}.`,
+  otherUnit: (unit) => `Gib deine Antwort in ${unit} an.`,
+  noUnit: "Schreib nur die Zahl, ohne Einheit.",
+  noTryLost: "Du hast keinen Versuch verloren.",
+  refusals: {
+    NO_ANSWER: "Keine Verbindung. Prüfe das WLAN oder warte einen Moment.",
+    NOT_A_CODE: "Ein Code hat 8 Buchstaben. Schau noch einmal auf die Tafel.",
+    NO_SUCH_CODE:
+      "Dieser Code geht nicht. Prüfe jeden Buchstaben oder frag deine Lehrkraft nach einem neuen Code.",
+    TOO_MANY_CODES:
+      "Es wurden zu viele falsche Codes eingegeben. Scanne den QR-Code oder warte eine Minute.",
+    NAME_HELD: "Dieser Name wurde gerade vergeben. Wenn es deiner ist, sag es deiner Lehrkraft.",
+    JOIN_CODES_OFF: "Der Beitritt mit Code ist hier ausgeschaltet. Sag es deiner Lehrkraft.",
+    NO_DOOR:
+      "Der Beitritt mit Code ist hier nicht eingerichtet. Sag es deiner Lehrkraft: Die IT muss dem Webserver ein Token der Rolle „door“ geben.",
+    NOT_YOUR_CLASS: "Du stehst nicht auf der Liste dieser Klasse. Sag es deiner Lehrkraft.",
+    EMPTY: "Schreib zuerst deine Antwort.",
+    NO_CHOICE: "Wähle zuerst eine Antwort.",
+    NOT_A_CHOICE: "Die Auswahl hat sich geändert. Wähle noch einmal.",
+    SAME: "Diese Antwort hast du schon abgegeben. Ändere sie zuerst.",
+    TOO_LONG: "Deine Antwort ist zu lang. Kürze sie auf 2000 Zeichen.",
+    INVALID_ARGUMENT: "So lässt sich das nicht senden. Kürze es oder tippe es neu.",
+    SET_CLOSED: "Deine Lehrkraft hat diese Fragen geschlossen.",
+    NOT_FOUND: "Deine Lehrkraft hat diese Frage entfernt.",
+    TOO_MANY_ATTEMPTS: "Für diese Frage hast du keinen Versuch mehr.",
+    TOO_MANY_ANSWERS:
+      "Deine anderen Antworten werden noch geprüft. Gib in einer Minute noch einmal ab.",
+  },
+  otherRefusal: (reason) => `Das hat nicht geklappt. Zeig das deiner Lehrkraft: ${reason}`,
+
+  example: "Ein Beispiel dafür, was die Klasse sieht. Nichts wird gesendet.",
+  sample: {
+    className: "Beispielklasse",
+    title: "Formen",
+    choice: "Wie viele Seiten hat eine Bienenwabe?",
+    choices: ["Fünf", "Sechs", "Acht"],
+    number: "Ein Quadrat hat Seiten von 6 cm. Wie groß ist sein Umfang?",
+    hint: "Zähle alle vier Seiten zusammen.",
+    free: "Wo siehst du im Alltag Sechsecke?",
+  },
+};
+
+export default words;

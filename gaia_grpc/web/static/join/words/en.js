@@ -1,0 +1,117 @@
+// The words of the students' page. Children read them: short sentences that say what to do.
+
+const words = {
+  typeCode: "Type the code from the board",
+  goOn: "Go on",
+  oneMoment: "One moment …",
+  /** @param {string} title */
+  backTo: (title) => `Back to ${title}`,
+  codeEnded: "This code has ended. Ask your teacher for a new one.",
+  signedOut: "You were signed out on this device. What you handed in is safe.",
+  openAgain: "Open this page again from your course.",
+  stillTrying: "No connection yet. This page keeps trying.",
+
+  whoAreYou: "Who are you?",
+  nameMissing: "Is your name taken or missing? Tell your teacher.",
+  noNames: "This class has no names yet. Tell your teacher.",
+  taken: "taken",
+  otherCode: "Other code",
+  whoReads:
+    "Your teachers read what you hand in. They may show it to the class, without your name.",
+  pickName: "Pick your name",
+  /** @param {string} name */
+  iAm: (name) => `I am ${name}`,
+  /** @param {string} name */
+  notYou: (name) => `Not ${name}?`,
+  leaving:
+    "If you sign out, the name is free again. What was handed in stays with the teacher. To come back you need a code.",
+  signOut: "Sign out",
+  otherClass: "Other class",
+
+  noQuestions: "You are in",
+  questionsWillCome: "No questions are open now. They appear here when your teacher opens them.",
+  offline: "No connection. Keep working: your answers are sent later.",
+  sets: "Open sets of questions",
+  questions: "Questions",
+  /** @param {number} number */
+  question: (number) => `Question ${number}`,
+  yourAnswer: "Your answer:",
+  handIn: "Hand in",
+  tryAgain: "Try again",
+  change: "Change my answer",
+  next: "Next question",
+  allDone: "You have answered all questions.",
+  /** @param {number} count */
+  tries: (count) => (count === 1 ? "You have one try." : `You have ${count} tries.`),
+  /** @param {number} count */
+  triesLeft: (count) => (count === 1 ? "One try left." : `${count} tries left.`),
+  outcomes: { right: "Right", wrong: "Not right", handedIn: "Handed in", sending: "On its way" },
+  notYet: "Not yet",
+  hint: "Hint:",
+  earlier: "An answer was handed in under your name before you joined here.",
+  keptHere: "Your answer is saved on this device. It is sent as soon as that works.",
+  notHandedIn: "This answer was not handed in.",
+  toQuestion: "Go to the question",
+  marks: {
+    ANSWER_STATE_WAITING: "It is being marked.",
+    ANSWER_STATE_OPEN: "Your teacher will look at it.",
+    MARKER_TEACHER: "Marked by your teacher.",
+    MARKER_EMBEDDED: "Marked by a program, which can be wrong.",
+    MARKER_MODEL: "Marked by an AI, which can be wrong.",
+  },
+
+  needHelp: "I need help",
+  helpSending: "Your request for help is on its way.",
+  helpAsked: "You asked for help.",
+  helpPrivate: "Only your teachers see this.",
+
+  asFraction: "Write it as a fraction, like 2/3.",
+  /** @param {string} example */
+  asDecimal: (example) => `Write it as a decimal number, like ${example}.`,
+  /** @param {string} example */
+  notANumber: (example) =>
+    `That can’t be read as a number. Write one number, like 12 or ${example}.`,
+  /** @param {string} example */
+  unclearNumber: (example) =>
+    `That number can be read in two ways. Write thousands like 16000, and decimals like ${example}.`,
+  /** @param {string} unit */
+  otherUnit: (unit) => `Give your answer in ${unit}.`,
+  noUnit: "Write only the number, without a unit.",
+  noTryLost: "You have not lost a try.",
+  refusals: {
+    NO_ANSWER: "No connection. Check the Wi-Fi, or wait a moment.",
+    NOT_A_CODE: "A code has 8 letters. Look at the board again.",
+    NO_SUCH_CODE: "That code does not work. Check each letter, or ask your teacher for a new code.",
+    TOO_MANY_CODES: "Too many wrong codes were typed. Scan the QR code, or wait a minute.",
+    NAME_HELD: "This name has just been taken. If it is yours, tell your teacher.",
+    JOIN_CODES_OFF: "Joining by a code is turned off here. Tell your teacher.",
+    NO_DOOR:
+      "Joining by a code is not set up here. Tell your teacher: the school’s IT must give the web server a door’s token.",
+    NOT_YOUR_CLASS: "You are not on the list of this class. Tell your teacher.",
+    EMPTY: "Write your answer first.",
+    NO_CHOICE: "Pick an answer first.",
+    NOT_A_CHOICE: "The choices have changed. Pick again.",
+    SAME: "You have handed in this answer already. Change it first.",
+    TOO_LONG: "Your answer is too long. Shorten it to 2,000 characters.",
+    INVALID_ARGUMENT: "This can’t be sent as it is. Make it shorter, or type it again.",
+    SET_CLOSED: "Your teacher has closed these questions.",
+    NOT_FOUND: "Your teacher has taken this question away.",
+    TOO_MANY_ATTEMPTS: "You have no try left for this question.",
+    TOO_MANY_ANSWERS: "Your other answers are still being marked. Hand in again in a minute.",
+  },
+  /** @param {string} reason */
+  otherRefusal: (reason) => `That did not work. Show this to your teacher: ${reason}`,
+
+  example: "An example of what students see. Nothing is sent.",
+  sample: {
+    className: "Example class",
+    title: "Shapes",
+    choice: "How many sides does a hexagon have?",
+    choices: ["Five", "Six", "Eight"],
+    number: "A square has sides of 6 cm. How long is its perimeter?",
+    hint: "Add up all four sides.",
+    free: "Where do you see hexagons in everyday life?",
+  },
+};
+
+export default words;

@@ -1,0 +1,113 @@
+// The words of the students' page in Spanish; en.js says how they are meant.
+
+/** @type {typeof import("./en.js").default} */
+const words = {
+  typeCode: "Escribe el código de la pizarra",
+  goOn: "Continuar",
+  oneMoment: "Un momento…",
+  backTo: (title) => `Volver a ${title}`,
+  codeEnded: "Este código ha caducado. Pide otro a tu profe.",
+  signedOut: "Se ha cerrado tu sesión en este dispositivo. Lo que entregaste está guardado.",
+  openAgain: "Abre esta página de nuevo desde tu curso.",
+  stillTrying: "Aún no hay conexión. La página lo sigue intentando.",
+
+  whoAreYou: "¿Quién eres?",
+  nameMissing: "¿Tu nombre está ocupado o no aparece? Díselo a tu profe.",
+  noNames: "Esta clase aún no tiene nombres. Díselo a tu profe.",
+  taken: "ocupado",
+  otherCode: "Otro código",
+  whoReads: "Tus profes leen lo que entregas. Pueden mostrarlo a la clase, sin tu nombre.",
+  pickName: "Elige tu nombre",
+  iAm: (name) => `Soy ${name}`,
+  notYou: (name) => `¿No eres ${name}?`,
+  leaving:
+    "Si sales, el nombre queda libre. Lo entregado se queda con tu profe. Para volver necesitas un código.",
+  signOut: "Salir",
+  otherClass: "Otra clase",
+
+  noQuestions: "Ya estás dentro",
+  questionsWillCome: "Ahora no hay preguntas abiertas. Aparecerán aquí cuando tu profe las abra.",
+  offline: "Sin conexión. Sigue trabajando: tus respuestas se enviarán después.",
+  sets: "Series de preguntas abiertas",
+  questions: "Preguntas",
+  question: (number) => `Pregunta ${number}`,
+  yourAnswer: "Tu respuesta:",
+  handIn: "Entregar",
+  tryAgain: "Intentarlo de nuevo",
+  change: "Cambiar mi respuesta",
+  next: "Siguiente pregunta",
+  allDone: "Has respondido a todas las preguntas.",
+  tries: (count) => (count === 1 ? "Tienes un intento." : `Tienes ${count} intentos.`),
+  triesLeft: (count) => (count === 1 ? "Te queda un intento." : `Te quedan ${count} intentos.`),
+  outcomes: {
+    right: "Correcto",
+    wrong: "No es correcto",
+    handedIn: "Entregada",
+    sending: "En camino",
+  },
+  notYet: "Todavía no",
+  hint: "Pista:",
+  earlier: "Ya se entregó una respuesta con tu nombre antes de que entraras aquí.",
+  keptHere: "Tu respuesta está guardada en este dispositivo. Se enviará en cuanto se pueda.",
+  notHandedIn: "Esta respuesta no se ha entregado.",
+  toQuestion: "Ir a la pregunta",
+  marks: {
+    ANSWER_STATE_WAITING: "Se está corrigiendo.",
+    ANSWER_STATE_OPEN: "Tu profe la revisará.",
+    MARKER_TEACHER: "Corregida por tu profe.",
+    MARKER_EMBEDDED: "Corregida por un programa, que puede equivocarse.",
+    MARKER_MODEL: "Corregida por una IA, que puede equivocarse.",
+  },
+
+  needHelp: "Necesito ayuda",
+  helpSending: "Tu petición de ayuda está en camino.",
+  helpAsked: "Has pedido ayuda.",
+  helpPrivate: "Solo lo ven tus profes.",
+
+  asFraction: "Escríbelo como fracción, por ejemplo 2/3.",
+  asDecimal: (example) => `Escríbelo como número decimal, por ejemplo ${example}.`,
+  notANumber: (example) =>
+    `Eso no se puede leer como un número. Escribe un solo número, como 12 o ${example}.`,
+  unclearNumber: (example) =>
+    `Ese número se puede leer de dos maneras. Escribe los miles como 16000 y los decimales como ${example}.`,
+  otherUnit: (unit) => `Da tu respuesta en ${unit}.`,
+  noUnit: "Escribe solo el número, sin unidad.",
+  noTryLost: "No has perdido ningún intento.",
+  refusals: {
+    NO_ANSWER: "Sin conexión. Revisa el wifi o espera un momento.",
+    NOT_A_CODE: "Un código tiene 8 letras. Mira otra vez la pizarra.",
+    NO_SUCH_CODE: "Ese código no funciona. Revisa cada letra o pide otro código a tu profe.",
+    TOO_MANY_CODES:
+      "Se han escrito demasiados códigos incorrectos. Escanea el código QR o espera un minuto.",
+    NAME_HELD: "Alguien acaba de elegir este nombre. Si es el tuyo, díselo a tu profe.",
+    JOIN_CODES_OFF: "Aquí no se puede entrar con un código. Díselo a tu profe.",
+    NO_DOOR:
+      "La entrada con código no está configurada. Díselo a tu profe: el equipo técnico debe dar al servidor web un token con el rol «door».",
+    NOT_YOUR_CLASS: "No estás en la lista de esta clase. Díselo a tu profe.",
+    EMPTY: "Escribe primero tu respuesta.",
+    NO_CHOICE: "Elige primero una respuesta.",
+    NOT_A_CHOICE: "Las opciones han cambiado. Elige de nuevo.",
+    SAME: "Ya has entregado esta respuesta. Cámbiala primero.",
+    TOO_LONG: "Tu respuesta es demasiado larga. Acórtala a 2000 caracteres.",
+    INVALID_ARGUMENT: "Así no se puede enviar. Acórtalo o escríbelo de nuevo.",
+    SET_CLOSED: "Tu profe ha cerrado estas preguntas.",
+    NOT_FOUND: "Tu profe ha quitado esta pregunta.",
+    TOO_MANY_ATTEMPTS: "No te quedan intentos para esta pregunta.",
+    TOO_MANY_ANSWERS:
+      "Tus otras respuestas aún se están corrigiendo. Entrega de nuevo en un minuto.",
+  },
+  otherRefusal: (reason) => `No ha funcionado. Enséñale esto a tu profe: ${reason}`,
+
+  example: "Un ejemplo de lo que ve la clase. No se envía nada.",
+  sample: {
+    className: "Clase de ejemplo",
+    title: "Figuras",
+    choice: "¿Cuántos lados tiene un hexágono?",
+    choices: ["Cinco", "Seis", "Ocho"],
+    number: "Un cuadrado tiene lados de 6 cm. ¿Cuánto mide su perímetro?",
+    hint: "Suma los cuatro lados.",
+    free: "¿Dónde ves hexágonos en la vida diaria?",
+  },
+};
+
+export default words;

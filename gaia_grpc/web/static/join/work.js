@@ -1,0 +1,115 @@
+// The screen of a student at work: her name, the steps of a set, one question, and "I need help".
+
+import { NO_ANSWER } from "./calls.js";
+import { outcomeOf, QuestionPart } from "./question.js";
+import { html, onInput, sentence, sign, words } from "./view.js";
+
+/**
+ * @typedef {import("./desk.js").Desk} Desk
+ * @typedef {import("./device.js").Seat} Seat
+ */
+
+/** @param {{ desk: Desk, seat?: Seat, leave?: () => void, other?: () => void, isExample?: boolean }} props */
+export function WorkScreen({ desk, seat, leave, other, isExample }) {
+  if (seat && desk.isAskedToLeave)
+    return html`<${Leaving} desk=${desk} seat=${seat} leave=${leave} />`;
+  const title = desk.work?.classroomName || seat?.title || "GAIA";
+  const place = desk.place();
+  const problem =
+    desk.problem === NO_ANSWER && desk.work
+      ? words.offline
+      : desk.problem && sentence(desk.problem);
+  return html`
+    <header>
+      <bdi>${seat?.name ?? title}</bdi>
+      ${seat && html`<button class="bare" onClick=${() => desk.askToLeave(true)}>${words.notYou(seat.name)}</button>`}
+    </header>
+    <p class="banner" role="status">${isExample ? words.example : problem}</p>
+    <main>
+      <${Lost} desk=${desk} />
+      ${
+        place
+          ? html`<${Steps} desk=${desk} ...${place} />
+              <${QuestionPart} key=${place.question.questionId} desk=${desk} ...${place} />`
+          : html`<section key=${Boolean(desk.work)} class="idle">
+              <h1 tabindex="-1">${desk.work ? words.noQuestions : words.oneMoment}</h1>
+              ${desk.work && html`<p class="soft">${words.questionsWillCome}</p>`}
+            </section>`
+      }
+      ${
+        other &&
+        html`<p class="class soft">
+          <bdi>${title}</bdi><button class="bare" onClick=${other}>${words.otherClass}</button>
+        </p>`
+      }
+    </main>
+    <footer><${Help} desk=${desk} /></footer>`;
+}
+
+/** @param {{ desk: Desk } & NonNullable<ReturnType<Desk["place"]>>} props */
+function Steps({ desk, sets, set, question }) {
+  const choose = onInput((id) =>
+    desk.goTo(desk.firstOf(sets.find((each) => each.setId === id) ?? set)),
+  );
+  /** @param {import("./desk.js").Question} each @param {number} at */
+  const step = (each, at) => {
+    const outcome = outcomeOf(desk, each);
+    const label = [words.question(at + 1), ...(outcome ? [words.outcomes[outcome]] : [])].join(
+      ": ",
+    );
+    return html`<button aria-current=${each === question ? "step" : undefined} aria-label=${label}
+      onClick=${() => desk.goTo(each)}>${at + 1}${outcome && sign(outcome)}</button>`;
+  };
+  return html`
+    ${
+      sets.length > 1
+        ? html`<select aria-label=${words.sets} value=${set.setId} onChange=${choose}>
+            ${sets.map((each) => html`<option value=${each.setId}>${each.title}</option>`)}
+          </select>`
+        : html`<p class="set soft" dir="auto">${set.title}</p>`
+    }
+    ${set.questions?.length !== 1 && html`<nav class="steps" aria-label=${words.questions}>${set.questions?.map(step)}</nav>`}`;
+}
+
+/** Shows refused answers whose question is not on the screen. @param {{ desk: Desk }} props */
+function Lost({ desk }) {
+  const place = desk.place();
+  const open = place?.sets.flatMap((each) => each.questions ?? []) ?? [];
+  const notes = [...desk.refused].map(([id, reason]) => {
+    const question = open.find((each) => each.questionId === id);
+    const text = desk.drafts.get(id);
+    if (!desk.work || !text || id === place?.question.questionId) return null;
+    return html`<div class="card">
+      <p><b>${words.notHandedIn}</b> ${question ? "" : sentence(reason)}</p>
+      <p class="written" dir="auto">${text}</p>
+      ${question && html`<button onClick=${() => desk.goTo(question)}>${words.toQuestion}</button>`}
+    </div>`;
+  });
+  return html`<div class="lost" role="alert">${notes}</div>`;
+}
+
+/** @param {{ desk: Desk }} props */
+function Help({ desk }) {
+  const asked = desk.isHelpSent
+    ? html`<b>${sign("hand")} ${words.helpAsked}</b><br />${words.helpPrivate}`
+    : html`<b>${sign("sending")} ${words.helpSending}</b>`;
+  return html`
+    <p role="status">${desk.hasAskedForHelp && asked}</p>
+    ${!desk.hasAskedForHelp && html`<button onClick=${() => desk.askForHelp()}>${sign("hand")} ${words.needHelp}</button>`}`;
+}
+
+/** @param {{ desk: Desk, seat: Seat, leave: () => void }} props */
+function Leaving({ desk, seat, leave }) {
+  const reason = desk.refused.get("");
+  return html`
+    <header><bdi>${seat.name}</bdi></header>
+    <main>
+      <h1 tabindex="-1">${words.notYou(seat.name)}</h1>
+      <p>${words.leaving}</p>
+      <p class="refusal" role="alert">${reason && sentence(reason)}</p>
+      <button class="main" aria-disabled=${desk.isLeaving} onClick=${leave}>
+        ${desk.isLeaving ? words.oneMoment : words.signOut}
+      </button>
+      <button disabled=${desk.isLeaving} onClick=${() => desk.askToLeave(false)}>${words.iAm(seat.name)}</button>
+    </main>`;
+}

@@ -1,0 +1,129 @@
+"""A first lesson under `gaia up --room`. It must run in an empty network namespace.
+
+That is the teacher's machine. A second namespace is the tablet, and a cable joins the two.
+"""
+
+import asyncio
+import re
+import shlex
+import socket
+import subprocess
+import sys
+import time
+from contextlib import aclosing, contextmanager
+from pathlib import Path
+
+from gaia.answer.v1 import answer_pb2
+from playwright.async_api import async_playwright, expect
+
+from gaia_grpc.client import Client
+from tests.cli.test_up import READY, gaia, up
+from tests.support.patience import PATIENCE_S
+from tests.web.browser import QUIET, find_chromium
+from tests.web.join.room import join_in
+
+TEACHER, TABLET = "192.168.77.1", "192.168.77.2"
+PEER = "127.0.0.1:50051"
+OPEN_PORTS = f"""
+import socket
+ports = [*range(8_000, 8_100), *range(9_000, 9_010), *range(50_000, 50_300)]
+print([port for port in ports if not socket.socket().connect_ex(({TEACHER!r}, port))])
+"""
+TRY_TOKEN = """async (token) => {
+    const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
+    headers["X-Forwarded-For"] = "127.0.0.1";
+    const reasons = [];
+    const settings = "/api/gaia.cluster.v1.ClusterService/GetSettings";
+    for (const path of [settings, "/passes", "/xapi/statements"]) {
+        const response = await fetch(path, { method: "POST", headers, body: "{}" });
+        reasons.push(response.headers.get("Gaia-Reason"));
+    }
+    const socket = new WebSocket(`ws://${location.host}/ws`);
+    socket.onopen = () => socket.send(JSON.stringify({ type: "hello", token }));
+    const greeting = await new Promise((resolve) => {
+        socket.onmessage = ({ data }) => resolve(JSON.parse(data).role);
+        socket.onclose = ({ code }) => resolve(code);
+    });
+    return [...new Set(reasons), greeting];
+}"""
+
+
+@contextmanager
+def tablet():
+    """Yields the words that run a program on the tablet."""
+    keeper = ["unshare", "-n", "sh", "-c", "echo; read line"]
+    with subprocess.Popen(keeper, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        process.stdout.readline()
+        there = ["nsenter", "-t", str(process.pid), "-n"]
+        cable = f"ip link add room type veth peer name wifi netns {process.pid}"
+        subprocess.run(cable.split(), check=True)
+        for prefix, name, address in (([], "room", TEACHER), (there, "wifi", TABLET)):
+            for command in (f"addr add {address}/24 dev {name}", f"link set {name} up"):
+                subprocess.run([*prefix, "ip", *command.split()], check=True)
+        yield there
+
+
+async def hold_lesson(folder, there, printed):
+    [(origin, teacher)] = re.findall(r"^teachers  (\S+)/#(\S+)$", printed, re.M)
+    [operator] = re.findall(r"^operators  http://127.0.0.1:8080/cluster#(\S+)$", printed, re.M)
+    [app] = re.findall(r"^apps .* token (\S+)$", printed, re.M)
+    assert origin == f"http://{TEACHER}:8080"
+    assert f"students  {origin}/join" in printed
+    assert "no TLS" in printed
+    browser_there = folder / "chromium"
+    browser_there.write_text(f'#!/bin/sh\nexec {shlex.join([*there, find_chromium()])} "$@"\n')
+    browser_there.chmod(0o700)
+    (folder / "sums.csv").write_text("question,kind,right\nWhat is 7 times 8?,number,56\n")
+
+    async with Client.connect(PEER) as client, async_playwright() as playwright:
+        names = [f"Child{number}" for number in range(25)]
+        room = await client.own_classes.create("6a", names, teacher_id="kim")
+        gaia(PEER, "sets", "import", room, str(folder / "sums.csv"))
+        [draft] = [each async for each in client.sets.list(room)]
+        await client.sets.set_state(room, draft.set_id, answer_pb2.SET_STATE_OPEN)
+        browser = await playwright.chromium.launch(executable_path=browser_there, args=list(QUIET))
+        page = await browser.new_page()
+        page.set_default_timeout(PATIENCE_S * 1000)
+        await page.goto(f"{origin}/join")
+        assert not await page.evaluate("isSecureContext")
+        await join_in(page, (await client.joining.open(room)).code, "Child7")
+        await page.get_by_role("textbox").fill("56")
+        async with aclosing(client.sets.watch(room, draft.set_id)) as grid:
+            await anext(grid)
+            await page.keyboard.press("Enter")
+            pressed_s = time.monotonic()
+            while not (await anext(grid)).answers:
+                pass
+            assert time.monotonic() - pressed_s < 2
+        await expect(page.locator(".outcome")).to_contain_text("Right")
+
+        tried = [await page.evaluate(TRY_TOKEN, each) for each in (teacher, operator, app)]
+        assert tried == [["ONLY_ON_THIS_MACHINE", each] for each in ("teacher", 4401, 4401)], tried
+        await browser.close()
+
+        browser = await playwright.chromium.launch(
+            executable_path=find_chromium(), args=list(QUIET)
+        )
+        page = await browser.new_page()
+        for here in (origin, "http://127.0.0.1:8080"):
+            await page.goto(f"{here}/join")
+            tried = await page.evaluate(TRY_TOKEN, operator)
+            assert (tried[0], tried[-1]) == (None, "operator"), tried
+        await browser.close()
+
+
+def main(folder):
+    assert [name for _, name in socket.if_nameindex()] == ["lo"], "this is no empty namespace"
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    options = ["--room", "--peers", "1", "--no-grader", "--data-dir", str(folder / "data")]
+    with up(*options) as alone:
+        assert alone.finish() == 1
+        assert "this machine is in no network" in alone.text
+    with tablet() as there, up(*options, "--metrics-port", "9000") as running:
+        asyncio.run(hold_lesson(folder, there, running.read_until(READY)))
+        found = subprocess.check_output([*there, sys.executable, "-c", OPEN_PORTS], text=True)
+        assert found == "[8080]\n", found
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]))

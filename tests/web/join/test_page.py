@@ -1,0 +1,270 @@
+"""The students' page in a real browser, at a secure cluster."""
+
+import asyncio
+import re
+import time
+from contextlib import asynccontextmanager
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+import pytest_asyncio
+
+pytest.importorskip("playwright.async_api")
+
+from gaia.access.v1 import access_pb2
+from gaia.answer.v1 import answer_pb2
+from playwright.async_api import expect
+
+from gaia_grpc.testing import Cluster, WebProcess
+from gaia_grpc.testing._principals import keep_principal
+from gaia_grpc.web.access import load_tokens
+from gaia_grpc.web.doors.passes import Pass, Seal
+from gaia_grpc.web.join.codes import scan_path
+from tests.support.quick_run import few
+from tests.web.browser import AXE, open_browser, visit
+from tests.web.join.room import FREE, NUMBER, ON, TEXT, WICKED, join_in, open_room, pick
+from tests.web.lesson import app_site, until
+
+pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
+
+PHONE = {"width": 320, "height": 568}
+REFUSALS = re.compile(r"Failed to load resource|^GAIA: ")
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def school(tmp_path_factory):
+    file = tmp_path_factory.mktemp("join") / "door.json"
+    async with open_browser() as browser, Cluster(1, secure=True, settings=ON) as cluster:
+        door = access_pb2.PutPrincipalRequest(principal_id="door", role=access_pb2.ROLE_DOOR)
+        await keep_principal(Path(cluster.credentials), door, file)
+        with WebProcess(cluster.addresses, credentials=file) as web:
+            async with cluster.client() as client:
+                key = load_tokens(web.secret_file).pass_key
+                yield SimpleNamespace(
+                    browser=browser, cluster=cluster, client=client, origin=web.origin, key=key
+                )
+
+
+@asynccontextmanager
+async def phone(school, path="/join", **options):
+    async with visit(school.browser, school.origin + path, viewport=PHONE, **options) as child:
+        yield child.page
+        child.errors[:] = [each for each in child.errors if not REFUSALS.search(each)]
+
+
+async def press(page, name):
+    await page.get_by_role("button", name=name).click()
+
+
+async def hand_in(page, text):
+    await page.get_by_role("textbox").fill(text)
+    await page.locator("form .main").click()
+
+
+async def stored(page):
+    return await page.evaluate("JSON.stringify([{ ...localStorage }, { ...sessionStorage }])")
+
+
+async def test_a_lesson_from_the_code_to_the_marks(school):
+    wicked = answer_pb2.Question(text=WICKED, references=["No"], hint=WICKED)
+    room = await open_room(school.client, [NUMBER, wicked], ["Ben", f"<b>{WICKED[:30]}"])
+    async with phone(school) as page:
+        outcome, refusal = page.locator(".outcome"), page.locator(".refusal")
+        for typed, told in (("BKT", "has 8 letters"), ("BBBBBBBB", "does not work")):
+            await hand_in(page, typed)
+            await expect(refusal).to_contain_text(told)
+            await expect(page.get_by_role("textbox")).to_have_value(typed)
+        await join_in(page, room.code.lower(), "Ben")
+        loaded = (
+            "performance.getEntries().reduce((sum, each) => sum + (each.decodedBodySize ?? 0), 0)"
+        )
+        assert 50_000 < await page.evaluate(loaded) < 150_000
+
+        await hand_in(page, "0.92 kg")
+        await expect(refusal).to_have_text("Give your answer in g/cm³. You have not lost a try.")
+        await page.reload()
+        await expect(page.get_by_role("textbox")).to_have_value("0.92 kg")
+        await hand_in(page, "92")
+        await expect(outcome).to_have_text(re.compile("Not yet.*92.*Divide the mass"))
+        await hand_in(page, "92")
+        await expect(refusal).to_contain_text("handed in this answer already")
+        await expect(page.locator("form")).to_contain_text("4 tries left")
+        await hand_in(page, "0,92")
+        await expect(outcome).to_contain_text("Right")
+
+        await press(page, "Next question")
+        await expect(page.get_by_role("heading")).to_have_text(WICKED)
+        await expect(page.get_by_role("heading")).to_be_focused()
+        await hand_in(page, WICKED)
+        await expect(outcome).to_contain_text("Handed in")
+        await school.client.answers.mark(room.id, [(await room.answers())[-1].answer_id], False)
+        await expect(outcome).to_contain_text(f"{WICKED}Hint: {WICKED}Marked by your teacher.")
+        assert await page.locator("img").count() == 0
+
+        await press(page, "I need help")
+        await expect(page.locator("footer")).to_contain_text("You asked for help.")
+        [alert] = [each async for each in school.client.alerts.list(classroom_id=room.id)]
+        assert alert.student_id == room.students["Ben"]
+
+        await page.get_by_role("textbox").fill("half a thought")
+        await school.client.joining.free(room.id, everybody=True)
+        await expect(refusal).to_contain_text("You were signed out")
+        await expect(page.get_by_role("heading")).to_have_text("Who are you?")
+        assert not re.search("thought|gaiap|gaia.answer", await stored(page))
+
+
+async def test_without_a_network_no_text_and_no_try_is_lost(school):
+    room = await open_room(school.client, [FREE, TEXT])
+    async with phone(school, scan_path(school.key, room.code)) as page:
+
+        async def lose_the_answer(route):
+            await route.fetch()
+            await route.abort()
+
+        await page.route("**/join/take", lose_the_answer, times=1)
+        await pick(page, "Ben")
+        assert page.url == f"{school.origin}/join"
+        await page.route("**/api/**", lambda route: route.abort())
+        await hand_in(page, "That it floats")
+        await expect(page.locator(".outcome")).to_contain_text("saved on this device")
+        await press(page, "Next question")
+        await page.get_by_role("textbox").fill("It is cold")
+        await page.reload()
+        await expect(page.locator(".banner")).to_contain_text("No connection")
+        await page.unroute("**/api/**")
+        await expect(page.get_by_role("textbox")).to_have_value("It is cold")
+        await expect(page.get_by_label("Question 1: Handed in")).to_be_visible()
+
+        await page.route("**/SubmitAnswer", lambda route: route.abort())
+        await press(page, "Hand in")
+        await school.client.sets.set_state(room.id, room.set.set_id, answer_pb2.SET_STATE_CLOSED)
+        await expect(page.locator(".idle")).to_contain_text("No questions are open")
+        await page.unroute("**/SubmitAnswer")
+        await expect(page.locator(".lost")).to_have_text(re.compile("has closed.*It is cold"))
+        assert [each.text for each in await room.answers()] == ["That it floats"]
+
+
+@pytest.mark.long
+async def test_a_shared_tablet_keeps_one_lesson_and_each_class_of_a_week(school):
+    rooms = [await open_room(school.client, week=week) for week in (True, False, False)]
+    homework, first, second = rooms
+    async with phone(school) as page:
+        await join_in(page, homework.code, "Carla")
+        await press(page, "Other class")
+        await join_in(page, first.code, "Ben")
+        await page.get_by_label("Question 3").click()
+        await page.get_by_role("textbox").fill("half a thought")
+        tab = await page.context.new_page()
+        await tab.goto(school.origin + scan_path(school.key, second.code))
+        await pick(tab, "Anna Be.")
+
+        async def is_free():
+            return await first.held() == []
+
+        await until(is_free)
+        await expect(page.locator("header")).not_to_contain_text("Ben")
+        assert "thought" not in await stored(page)
+
+        await tab.goto(school.origin + scan_path(school.key, second.code))
+        await press(tab, "Not Anna Be.?")
+        await press(tab, "Sign out")
+        await pick(tab, "Anna Br.")
+        assert [await each.held() for each in rooms] == [["Carla"], [], ["Anna Braun"]]
+        await press(tab, "Other class")
+        await press(tab, "Carla")
+        await expect(tab.locator("header")).to_contain_text("Not Carla?")
+
+
+@pytest.mark.parametrize(
+    "host", few(["localhost", "127.0.0.1"], 1), ids=["other site", "same site"]
+)
+async def test_a_student_from_an_lms_answers_in_a_frame_also_after_a_reload(school, host):
+    """This browser refuses all storage to a frame of another site."""
+    room = await open_room(school.client, [NUMBER])
+    seal, ids = Seal(school.key), (room.students["Carla"], room.id, "gaia")
+    given = seal.close(Pass(seal.holder("", *ids), "", *ids, "", int(time.time()) + 600))
+    context = await school.browser.new_context()
+
+    async def allow_framing(route):  # as `gaia web` does for an LMS that it knows
+        response = await route.fetch()
+        policy = response.headers["content-security-policy"].partition("; frame-ancestors")[0]
+        headers = {**response.headers, "content-security-policy": policy}
+        await route.fulfill(response=response, headers=headers)
+
+    await context.route("**/join", allow_framing)
+    with app_site() as (origin, files):
+        files["/"] = "text/html", f'<iframe src="{school.origin}/join#gaia_pass={given}"></iframe>'
+        page = await context.new_page()
+        await page.goto(origin.replace("localhost", host))
+    frame = page.frames[1]
+    await hand_in(frame, "92")
+    await expect(frame.locator(".outcome")).to_contain_text("Not yet")
+    await frame.get_by_role("textbox").fill("0.92")
+    assert frame.url == f"{school.origin}/join"
+    async with frame.expect_navigation():
+        await frame.evaluate("location.reload()")
+    await frame.locator("form .main").click()
+    await expect(frame.locator(".outcome")).to_contain_text("Right")
+    assert "gaiap" not in str(await context.storage_state())
+    assert [each.student_id for each in await room.answers()] == [ids[0]] * 2
+    await context.close()
+
+
+async def test_the_preview_and_the_old_practice_link_send_and_keep_nothing(school):
+    async with phone(school, "/practice#old.tokens") as page:
+        calls = []
+        page.on("request", lambda request: request.method == "GET" or calls.append(request.url))
+        await expect(page.locator(".banner")).to_contain_text("Nothing is sent")
+        assert page.url == f"{school.origin}/practice"
+        await page.goto(f"{school.origin}/join#gaia_preview")
+        await page.get_by_label("Six").check()
+        await press(page, "Hand in")
+        await expect(page.locator(".outcome")).to_contain_text("Right")
+        await press(page, "I need help")
+        await expect(page.locator("footer")).to_contain_text("You asked for help.")
+        assert (calls, await stored(page)) == ([], "[{},{}]")
+
+
+@pytest.mark.parametrize("language", few(["de", "en", "es"], 1))
+async def test_everybody_can_use_each_screen_at_320_px(school, language):
+    room = await open_room(school.client, names=["Ben", "Carla", "W" * 60])
+    await school.client.joining.take(room.code, room.id, room.students["Carla"], "k" * 16)
+    scheme = "dark" if language == "de" else "light"
+    async with phone(school, locale=language, color_scheme=scheme) as page:
+
+        async def check(selector):
+            await page.locator(selector).first.wait_for()
+            found = await page.evaluate("axe.run().then((result) => result.violations)")
+            assert [(each["id"], each["nodes"][0]["html"]) for each in found] == []
+            assert await page.evaluate("document.documentElement.scrollWidth") == PHONE["width"]
+
+        await page.evaluate(AXE)
+        await expect(page.locator("html")).to_have_attribute("lang", language)
+        await hand_in(page, "BKT")
+        await check(".refusal:not(:empty)")
+        await hand_in(page, room.code)
+        await check(".names")
+        await pick(page, "W" * 60)
+        await check(".choices")
+        await page.locator(".steps button").nth(1).click()
+        await hand_in(page, "92")
+        await page.locator("footer button").click()
+        await check(".card.wrong")
+        await page.locator("header button").click()
+        await check("main > .main")
+
+
+@pytest.mark.long
+async def test_a_web_process_without_a_doors_token_says_so(school, tmp_path):
+    room = await open_room(school.client)
+    reader = access_pb2.PutPrincipalRequest(principal_id="reader", role=access_pb2.ROLE_READER)
+    await keep_principal(Path(school.cluster.credentials), reader, tmp_path / "reader.json")
+    web = await asyncio.to_thread(
+        WebProcess, school.cluster.addresses, credentials=tmp_path / "reader.json"
+    )
+    with web:
+        async with phone(SimpleNamespace(browser=school.browser, origin=web.origin)) as page:
+            await hand_in(page, room.code)
+            await expect(page.locator(".refusal")).to_contain_text("not set up here")
+        assert "--role door" in web.log()
