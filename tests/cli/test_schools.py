@@ -9,11 +9,13 @@ from collections.abc import Awaitable, Callable
 from pathlib import Path
 
 import pytest
+from gaia.answer.v1.answer_pb2 import Question
 
 from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep.people import check_people
 from gaia_grpc.errors import WrongCellError
 from gaia_grpc.testing import Cluster
+from tests.state.answers.sets import CLOSED, NUMBER, OPEN, SWITCHES
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
 from tests.support.two_cells import two_cells
@@ -61,10 +63,19 @@ async def test_an_operator_moves_a_school(
         await run("questions put 5b why Why? --reference so --hint think --school oak")
         assert "@north" in await run("answers submit 5b why so --student ana --wait 0 --school oak")
         await run("budgets set oak 20.5 --per 30d --school oak")
+        await cells.old.cluster.update_settings(dict(SWITCHES))
+        await cells.old.own_classes.change("5b", names={"ana": "Ana Berg"})
+        await cells.old.sets.put("5b", "Fractions", [Question(**NUMBER)], state=OPEN)
+        assert "classroom.own_classes=on" in await run("schools move oak --to south", 1)
+        await cells.new.cluster.update_settings(dict(SWITCHES))
         assert await run("schools move oak --to south") == "oak: moved to south; classrooms: 1"
+        assert [(at.title, at.state) async for at in cells.new.sets.list("5b")] == [
+            ("Fractions", CLOSED)
+        ]
+        assert (await cells.new.joining.get("5b")).members[0].name == "Ana Berg"
         assert "oak 20.50 0.00 0.00 0 30d" in await run("budgets --school oak")
         assert (await cells.new.classrooms.get("5b")).classroom.school_id == "oak"
-        [question] = [each async for each in cells.new.questions.list("5b")]
+        [question] = [each async for each in cells.new.questions.list("5b") if not each.set_id]
         assert (question.references, question.hint, question.counts.waiting) == (["so"], "think", 0)
         await cells.new.classrooms.change("5b", add_student_ids=["new"])
         assert json.loads(await run("schools move oak --to south --json"))["cellId"] == "south"

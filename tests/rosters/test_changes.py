@@ -121,6 +121,14 @@ async def test_a_class_that_enrollments_still_name_is_not_missing(files):
     assert "classes without a teacher: 1 (6a)" in plan.notes
 
 
+async def test_a_class_that_a_teacher_has_made_is_not_missing(files):
+    export = files(classes="5b,B", enrollments="5b,kim,teacher 5b,ana,student 5b,ben,student")
+    async with cluster() as client:
+        await client.classrooms.put("own:1", teacher_ids=["kim"], student_ids=["own:2"])
+        await run_import(client, "", export, Policy(delete_missing=True, force=True))
+        assert list(await rooms(client)) == ["5b", "own:1"]
+
+
 async def test_the_next_year_fits_once_the_last_is_deleted(files):
     export = files(classes="1a,A 1b,A", enrollments="1a,kim,teacher")
     async with cluster(max_classrooms=3) as client:

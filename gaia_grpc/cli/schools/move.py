@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Sequence
 from decimal import Decimal
 
-from gaia.answer.v1.answer_pb2 import Question
+from gaia.answer.v1.answer_pb2 import SET_STATE_CLOSED, SET_STATE_OPEN, Question
 from gaia.classroom.v1.classroom_pb2 import Classroom
 from gaia.task.v1.task_pb2 import Budget
 
@@ -24,6 +24,7 @@ from gaia_grpc.rosters.overlaps import CONSEQUENCE, Person, describe
 from gaia_grpc.rosters.writer import PREFIX_LEVEL
 
 LOOK_S = 0.2
+SETS_LEVEL = 22
 
 
 async def move_school(
@@ -47,12 +48,14 @@ async def move_school(
             # Whatever the new cell refuses shows now, while the school still works.
             copied = await _copy(await _rooms(old, school_id), new, school_id, (), same_people)
             await _copy_questions(old, new, copied)
+            await _copy_sets_and_names(old, new, copied)
             await _copy_budget(old, new, school_id)
         await old.schools.close(school_id, to=to)
         rooms = await _rooms(old, school_id)
         if not arrived:
             copied = await _copy(rooms, new, school_id, copied, same_people)
             await _copy_questions(old, new, copied)
+            await _copy_sets_and_names(old, new, copied)
             await _wait_for_locks(old)
             await new.schools.put(school_id)
     async with door.client(school_id) as school:
@@ -132,10 +135,33 @@ async def _copy_questions(old: Client, new: Client, classroom_ids: Sequence[str]
             )
 
 
+async def _copy_sets_and_names(old: Client, new: Client, classroom_ids: Sequence[str]) -> None:
+    """An open set arrives closed, since its students would get their attempts back."""
+    had, has = [(await each.cluster.status()).feature_level >= SETS_LEVEL for each in (old, new)]
+    for room in classroom_ids:
+        if has:  # what an earlier stay or attempt has left
+            for left in [each async for each in new.sets.list(room)]:
+                await new.sets.delete(room, left.set_id)
+        if not had:
+            continue
+        for each in [each async for each in old.sets.list(room)]:
+            await new.sets.put(
+                room,
+                each.title,
+                (await old.sets.get(room, each.set_id)).questions,
+                state=SET_STATE_CLOSED if each.state == SET_STATE_OPEN else each.state,
+                decimal_comma=each.decimal_comma,
+            )
+        members = (await old.joining.get(room)).members
+        if names := {each.student_id: each.name for each in members if each.name}:
+            await new.own_classes.change(room, names=names)
+
+
 async def _questions(client: Client, classroom_id: str) -> dict[str, Question]:
-    """Returns the questions by id; a cell of an older version has none."""
+    """Returns the questions outside of sets by id; a cell of an older version has none."""
     try:
-        return {each.question_id: each async for each in client.questions.list(classroom_id)}
+        listed = client.questions.list(classroom_id)
+        return {each.question_id: each async for each in listed if not each.set_id}
     except UnimplementedError:
         return {}
     except FailedPreconditionError as error:
