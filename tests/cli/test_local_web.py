@@ -112,10 +112,14 @@ def test_a_demo_holds_a_class_until_it_is_stopped(cluster3: Cluster) -> None:
                 assert page.status == 200
             assert names_at(links[0], "5b")["s-1002"]["short"] == "Ben"
             with connect_blocking(cluster3.addresses) as client:
-                answers = list(client.answers.list("5b"))
+                [opened] = client.sets.list("5b")
+                handed = list(client.answers.list("5b"))
+                assert {each.question_id for each in handed} > {*opened.question_ids[:3]}
+                answers = [each for each in handed if each.app_name != "gaia"]
                 assert sum(each.teacher_id == "kim" for each in answers) == 4
                 client.tasks.wait(answers[-1].task_id, timeout=PATIENCE_S)
-                assert list(client.answers.list("5b"))[-1].proposal.grader == "embedded"
+                graded = [each for each in client.answers.list("5b") if each.app_name != "gaia"]
+                assert graded[-1].proposal.grader == "embedded"
             demo.send_signal(signal.SIGINT)
             try:
                 rest, _ = demo.communicate(timeout=PATIENCE_S)
