@@ -95,6 +95,16 @@ def lead(cluster, node_id):
     cluster.wait_until(handed_over, f"{node_id} leads", PATIENCE_S)
 
 
+def make_a_set(cluster, node_id):
+    """Returns its title, or the text of the refusal."""
+    with Peer(cluster.address(node_id)) as peer:
+        try:
+            body = {"classroom_id": CLASSROOM, "title": "Fractions"}
+            return peer.ask("AnswerService/PutSet", body)["set"]["title"]
+        except grpc.RpcError as error:
+            return error.details()
+
+
 def assert_all_agree(cluster):
     cluster.assert_equal_logs_and_hashes(PATIENCE_S)
     # A peer that finds its own state different ends, and is then left out of that comparison.
@@ -146,8 +156,10 @@ def test_peers_are_upgraded_one_by_one_under_an_app_of_the_release(release, tmp_
         app.wait_for_work()
         assert_all_agree(cluster)
         assert levels(cluster) == {level_of(answers)}
+        assert "feature level" in make_a_set(cluster, first)
         upgrade(cluster, last)
         wait_for_level_of_today(cluster)
+        assert make_a_set(cluster, first) == "Fractions"
         app.wait_for_work()
         rounds = app.finish()
         assert {each["sdk"] for each in rounds} == {str(code / "gaia_grpc" / "__init__.py")}

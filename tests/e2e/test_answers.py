@@ -16,9 +16,12 @@ WRONG = answer_pb2.Proposal(
 )
 
 
-async def test_marks_outlive_the_leader_and_a_forgotten_text_is_in_no_file(gaia_cluster):
+async def test_marks_outlive_the_leader_and_a_forgotten_text_or_name_is_in_no_file(gaia_cluster):
     cluster = await asyncio.to_thread(gaia_cluster, 3)
     async with cluster.client() as client:
+        await client.cluster.update_settings({"classroom.own_classes": "on"})
+        await client.classrooms.put("5b", student_ids=["ana", "ben"])
+        await client.own_classes.change("5b", names={"ana": SECRET})
         await client.questions.put("5b", "q", "Why does ice float?", ["less dense"])
         watch = client.answers.watch("5b", "q")
         await anext(watch)

@@ -62,6 +62,10 @@ async def test_a_backup_becomes_a_new_cluster_that_knows_the_same(
     cluster = await asyncio.to_thread(gaia_cluster, 3)
     async with cluster.client() as client:
         await teach(client, "before", 40)
+        await client.cluster.update_settings({"classroom.join_codes": "on"})
+        await client.classrooms.put("joined", student_ids=["ana"])
+        code = (await client.joining.open("joined", week=True)).code
+        await client.joining.take(code, "joined", "ana", "0123456789abcdef")
         before = await knowledge(client)
         made = await told(capsys, "backup", str(file), "--cluster", ",".join(cluster.addresses))
         await teach(client, "after", 3)
@@ -77,6 +81,8 @@ async def test_a_backup_becomes_a_new_cluster_that_knows_the_same(
         assert [alert.alert_id for alert in alerts] == [alert.alert_id for alert in before[1]]
         assert restored.status("n3").cluster_id not in ("", old_id)
         assert {member.voter for member in restored.status("n2").peers} == {True}
+        joined = await client.joining.get("joined")
+        assert (joined.HasField("code"), joined.members[0].HasField("hold")) == (False, False)
         # The claim tokens continue, so nobody can mistake an old one for a new one.
         session = await client.sessions.register("worker-new", provider="test")
         [claimed] = (await client.tasks.claim(session.session.session_id)).tasks

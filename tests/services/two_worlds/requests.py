@@ -28,11 +28,12 @@ VALUES = {
     "lease": [{"seconds": 30}],
     "answer_key": ["why", "how", "k1", "k2"],
     "reference": ["right"],
+    "add_name": ["Eva"],
 }
 """Values of fields that no record has, or has in another sense."""
 IDENTITIES = (("event_id",), ("source_id", "source_epoch", "sequence"))
 """A batch has one or the other."""
-NUMBERS = ("_token", "incarnation")
+NUMBERS = ("_token", "incarnation", "version")
 SYNONYMS = {"claimed_by": "session_id", "depends_on": "task_id"}
 LEFT_OUT = ("page_token", "request_id", "cluster_id", "wait", "omissions", "idempotency_key")
 """Tokens come from answers. A call that waits would need a second one to end it."""

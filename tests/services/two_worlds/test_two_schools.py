@@ -31,6 +31,14 @@ WRITES = [path for path in METHODS if path not in SHARED and not METHODS[path].r
 LAST = [
     PATHS[name]
     for name in (
+        "LeaveName",
+        "FreeNames",
+        "EndLesson",
+        "OpenJoin",
+        "CloseJoin",
+        "PutOwnClass",
+        "DeleteOwnClass",
+        "DeleteSet",
         "DeleteQuestion",
         "DeleteStudentData",
         "ChangeClassroom",
@@ -49,6 +57,7 @@ class Schools(World):
         for school in ("elm", "oak"):
             await self.do("PutSchool", school_id=school)
             await self.do("PutBudget", budget={"account": school, "cap_micros": 5})
+            await self.of(school, "PutOwnClass", name=f"{school}-choir", teacher_id="7")
             room, own = f"{school}-5b", f"{school}-ana"
             members = {"teacher_ids": ["7", f"{school}-kim"], "student_ids": ["17", own]}
             await self.of(school, "PutClassroom", classroom_id=room, **members)
@@ -59,6 +68,11 @@ class Schools(World):
             for school in ("elm", "oak"):
                 for student in ("17", f"{school}-ana"):
                     await self._study(school, student)
+        for school in ("elm", "oak"):
+            # All schools have the app of sets, and a shared id has only one window in it.
+            await self.answer_set(f"{school}-5b", f"{school}-ana", f"{school}-quiz")
+            for student in ("17", f"{school}-ana"):
+                await self.join(f"{school}-5b", student, f"{school}-name")
 
     async def of(self, school, call, **fields):
         request = METHODS[PATHS[call]].request(**fields).SerializeToString()
@@ -89,6 +103,7 @@ class Schools(World):
     async def of_elm(self):
         """Returns the records of elm, and the exports of its students."""
         kept = [each for each in self.records() if getattr(each, "classroom_id", "") == "elm-5b"]
+        kept += [each for each in self.records() if getattr(each, "school_id", "") == "elm"]
         kept += (await self.of("elm", "ListBudgets")).budgets
         for student in ("17", "elm-ana"):
             token = None
@@ -119,13 +134,15 @@ async def call(world, school, path, request):
         text += re.sub(r'account: "elm"', "elm-budget", str(found))
         if not (token := getattr(found[-1], "next_page_token", "")):
             told = set(OF_ELM.findall(text)) - set(OF_ELM.findall(str(request)))
+            if path == PATHS["GetHold"] and isinstance(found[-1], Message):
+                told = set(OF_ELM.findall(request.classroom_id))  # its answer has no words
             return isinstance(found[-1], Message), told
         request.page_token = token
 
 
 def requests_of(world, seed):
     budgets = [METHODS[PATHS["DeleteBudget"]].request(account=each) for each in ("elm", "oak")]
-    return Requests(random.Random(seed), [*world.records(), *budgets])
+    return Requests(random.Random(seed), [*world.records(), *budgets, *world.joined])
 
 
 async def test_a_school_reads_nothing_of_another(world):
@@ -148,7 +165,8 @@ async def test_a_school_reads_nothing_of_another(world):
 def joins(request):
     """Tells requests that make elm's child one of oak, or take a shared id's window there."""
     text = str(request)
-    return 'student_ids: "elm-ana"' in text or ("elm-math" in text and "oak-5b" in text)
+    has_window = "elm-math" in text or ('"gaia"' in text and "elm-ana" in text)
+    return 'student_ids: "elm-ana"' in text or (has_window and "oak-5b" in text)
 
 
 async def write_as_oak(world):

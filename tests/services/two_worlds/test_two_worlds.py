@@ -26,12 +26,13 @@ from tests.services.two_worlds.worlds import CALLERS, two_worlds
 FIRST_SEED = int(os.environ.get("GAIA_RIGHTS_SEED", "1"))
 MAX_SEEDS = 5
 """Further seeds are tried only while some RPC has never succeeded."""
-CALLS = {TEACHER: 50, WORKER: 12, APP: 30, READER: 15}
+CALLS = {TEACHER: 50 if os.environ.get("GAIA_LONG") else 25, WORKER: 12, APP: 30, READER: 15}
 """For each RPC that the role may call. Every other one is tried once."""
 MAX_PAGES = 6
 ROUNDS_OF_A_STREAM = 30
 NOT_COMPARED = ("state_hash", "last_use_time", "acknowledged_per_second")
 """A hash of the whole log, and figures from the real clock."""
+DRAWN = ("gaia.join.v1.Code.code", "gaia.join.v1.GetJoinResponse.version")
 
 
 def allowed_to(role):
@@ -77,7 +78,7 @@ async def read_stream(world, path, data, headers, found):
 def comparable(answer):
     if isinstance(answer, Message):
         for field, value in answer.ListFields():
-            if field.name in NOT_COMPARED:
+            if field.name in NOT_COMPARED or field.full_name in DRAWN:
                 answer.ClearField(field.name)
             else:
                 comparable(value)

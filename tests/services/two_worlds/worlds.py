@@ -12,11 +12,13 @@ from contextlib import asynccontextmanager
 from itertools import count
 
 from gaia.command.v1 import query_pb2
+from gaia.join.v1.join_pb2 import LookUpCodeResponse
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.services.access.rights import APP, READER, TEACHER, WORKER
 from gaia_grpc.services.registry import METHODS, PublicServices
 from tests.services.test_calls_without_grpc import Headers
+from tests.state.answers.sets import NUMBER, OPEN, SWITCHES
 from tests.support.fake_node import FakeNode
 from tests.support.secure_peer import appoint, digest
 from tests.support.served_peer import peer_config
@@ -30,6 +32,7 @@ SETTINGS = {
     ),
     # Students who have left a class used their teacher's pushes while they were in it.
     "alert.push_budget": "1000",
+    **dict(SWITCHES),
 }
 STRUGGLE = ["error"] * 5 + ["help"]
 LISTS = (
@@ -59,6 +62,8 @@ class World:
         self._numbers = count()
         self._rooms = set()
         self._asked = []
+        self.joined = []
+        """The requests with which devices took names."""
         self.theirs = set()
         """Ids of the other worker's session, lock and task."""
 
@@ -95,6 +100,8 @@ class World:
             await self.do("PutPrincipal", principal_id=name, **fields)
             await self.do("IssueCredential", principal_id=name, token_sha256=digest(name))
         await self.do("PutSchool", school_id="oak")
+        for _ in range(8):
+            await self.do("PutOwnClass", name="Choir", teacher_id=self.seen_by(TEACHER, "kim"))
         for room, students in ROSTERS.items():
             for name in (str, other):
                 members = {"teacher_ids": [name("kim")], "student_ids": map(name, students)}
@@ -192,6 +199,31 @@ class World:
                         app_name=app, question_id=question, answer_key=question, text=text,
                         deadline={"seconds": 3_600},
                     )  # fmt: skip
+            for student in students[1:]:
+                is_here = student in ROSTERS.get(room, ())
+                name = str if is_here else hide
+                await self.answer_set(room, name(student), shown("Quiz"))
+                if is_here or room not in ROSTERS:
+                    typed = self.seen_by(TEACHER, "typed") if is_here else hide("typed")
+                    await self.join(room, name(student), typed)
+
+    async def answer_set(self, room, student, title):
+        if not (found := (await self.do("ListSets", classroom_id=room)).sets):
+            body = {"classroom_id": room, "title": title, "state": OPEN, "questions": [NUMBER]}
+            found = [(await self.do("PutSet", **body)).set]
+        await self.do(
+            "SubmitAnswer", classroom_id=room, student_id=student, app_name="gaia",
+            answer_key="k1", question_id=found[0].question_ids[0], text="1",
+        )  # fmt: skip
+
+    async def join(self, room, student, typed):
+        await self.do(
+            "PutOwnClass", classroom_id=room, names=[{"student_id": student, "name": typed}]
+        )
+        code = (await self.do("OpenJoin", classroom_id=room)).code.code
+        held = {"classroom_id": room, "student_id": student, "code": code, "hold_key": "k" * 16}
+        await self.do("TakeName", **held)
+        self.joined.append(METHODS[PATHS["TakeName"]].request(**held))
 
     async def _work(self, token):
         """Gives a worker a session, a lock, and five tasks: completed, cancelled, claimed."""
@@ -227,8 +259,10 @@ class World:
         for timeline, room in sorted(self._rooms):
             queries.append({"list_aggregates": {"classroom_id": room, "timeline_id": timeline}})
         for room in self._asked:
-            queries += [{f"list_{of}": {"classroom_id": room}} for of in ("questions", "answers")]
-        found = []
+            queries += [
+                {f"list_{of}": {"classroom_id": room}} for of in ("questions", "answers", "sets")
+            ]
+        found = [each for room in self._asked for each in self._joining(room)]
         for query in [*queries, {"get_settings": {}}]:
             asked = query_pb2.Query(**query).SerializeToString()
             result = query_pb2.QueryResult.FromString(self.node.machine.query(asked, 0))
@@ -238,9 +272,20 @@ class World:
             found += getattr(page, name.rpartition("_")[2])
         return found
 
+    def _joining(self, room):
+        """Returns the names, holds and the end of the code, as records with their classroom."""
+        asked = query_pb2.Query(get_join={"classroom_id": room}).SerializeToString()
+        found = query_pb2.QueryResult.FromString(self.node.machine.query(asked, 0)).get_join
+        found.members.add(hold={"end_ms": found.code.end_ms})
+        return [LookUpCodeResponse(classroom_id=room, members=found.members)]
+
     def may_change(self, record):
         """Returns whether a record is the caller's own."""
         kind = record.DESCRIPTOR.name
+        if kind == "Classroom" and record.classroom_id.startswith("own:"):
+            return self.role == TEACHER
+        if kind in ("QuestionSet", "LookUpCodeResponse"):
+            return self.role == TEACHER and record.classroom_id in ROSTERS
         if kind in ("Question", "Answer"):
             # A question is deleted with all its answers, and a hand-in changes its counts.
             rooms = {TEACHER: ROSTERS, APP: ["5b"], WORKER: self._asked}.get(self.role, ())

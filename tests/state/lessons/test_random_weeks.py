@@ -14,6 +14,7 @@ from gaia_grpc.files.reported_together import Reports
 from gaia_grpc.state.metrics.answer_steps import ANSWER_STEP_MS
 from gaia_grpc.web.doors.statements import Sender, convert
 from tests.state.answers.quiz import APP, CORRECT, GRADE, REGRADE, ROOM, WRONG, Quiz
+from tests.state.answers.sets import NUMBER, OPEN
 from tests.state.snapshot_checks import check_frozen, check_restored
 from tests.web import statements
 
@@ -25,6 +26,7 @@ MINUTE, HOUR, DAY = 60_000, 3_600_000, 86_400_000
 WAYS = {
     "ana": ["hand_in"],
     "ben": ["hand_in"],
+    "gil": ["number"],
     "cem": ["hand_in"],
     "dua": ["metric", "late"],
     "eli": ["xapi"],
@@ -45,6 +47,8 @@ class Work:
     question_id: str = ""
     by_teacher: int = 0
     by_grader: int = 0
+    number: str = ""
+    """Of an answer to a set, which is marked exactly."""
 
     @property
     def counts_as(self):
@@ -68,6 +72,7 @@ class Week(Quiz):
             self.advance(first_ms + day * DAY - self.now_ms)
             self.question_id = f"day-{day}"
             self.put(self.question_id)
+            self.put_set(self.do(put_set={"classroom_id": ROOM}).question_set, "54")
             self.do(put_classroom={"classroom_id": ROOM, "student_ids": sorted(WAYS)})
             self.hold_lesson()
             if self.draw.random() < 0.6:
@@ -76,6 +81,17 @@ class Week(Quiz):
             self.work_alone(after_ms=5 * HOUR)
             if self.draw.random() < 0.5:
                 self.forget(self.draw.choice(sorted(WAYS)))
+
+    def put_set(self, known, right):
+        """Gives the set of the day 40 numbers with one right answer."""
+        ids = known.question_ids or [""] * 40
+        questions = [NUMBER | {"question_id": each, "references": [right]} for each in ids]
+        named = {"classroom_id": ROOM, "set_id": known.set_id, "version": known.version}
+        self.set = self.do(put_set={**named, "state": OPEN, "questions": questions}).question_set
+        self.right = right
+        for work in self.written.values():
+            if work.question_id in ids:
+                work.by_grader = CORRECT if work.number == right else WRONG
 
     def hold_lesson(self):
         self.sitting += 1
@@ -110,6 +126,13 @@ class Week(Quiz):
         if way == "hand_in":
             work.kind, work.question_id = "", self.question_id
             self.written[self.submit("so", student, question_id=self.question_id)] = work
+        elif way == "number":
+            taken = {each.question_id for each in self.written.values()}
+            work.kind, work.number = "", self.draw.choice(["54", "56"])
+            work.question_id = next(at for at in self.set.question_ids if at not in taken)
+            work.by_grader = CORRECT if work.number == self.right else WRONG
+            fields = {"question_id": work.question_id, "app_name": "gaia"}
+            self.written[self.submit(work.number, student, **fields)] = work
         elif way == "metric":
             self.publish([(kind, 1, self.now_ms)], student=student)
         else:
@@ -140,6 +163,9 @@ class Week(Quiz):
                 before, work.by_teacher = work.counts_as, verdict
                 age = min((self.now_ms - work.time_ms) // (10 * MINUTE), 1)
                 self.seen_once["corrected", age] += before not in ("", work.counts_as)
+        elif choice == 8 and some and self.written[some[0]].number:
+            self.seen_once["marked anew"] += 1
+            self.put_set(self.set, "56" if self.right == "54" else "54")
         elif choice == 8 and some:
             question_id = self.written[some[0]].question_id
             self.put(question_id, references=[f"reference {len(self.entries)}"])
@@ -238,7 +264,8 @@ class Week(Quiz):
                 inputs[window.student_id, each.channel] += sum(each.counts)
         assert +inputs == self.since(start_ms)
         for student in {each for each, _ in inputs}:
-            asked = {"student_id": student, "app_name": APP, "start_ms": start_ms}
+            app = "gaia" if WAYS[student] == ["number"] else APP
+            asked = {"student_id": student, "app_name": app, "start_ms": start_ms}
             for past in self.ask(get_history=asked).get_history.windows:
                 for each in past.aggregate.metrics:
                     history[student, each.metric_type] += each.count * (
@@ -252,7 +279,7 @@ class Week(Quiz):
         wrong = self.since(self.now_ms - 15 * MINUTE - 5_000)
         for alert in self.alerts():
             is_listed = not alert.resolved_at_ms and alert.severity >= alert_pb2.SEVERITY_MEDIUM
-            if is_listed and WAYS[alert.student_id] == ["hand_in"]:
+            if is_listed and WAYS[alert.student_id] in (["hand_in"], ["number"]):
                 assert wrong[alert.student_id, "error"] >= 3, alert.pattern
 
 
@@ -281,6 +308,7 @@ def test_every_view_says_what_happened(seed):
     week = played(seed)
     assert len(week.lessons) == 5 < len({each.sitting for each in week.done})
     assert min(week.seen_once[each] for each in (("corrected", 0), ("corrected", 1), "revised"))
+    assert LONG or week.seen_once["marked anew"]
 
 
 def test_snapshots_hold_all_of_it(seed):

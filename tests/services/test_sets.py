@@ -1,0 +1,127 @@
+"""Sets and joining through the SDK, over each log."""
+
+import asyncio
+
+import pytest
+from gaia.answer.v1 import answer_pb2
+from gaia.answer.v1.answer_pb2 import Question
+
+from gaia_grpc.client import Client
+from gaia_grpc.errors import FailedPreconditionError, InvalidArgumentError, NotFoundError
+from tests.services.test_answers import until_waiting
+from tests.state.answers.sets import CHOICE, CLOSED, DRAFT, NUMBER, OPEN, SWITCHES
+from tests.support.patience import PATIENCE_S
+
+KEY = "0123456789abcdef"
+QUESTIONS = [Question(**NUMBER), Question(**CHOICE)]
+
+
+@pytest.fixture
+async def client(peer):
+    async with Client.connect(peer.address) as client:
+        await client.cluster.update_settings(dict(SWITCHES))
+        await client.classrooms.put("5b", student_ids=["ana", "ben"])
+        yield client
+
+
+async def test_a_student_waits_at_no_cost_until_something_changes_for_her(
+    peer, client, monkeypatch
+):
+    made = await client.sets.put("5b", "Fractions", QUESTIONS, state=OPEN)
+    await client.joining.take((await client.joining.open("5b")).code, "5b", "ana", KEY)
+    ingress, asked = peer.port.services._waiting._ingress, []
+    query = ingress.query
+
+    def counted(context, body, consistency):
+        asked.append(body.WhichOneof("body"))
+        return query(context, body, consistency)
+
+    async def wait():
+        known = (await client.sets.work("5b", "ana", hold_key=KEY)).version
+        call = client.sets.work("5b", "ana", hold_key=KEY, known_version=known, wait=60)
+        task = asyncio.create_task(call)
+        await until_waiting(peer, 1)
+        return task
+
+    waiting = await wait()
+    monkeypatch.setattr(ingress, "query", counted)
+    await client.answers.submit("5b", "ben", "gaia", made.question_ids[0], "1")
+    await client.sets.put("5b", "For Friday", QUESTIONS)
+    await client.joining.open("5b")
+    await client.sets.get("5b", made.set_id)
+    assert asked == ["get_set"]
+    await client.answers.submit("5b", "ana", "gaia", made.question_ids[0], "1")
+    assert (await waiting).sets[0].questions[0].answers[0].mark.hint == "three quarters"
+    waiting = await wait()
+    await client.sets.set_state("5b", made.set_id, CLOSED)
+    assert not (await waiting).sets
+    waiting = await wait()
+    assert await client.joining.free("5b", ["ana"]) == 1
+    with pytest.raises(FailedPreconditionError) as freed:
+        await waiting
+    assert freed.value.instance_reason == "NAME_FREED"
+
+
+async def test_a_watch_follows_the_open_sets(client):
+    watch = client.sets.watch("5b")
+
+    async def until(holds):
+        async with asyncio.timeout(PATIENCE_S):
+            while not holds(await anext(watch)):
+                pass
+
+    made = await client.sets.put("5b", "Fractions", QUESTIONS, state=OPEN)
+    copy = await client.sets.copy("5b", made.set_id, "5b")
+    await until(lambda view: [at.state for at in view.sets] == [OPEN, DRAFT] and view.questions)
+    for question_id, text in zip(made.question_ids, ("1", "1/3"), strict=True):
+        handed = await client.answers.submit("5b", "ana", "gaia", question_id, text)
+        await until(lambda view, text=text: view.answers and view.answers[-1].text == text)
+    # The second mark changes no count.
+    for hint in ("look again", "draw it"):
+        await client.answers.mark("5b", [handed.answer_id], correct=False, hint=hint)
+        await until(lambda view, hint=hint: [at.mark.hint for at in view.answers][1:] == [hint])
+    assert await client.sets.remove_answers("5b", made.set_id, "ana") == 2
+    await until(lambda view: not view.answers and len(view.questions) == 2)
+    await client.sets.delete("5b", made.set_id)
+    await until(lambda view: view == ([copy], [], []))
+    await watch.aclose()
+
+
+async def test_a_teacher_sees_who_joins(client):
+    room = await client.own_classes.create("6a", ["Ana Berg"], teacher_id="kim")
+    watch = client.joining.watch(room)
+    [member] = (await anext(watch)).members
+    code = (await client.joining.open(room, week=True)).code
+    assert (await anext(watch)).code.code == code
+    assert (await client.joining.look_up(code)).members[0].name == "Ana Berg"
+    hold = await client.joining.take(code, room, member.student_id, KEY)
+    assert (await anext(watch)).members[0].hold == hold
+    assert await client.joining.hold(room, member.student_id, KEY) == hold
+    await client.joining.leave(room, member.student_id, KEY)
+    await client.joining.close(room)
+    await client.own_classes.change(room, names={member.student_id: "Anna"})
+    found = await anext(watch)
+    assert (found.HasField("code"), [(at.name, at.HasField("hold")) for at in found.members]) == (
+        False,
+        [("Anna", False)],
+    )
+    await client.own_classes.delete(room)
+    with pytest.raises(NotFoundError):
+        await anext(watch)
+
+
+@pytest.mark.twin_only
+async def test_input_past_a_limit_is_refused_with_its_field(client):
+    choices = Question(kind=answer_pb2.QUESTION_KIND_CHOICE, text="?", choices=list("abcdefg"))
+    for field, call in (
+        ("questions", client.sets.put("5b", "Long", QUESTIONS * 26)),
+        ("questions[0].choices", client.sets.put("5b", "Wide", [choices])),
+        ("title", client.sets.put("5b", " ", QUESTIONS)),
+        ("add_names", client.own_classes.create("6a", ["x" * 61], teacher_id="kim")),
+        ("add_names", client.own_classes.create("6a", [" "], teacher_id="kim")),
+        ("hold_key", client.joining.take("BCDFGHJK", "5b", "ana", "short")),
+        ("student_ids", client.joining.free("5b")),
+    ):
+        with pytest.raises(InvalidArgumentError) as refused:
+            await call
+        assert [each.field for each in refused.value.violations] == [field]
