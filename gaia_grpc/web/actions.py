@@ -23,6 +23,7 @@ from gaia_grpc.errors import (
 from gaia_grpc.web.access import OPERATOR, Visitor
 from gaia_grpc.web.messages import MAX_TEXT, Request, plain
 from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.topics import own_classes, set_tables, sets
 from gaia_grpc.web.topics.answers import delete_question, mark_answers, put_question
 from gaia_grpc.web.topics.failures import failed_tasks, kind_of
 from gaia_grpc.web.topics.lessons import export_lessons, read_latest
@@ -31,8 +32,11 @@ from gaia_grpc.web.topics.seats import read_seats
 CLIENT_ID = "gaia-web"
 SNOOZE_S = 300.0
 REQUEUED_AT_ONCE = 50
-EXPORT = "export_lessons"
-"""The one action that changes nothing, and so is for readers too."""
+READINGS: Mapping[str, Callable[[Client, Request, Names], Awaitable[dict[str, Any]]]] = {
+    "export_lessons": export_lessons,
+    "export_set": set_tables.export_set,
+}
+"""The actions that change nothing, and so are for readers too."""
 
 Action = Callable[[Client, Visitor, Request], Awaitable[dict[str, Any]]]
 
@@ -44,11 +48,11 @@ async def act(client: Client, visitor: Visitor, request: Request, names: Names) 
         GaiaError: it was refused, or no peer answered.
     """
     name = request.text("do", required=True)
-    if name == EXPORT:
-        return await export_lessons(client, request, names)
+    if name in READINGS:
+        return await READINGS[name](client, request, names)
     action = TEACHER_ACTIONS.get(name) or OPERATOR_ACTIONS.get(name)
     if action is None:
-        known = ", ".join([*TEACHER_ACTIONS, EXPORT, *OPERATOR_ACTIONS])
+        known = ", ".join([*TEACHER_ACTIONS, *READINGS, *OPERATOR_ACTIONS])
         raise InvalidArgumentError(f"do must be one of {known}")
     if name in OPERATOR_ACTIONS and visitor.role != OPERATOR:
         raise PermissionDeniedError(f"only operators may {name}; use the operators' link")
@@ -160,5 +164,15 @@ TEACHER_ACTIONS: Mapping[str, Action] = {
     "put_question": put_question,
     "delete_question": delete_question,
     "mark_answers": mark_answers,
+    "put_set": sets.put_set,
+    "set_state": sets.set_state,
+    "copy_set": sets.copy_set,
+    "delete_set": sets.delete_set,
+    "remove_answers": sets.remove_answers,
+    "open_join": sets.open_join,
+    "close_join": sets.close_join,
+    "free_names": sets.free_names,
+    "put_own_class": own_classes.put_own_class,
+    "delete_own_class": own_classes.delete_own_class,
 }
 OPERATOR_ACTIONS: Mapping[str, Action] = {"requeue": _requeue, "transfer": _transfer}

@@ -40,6 +40,11 @@ PAGES = (
     "/class/{ids:path}",  # an id may hold a slash, and routing sees the path decoded
     "/lesson/{ids:path}",
     "/term/{ids:path}",
+    "/sets/{ids:path}",
+    "/edit/{ids:path}",
+    "/projector/{ids:path}",
+    "/names",
+    "/names/{ids:path}",
     "/cluster",
     "/cluster/{table}",
     "/cluster/tasks/{task_id}",

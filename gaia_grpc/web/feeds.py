@@ -50,6 +50,8 @@ class Feed(ABC):
     """The newest records, in named sections."""
 
     sections: ClassVar[Mapping[str, Shape]]
+    pause_s: ClassVar[float] = 1.0
+    """Shortest time between two messages to one reader."""
 
     def __init__(self) -> None:
         self._records: dict[str, dict[str, tuple[int, Any]]] = {name: {} for name in self.sections}

@@ -23,6 +23,7 @@ from gaia_grpc.testing import Cluster
 from gaia_grpc.testing._past import write_past
 from tests.support.doors import fetch
 from tests.web.browser import open_browser, visit
+from tests.web.sets.ice import SETTINGS, begin_ice, go_on
 from tests.web.stage import set_stage, stage_pause, stage_quiz
 from tests.web.support import WebProcess, web_processes
 
@@ -108,6 +109,17 @@ async def take_records() -> None:
                         await take(browser, web, picture)
 
 
+async def take_grid() -> None:
+    """Takes the picture of a set in progress."""
+    async with Cluster(1, settings=SETTINGS) as cluster, cluster.client() as client:
+        room = await begin_ice(client, "kim")
+        await go_on(room)
+        path = f"/sets/{room.classroom_id}/{room.set_id}/{room.ids['Ben Özdemir']}"
+        with WebProcess(cluster.addresses) as web:
+            async with open_browser() as browser:
+                await take(browser, web, Picture("grid", path, height=860))
+
+
 async def take(browser: object, web: WebProcess, picture: Picture) -> None:
     """Opens the page anew and saves its picture."""
     token = web.tokens.operator if picture.path.startswith("/cluster") else web.tokens.teacher
@@ -115,7 +127,7 @@ async def take(browser: object, web: WebProcess, picture: Picture) -> None:
     link = f"{web.origin}{picture.path}#{token}"
     async with visit(browser, link, "kim", viewport=size, color_scheme=picture.scheme) as visitor:
         page: Page = visitor.page
-        await page.locator(".seat, .tiles, .verdict, .outcomes, .topic, .task").first.wait_for()
+        await page.locator(".seat, .sheet, .tiles, .verdict, .outcomes, .topic, .task").first.wait_for()
         if picture.key:
             await page.keyboard.press(picture.key)
         await page.wait_for_timeout(DRAWN_MS)
@@ -127,3 +139,4 @@ if __name__ == "__main__":
     IMAGES.mkdir(exist_ok=True)
     asyncio.run(take_all())
     asyncio.run(take_records())
+    asyncio.run(take_grid())

@@ -236,13 +236,21 @@ class Names:
         """With their ends, in that order."""
 
     async def of(
-        self, teacher_ids: Iterable[str], student_ids: Iterable[str] = ()
+        self,
+        teacher_ids: Iterable[str],
+        student_ids: Iterable[str] = (),
+        typed: Mapping[str, str] | None = None,
     ) -> dict[str, dict[str, str]]:
-        """Returns `name` and `short` of the members of one class whose names are known."""
+        """Returns `name` and `short` of the members of one class whose names are known.
+
+        `typed` has the names that its teachers gave to students. They win.
+        """
         people = await self._current()
         self._drop_ended()
         teachers = self._find(teacher_ids, people.teachers)
         students = self._find(student_ids, people.students)
+        for student_id, text in (typed or {}).items():
+            students[student_id] = make_name("", "", text) or Name(text, "")
         short = short_names(students)
         return {
             person_id: {"name": name.full, "short": short.get(person_id, name.full)}

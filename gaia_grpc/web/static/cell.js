@@ -19,6 +19,9 @@ export const hasNamesake = (classroom) => Boolean(classroom?.studentIds?.include
 export const answersAddress = (classroomId, questionId, classroom) =>
   inCell(`/class/${segmentOf(classroomId)}/answers${questionId ? `/${segmentOf(questionId)}` : hasNamesake(classroom) ? "/~" : ""}`);
 
+// `page` is sets, edit, projector or names. The ids are class, set and student, as far as it has them.
+export const pageAddress = (page, ...ids) => inCell(["", page, ...ids.filter(Boolean).map(segmentOf)].join("/"));
+
 // Any time in a lesson names it.
 export const lessonAddress = (classroomId, atMs) => inCell(`/lesson/${segmentOf(classroomId)}/${atMs}`);
 

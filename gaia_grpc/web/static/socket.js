@@ -17,6 +17,8 @@ const FEW_FAILURES = 4;
 const TEMPORARY = ["UNAVAILABLE", "UNKNOWN"];
 // The cluster keeps the outcome of a request_id for 15 minutes.
 const REPEAT_MS = 10 * 60 * 1000;
+// A message may have 64 KiB, and a character takes up to 4 bytes.
+const PARTS = /[^]{1,15000}/gu;
 
 export class GaiaSocket {
   // `onState` gets the state after each change: { connected, live, writable, denied, teacherId, liveAt,
@@ -180,7 +182,9 @@ export class GaiaSocket {
   }
 
   #send(message) {
-    if (this.socket?.readyState === WebSocket.OPEN) this.socket.send(JSON.stringify(message));
+    if (this.socket?.readyState !== WebSocket.OPEN) return;
+    const parts = JSON.stringify(message).match(PARTS);
+    parts.forEach((text, at) => this.socket.send(parts.length > 1 ? JSON.stringify({ type: "part", text, last: at === parts.length - 1 }) : text));
   }
 
   #setHealth({ live, writable }) {

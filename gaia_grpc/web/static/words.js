@@ -4,7 +4,7 @@ const LANGUAGES = ["en", "de", "es"];
 const language = navigator.languages.map((each) => each.split("-")[0].toLowerCase()).find((each) => LANGUAGES.includes(each)) ?? "en";
 document.documentElement.lang = language;
 
-export const { answers, board, cluster, common, home, term } = await import(`./strings/${language}.js`);
+export const { answers, board, cluster, common, home, sets, term } = await import(`./strings/${language}.js`);
 
 const minute = new Intl.DateTimeFormat(language, { hour: "numeric", minute: "2-digit", hourCycle: "h23" });
 const second = new Intl.DateTimeFormat(language, { timeStyle: "medium", hourCycle: "h23" });

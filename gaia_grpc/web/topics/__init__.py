@@ -10,6 +10,10 @@
     failures.py      why tasks of one type failed
     lessons.py       the records of a class: one lesson, a term, and their export
     limits.py        limits and budgets of model work
+    own_classes.py   typed names, and the classes that teachers make of them
+    projector.py     the code and counts of answers, without any student
+    sets.py          sets of questions and who has joined, with their actions
+    set_tables.py    their files
     sessions.py      AI sessions
     student.py       the visits to one student, in all classes
     tasks.py         lists of tasks; one task; settings

@@ -11,7 +11,7 @@ from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.errors import InvalidArgumentError, NotFoundError
 from gaia_grpc.web.access import Visitor
 from gaia_grpc.web.feeds import Feed, Shape, insist, repeat
-from gaia_grpc.web.messages import MAX_TEXT, Request, plain
+from gaia_grpc.web.messages import MAX_TEXT, PlainRecords, Request, plain
 from gaia_grpc.web.signin.names import Names
 
 ROSTER_INTERVAL_S = 30.0
@@ -42,17 +42,12 @@ class AnswersFeed(Feed):
             await repeat(ROSTER_INTERVAL_S, self._read_classroom)
 
     async def _follow(self) -> None:
-        # Each view has all answers, and making JSON of 2,000 for each mark would stall the process.
-        known: dict[str, tuple[Any, dict[str, Any]]] = {}
+        questions, answers = PlainRecords("question_id"), PlainRecords("answer_id")
         views = self._client.answers.watch(self._classroom_id, self._question_id)
         async with aclosing(views):
             async for view in views:
-                before, known = known, {}
-                for each in view.answers:
-                    old = before.get(each.answer_id)
-                    known[each.answer_id] = old if old and old[0] == each else (each, plain(each))
-                self.replace("questions", {q.question_id: plain(q) for q in view.questions})
-                self.replace("answers", {key: record for key, (_, record) in known.items()})
+                self.replace("questions", questions.of(view.questions))
+                self.replace("answers", answers.of(view.answers))
                 self.complete()
 
     async def _read_classroom(self) -> None:

@@ -12,6 +12,7 @@ from gaia_grpc.web.feeds import Feed, Shape, repeat
 from gaia_grpc.web.messages import plain
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.lessons import is_running, read_latest
+from gaia_grpc.web.topics.own_classes import read_join
 
 POLL_INTERVAL_S = 5.0
 MOST_CLASSROOMS = 1_000
@@ -28,12 +29,13 @@ async def closed_schools(client: Client) -> set[str]:
 
 class ClassroomsFeed(Feed):
     """Classes in the order of their ids. `active` names those of one teacher that have a lesson,
-    and measurements in the window."""
+    and measurements in the window. `allowed` says what teachers may make."""
 
     sections: ClassVar[Mapping[str, Shape]] = {
         "classrooms": Shape.LIST,
         "active": Shape.LIST,
         "names": Shape.BY_KEY,
+        "allowed": Shape.ONE,
     }
 
     def __init__(self, client: Client, teacher_id: str, names: Names) -> None:
@@ -63,6 +65,9 @@ class ClassroomsFeed(Feed):
         self.replace("classrooms", found)
         if self._teacher_id:  # all classes of a cluster would be too many questions
             self.replace("active", {each: each for each in found if await self._is_active(each)})
+        join = await read_join(self._client)
+        allowed = {"sets": join is not None, "own_classes": bool(join and join.own_classes)}
+        self.put("allowed", {"": allowed})
         self.complete()
 
     async def _is_active(self, classroom_id: str) -> bool:

@@ -5,7 +5,7 @@ import { icon } from "../board/draw.js";
 import { nameOf } from "../board/names.js";
 import { html } from "../html.js";
 import { answers as words, board } from "../words.js";
-import { isByTeacher, isMarked, isMine, verdictOf } from "./data.js";
+import { isByTeacher, isMarked, isMine, isReceived, verdictOf } from "./data.js";
 import { shown } from "./piles.js";
 
 const LONG = 200; // characters of a text that gets a row of its own
@@ -21,8 +21,9 @@ export function meantBy(card, byId) {
 
 export const kindOf = ({ mark }) => `${mark.marker} ${mark.verdict} ${mark.hint}`;
 
-// A verdict of the embedded grader without a chance is a mere guess, and no proposal.
-export const hasProposal = ({ proposal }) => Boolean(proposal) && (proposal.marker !== "MARKER_EMBEDDED" || proposal.sure || "chanceMicro" in proposal);
+// A verdict of the embedded grader without a chance is a mere guess, and no proposal. Nor is an
+// exact mark one.
+export const hasProposal = ({ proposal }) => Boolean(proposal) && proposal.marker !== "MARKER_EXACT" && (proposal.marker !== "MARKER_EMBEDDED" || proposal.sure || "chanceMicro" in proposal);
 
 // `list` names the list below that has the card, if one does.
 export function Card({ card, byId, list, isChosen, onChoose, onMark }) {
@@ -45,13 +46,13 @@ export function Card({ card, byId, list, isChosen, onChoose, onMark }) {
       <p class="writers">
         ${answers.length > 1 && html`<b>${answers.length}×</b> `}${board.names([...new Set(answers.map((each) => each.studentId))].map(nameOf))}
       </p>
-      <${Source} answers=${answers} list=${list} />
+      ${!isReceived(first) && html`<${Source} answers=${answers} list=${list} />`}
     </div>
-    <p class="verdicts">
+    ${!isReceived(first) && html`<p class="verdicts">
       ${button("correct", "check")}${button("wrong", "cross")}
       <button class="bare" title=${words.withHint} aria-label=${words.withHint} aria-describedby=${`text-${card.key}`}
         onClick=${press("hint")}>${icon("hint")}</button>
-    </p>
+    </p>`}
   </li>`;
 }
 
@@ -68,6 +69,7 @@ function Source({ answers, list }) {
   const text = {
     MARKER_TEACHER: () => (!isMine(answers[0]) ? words.byTeacher(nameOf(teacherId)) : list === "byTeachers" ? "" : words.byYou),
     MARKER_MODEL: () => words.byModel(model),
+    MARKER_EXACT: () => "",
     MARKER_EMBEDDED: () => (list === "automatic" ? "" : words.automatic),
   }[mark.marker]?.() ?? (model ? words.modelProposes(proposed, model) : proposal ? propose(proposed) : words.noProposal);
   const offered = proposals.filter((each) => each.marker === "MARKER_MODEL" && verdictOf(each) === "wrong").map((each) => each.hint);

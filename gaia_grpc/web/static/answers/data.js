@@ -11,7 +11,9 @@ export const verdictOf = (mark) => VERDICTS[mark?.verdict];
 export const isByTeacher = (answer) => answer.mark.marker === "MARKER_TEACHER";
 // Where all teachers have one link, a browser may not know who this one is.
 export const isMine = (answer) => isByTeacher(answer) && (!me.value || !answer.teacherId || answer.teacherId === me.value);
-export const isMarked = (answer) => answer.mark.state === "ANSWER_STATE_MARKED";
+// Its question has no right answer.
+export const isReceived = (answer) => answer.mark.state === "ANSWER_STATE_RECEIVED";
+export const isMarked = (answer) => answer.mark.state === "ANSWER_STATE_MARKED" || isReceived(answer);
 
 // An answer that waits for a grader can be marked too: there may be none.
 export const openOf = ({ counts }) => (counts?.open ?? 0) + (counts?.waiting ?? 0);

@@ -4,7 +4,7 @@ import { options } from "../board/data.js";
 import { html } from "../html.js";
 import { answers as words, board, common } from "../words.js";
 import { Card, hasProposal, kindOf, meantBy, UsualHint } from "./card.js";
-import { isByTeacher, isMarked, isMine, useMarks } from "./data.js";
+import { isByTeacher, isMarked, isMine, isReceived, useMarks } from "./data.js";
 import { isOpen, Open, useLayout } from "./open.js";
 import { cardsOf, shown } from "./piles.js";
 
@@ -12,6 +12,9 @@ const PAGE = 60; // marked cards that are drawn at first
 const DOCK_PX = 80;
 const STEPS = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 };
 const KEYS = { 1: "correct", 2: "wrong", 3: "hint" };
+
+// Choices and numbers are marked at the hand-in, and free answers never.
+const isJudged = ({ kind = "QUESTION_KIND_TEXT" }) => kind === "QUESTION_KIND_TEXT";
 
 export function Question({ socket, classroomId, question, stored, onEdit }) {
   const marks = useMarks(socket, classroomId, stored);
@@ -38,7 +41,7 @@ export function Question({ socket, classroomId, question, stored, onEdit }) {
   };
   useKeys((key, target) => {
     const row = KEYS[key] && target.closest(".marked .answer");
-    if (row) return row.querySelectorAll("button")[key - 1].click(), true;
+    if (row) return row.querySelectorAll("button")[key - 1]?.click(), true;
     const at = cards.findIndex((card) => card.ids.includes(layout.chosen));
     if (key === "z" || key === "Z") undo();
     else if (STEPS[key] && cards.length) layout.choose(cards[Math.min(Math.max(at + STEPS[key], 0), cards.length - 1)].ids[0]);
@@ -54,7 +57,7 @@ export function Question({ socket, classroomId, question, stored, onEdit }) {
   return html`<${UsualHint.Provider} value=${question.hint}>
     <${Head} question=${question} answers=${marks.answers} onEdit=${onEdit} />
     <div class="lists" ...${layout.listeners}>
-      <${Open} layout=${layout} byId=${byId} onMark=${mark} />
+      ${(isJudged(question) || !byId.size) && html`<${Open} layout=${layout} byId=${byId} onMark=${mark} />`}
       <${Marked} answers=${below} byId=${byId} onMark=${mark} />
     </div>
     ${hinted && html`<${HintForm} card=${hinted} onClose=${() => setHinted(null)} onSave=${(hint) => mark(hinted, "wrong", hint)} />`}
@@ -93,6 +96,7 @@ function useKeys(act) {
 }
 
 function Head({ question, answers, onEdit }) {
+  const { references } = question;
   const checked = answers.filter((each) => isMine(each) && hasProposal(each));
   const agreed = checked.filter((each) => each.proposal.verdict === each.mark.verdict).length;
   const count = (verdict) => answers.filter((each) => each.mark.verdict === verdict).length;
@@ -100,16 +104,20 @@ function Head({ question, answers, onEdit }) {
   return html`<header class="topic">
     <h1 dir="auto">${question.text}</h1>
     <button onClick=${onEdit}>${words.edit}</button>
-    <p class="reference"><span class="soft">${words.reference}:</span> <span dir="auto">${question.references[0]}</span>
-      ${question.references.length > 1 && html` <span class="soft">${words.moreReferences(question.references.length - 1)}</span>`}</p>
-    ${answers.length > 0 &&
+    ${references && html`<p class="reference"><span class="soft">${words.reference}:</span> <span dir="auto">${references[0]}</span> ${question.number?.unit}
+      ${references.length > 1 && html` <span class="soft">${words.moreReferences(references.length - 1)}</span>`}</p>`}
+    ${references && answers.length > 0 &&
     html`<div class="shares" aria-hidden="true">${Object.entries(parts).map(([name, each]) => each > 0 && html`<i key=${name} class=${name} style=${{ flex: each }}></i>`)}</div>
       <p class="tally">
         ${Object.entries(parts).map(([name, each]) => html`<span key=${name}><i class=${name}></i>${words.parts[name](each)}</span> `)}
-        <span class="agreed">${checked.length ? words.agreed(agreed, checked.length) : words.notCompared}${question.teacherMarksAll && ` ${words.onlyYou}`}</span>
+        ${isJudged(question) &&
+        html`<span class="agreed">${checked.length ? words.agreed(agreed, checked.length) : words.notCompared}${question.teacherMarksAll && ` ${words.onlyYou}`}</span>`}
       </p>`}
   </header>`;
 }
+
+const listOf = (answer) =>
+  isReceived(answer) ? "received" : isByTeacher(answer) ? "byTeachers" : answer.mark.marker === "MARKER_EXACT" ? "exact" : "automatic";
 
 // What a grader has marked comes first, since nobody has read it. A card that the teacher changes keeps
 // its place, so that the next one does not slide under the finger.
@@ -118,8 +126,8 @@ function Marked({ answers, byId, onMark }) {
   const [most, setMost] = useState(PAGE);
   const ids = new Set(answers.map((each) => each.answerId));
   for (const id of places.keys()) if (!ids.has(id)) places.delete(id);
-  for (const each of answers) if (!places.has(each.answerId)) places.set(each.answerId, isByTeacher(each) ? "byTeachers" : "automatic");
-  return ["automatic", "byTeachers"].map((name) => {
+  for (const each of answers) if (!places.has(each.answerId)) places.set(each.answerId, listOf(each));
+  return ["received", "exact", "automatic", "byTeachers"].map((name) => {
     const ofList = [...places].filter(([, list]) => list === name).map(([id]) => byId.get(id));
     const cards = cardsOf(ofList, kindOf);
     return cards.length > 0 && html`<section key=${name} class=${`marked ${name}`} aria-labelledby=${name}>

@@ -17,6 +17,7 @@ export const alerts = signal(null); // id -> alert that is not resolved
 export const room = signal(null); // the records of the class
 export const alertsKnown = signal(new Set()); // the classes of which `alerts` has all
 export const active = signal(new Set()); // the teacher's classes that have a lesson
+export const allowed = signal(null); // { sets, own_classes }: what teachers may make
 export const refused = signal(""); // why the cluster does not tell
 export const ownerId = signal(""); // whose token this tab has, in a secure cluster
 export const me = computed(() => ownerId.value || chosenId.value);
@@ -60,6 +61,7 @@ export function followClasses(socket) {
   refused.value = "";
   return follow(socket, { topic: "classrooms", teacher_id: me.value }, (message) => {
     const isWhole = message.type === "snapshot";
+    if (isWhole || message.allowed) allowed.value = message.allowed ?? {}; // an older web process sends none
     active.value = new Set([...(isWhole ? [] : active.value), ...(message.active ?? [])]);
     teacherNames.value = { ...(isWhole ? {} : teacherNames.value), ...message.names };
     serveNames();

@@ -17,6 +17,9 @@ const ICONS = {
   on: "M9 5l7 7-7 7",
   down: "M5 9l7 7 7-7",
   weeks: "M5 20v-7M12 20V5M19 20v-11",
+  screen: "M3 4h18v12H3zM12 16v4M8 20h8",
+  code: "M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h2v2h-2zM20 14v6h-6",
+  sets: "M4 6h.5M9 6h11M4 12h.5M9 12h11M4 18h.5M9 18h11",
   print: "M7 8V3h10v5M7 17H4V8h16v9h-3M7 13h10v8H7z",
   save: "M12 4v11M7 11l5 5 5-5M5 20h14",
 };

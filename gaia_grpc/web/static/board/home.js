@@ -1,11 +1,11 @@
 // / goes to the class that has a lesson now; if there are none or several, it lists them.
 import { signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import { cell, classAddress } from "../cell.js";
-import { Plain, Waiting } from "../entry.js";
+import { cell, classAddress, pageAddress } from "../cell.js";
+import { Waiting } from "../entry.js";
 import { html } from "../html.js";
-import { home as words } from "../words.js";
-import { active, classes, followClasses, me, refused } from "./data.js";
+import { home as words, sets } from "../words.js";
+import { active, allowed, classes, followClasses, me, refused } from "./data.js";
 import { useElsewhere, withElsewhere } from "./elsewhere.js";
 import { WhoAreYou, WhoIAm } from "./who.js";
 
@@ -38,7 +38,7 @@ export function Page({ socket, state, go }) {
     for (const id of unlisted.value) if (!classes.value?.has(id)) here.push({ classroomId: id });
   }
   const found = withElsewhere(here);
-  if (!found.length && !me.value) return html`<${Plain} title=${words.title} text=${words.none} />`;
+  const mayMake = Boolean(allowed.value?.own_classes);
   if (!me.value && !isFirstStep) {
     const teacherIds = new Set(found.flatMap((each) => each.teacherIds ?? []));
     return html`<${WhoAreYou} socket=${socket} teacherIds=${[...teacherIds].sort()} />`;
@@ -55,7 +55,8 @@ export function Page({ socket, state, go }) {
             </li>`,
           )}
         </ul>`
-      : html`<p>${words.noneOfYours}</p>`}
+      : html`<p>${mayMake ? sets.noClasses : me.value ? words.noneOfYours : words.none}</p>`}
+    ${mayMake && html`<p><a class=${found.length ? "button" : "button main"} href=${pageAddress("names")}>+ ${sets.newClass}</a></p>`}
     ${me.value && html`<${WhoIAm} socket=${socket} />`}
   </main>`;
 }

@@ -1,9 +1,9 @@
 // The dialog behind "More": how the teacher is told, seats, names, keys.
 import { useState } from "preact/hooks";
-import { classAddress } from "../cell.js";
+import { classAddress, pageAddress } from "../cell.js";
 import { html } from "../html.js";
 import { entryOf } from "../stored.js";
-import { board as words, common } from "../words.js";
+import { board as words, common, sets } from "../words.js";
 import { options } from "./data.js";
 import { icon } from "./draw.js";
 import { parseNames, typed } from "./names.js";
@@ -14,8 +14,9 @@ import { WhoIAm } from "./who.js";
 
 const lines = (ids) => ids.map((id) => `${id}, ${entryOf(typed.value, id) ?? ""}`).join("\n");
 
-// `ids` are the students of this class. `dialog` is a ref, by which keys open it.
-export function More({ socket, classroomId, className, ids, dialog }) {
+// `ids` are the students of this class. `dialog` is a ref, by which keys open it. `mayName`: the
+// cluster keeps typed names.
+export function More({ socket, classroomId, className, ids, dialog, mayName }) {
   const plan = planOf(classroomId);
   const set = (change) => (options.value = { ...options.value, ...change });
   const close = () => dialog.current.close();
@@ -44,12 +45,17 @@ export function More({ socket, classroomId, className, ids, dialog }) {
       </p>
       ${toggle("namesOnly", words.namesOnly)}
       <h2>${words.namesTitle}</h2>
-      <p id="names-help">${words.namesHelp}</p>
-      <textarea rows="5" spellcheck=${false} aria-label=${words.namesTitle} aria-describedby="names-help"
-        placeholder=${words.namesExample} value=${draft ?? lines(ids)}
-        onInput=${(event) => setDraft(event.target.value)}></textarea>
-      ${isStrange && html`<p role="alert">${words.namesStrange}</p>`}
-      <p class="do"><button onClick=${saveNames}>${words.save}</button></p>
+      ${mayName && html`<p class="do">
+        <a class="button" href=${pageAddress("names", classroomId)}>${sets.editClass}</a>
+        <a class="button" href=${pageAddress("names")}>+ ${sets.newClass}</a>
+      </p>`}
+      ${(!mayName || ids.some((id) => entryOf(typed.value, id))) && html`
+        <p id="names-help">${words.namesHelp}</p>
+        <textarea rows="5" spellcheck=${false} aria-label=${words.namesTitle} aria-describedby="names-help"
+          placeholder=${words.namesExample} value=${draft ?? lines(ids)}
+          onInput=${(event) => setDraft(event.target.value)}></textarea>
+        ${isStrange && html`<p role="alert">${words.namesStrange}</p>`}
+        <p class="do"><button onClick=${saveNames}>${words.save}</button></p>`}
       <h2>${words.keysTitle}</h2>
       ${toggle("keys", words.keysOn)}
       <dl class="rest">${words.keys.map(([key, text]) => html`<dt>${key}</dt><dd>${text}</dd>`)}</dl>

@@ -1,20 +1,24 @@
 // The left side: whom this teacher is with, and who next.
 import { useRef } from "preact/hooks";
-import { studentAddress } from "../cell.js";
+import { inCell, pageAddress, studentAddress } from "../cell.js";
 import { html } from "../html.js";
-import { board as words, timeOf } from "../words.js";
+import { stored } from "../stored.js";
+import { board as words, sets, timeOf } from "../words.js";
 import { me, room, time, wallOf } from "./data.js";
 import { icon } from "./draw.js";
 import { Ended, Ending, Outcome, Still } from "./end.js";
 import { nameOf } from "./names.js";
 import { arrange, isTogether, notSeen } from "./queue.js";
 import { reasons, sentence } from "./reasons.js";
-import { isIn, isPresent, isWorking, worksAfter } from "./students.js";
+import { asksForHelp, isIn, isPresent, isWorking, NEEDS, worksAfter } from "./students.js";
 import { go, later, noNeed, noting, tellAll } from "./visits.js";
 import { Unsent, VisitOf } from "./visit.js";
 
+const MOST_SETTLED = 50;
+const settled = stored(inCell("gaia.settled"), []); // hard questions that the teacher has dealt with
+
 // Calls `onShown` with the rows, so that keys can mean the first one.
-export function Next({ socket, students, ended, stillAt, rowOf, onShown }) {
+export function Next({ socket, students, ended, stillAt, rowOf, hard, onShown }) {
   const memory = useRef({ rows: [], touchedAt: -Infinity, isSplit: false }).current;
   const touch = () => (memory.touchedAt = time.value);
   const byId = new Map(students.map((each) => [each.id, each]));
@@ -23,12 +27,16 @@ export function Next({ socket, students, ended, stillAt, rowOf, onShown }) {
 
   const isOver = Boolean(ended || stillAt);
   const alone = ended ? students.filter((each) => worksAfter(each, ended) && isWorking(each, time.value)) : [];
-  const together = !isOver && isTogether(students);
+  // One entry stands for all who are at a hard question, unless they asked.
+  const question = ended ? null : hard.find((each) => !settled.value.includes(each.questionId));
+  const isAtIt = (each) => NEEDS.includes(each.state) && each.place?.questionId === question.questionId && !each.alerts.some((alert) => asksForHelp(alert, time.value));
+  const atQuestion = question ? students.filter(isAtIt) : [];
+  const together = !isOver && !question && isTogether(students);
   if (!together) memory.isSplit = false;
   const asOne = together && !memory.isSplit;
   // While the class comes first, only those who asked stand below it.
   const unsettled = students.filter((each) => each.id !== noted);
-  const listed = asOne ? unsettled.map((each) => (each.state === "asked" ? each : { ...each, state: "work" })) : unsettled;
+  const listed = unsettled.map((each) => ((asOne && each.state !== "asked") || atQuestion.includes(each) ? { ...each, state: "work" } : each));
   memory.rows = arrange(memory.rows, listed, me.value, memory.touchedAt, time.value);
   const rows = memory.rows.map((row) => byId.get(row.id));
   onShown(rows);
@@ -48,15 +56,16 @@ export function Next({ socket, students, ended, stillAt, rowOf, onShown }) {
     ${stillAt > 0 && html`<${Still} at=${stillAt} />`}
     ${isOver && rows.length > 0 && html`<p>${words.stillOpen}</p>`}
     ${asOne && html`<${Class} socket=${socket} open=${together} students=${students} onSplit=${() => (memory.isSplit = true)} />`}
+    ${question && html`<${Hard} socket=${socket} question=${question} students=${atQuestion} />`}
     ${rows.length
       ? html`<ol>
           ${rows.map((student, place) =>
-            place || asOne || isOver || own.length
+            place || asOne || question || isOver || own.length
               ? html`<${Row} key=${student.id} socket=${socket} student=${student} />`
               : html`<${First} key=${student.id} socket=${socket} student=${student} row=${rowOf(student.id)} />`,
           )}
         </ol>`
-      : !asOne && !isOver && !own.length && html`<${Calm} students=${students} />`}
+      : !asOne && !question && !isOver && !own.length && html`<${Calm} students=${students} />`}
     ${!isOver && html`<${Rest} students=${students} />`}
     ${ended ? html`<${Outcome} lesson=${ended} />` : html`<${Ending} socket=${socket} isStill=${stillAt > 0} />`}
   </section>`;
@@ -65,7 +74,7 @@ export function Next({ socket, students, ended, stillAt, rowOf, onShown }) {
 function First({ socket, student, row }) {
   if (student.state === "with") return html`<${Row} socket=${socket} student=${student} />`;
   const { wrong, earlier } = student;
-  const why = sentence(reasons(student, time.value));
+  const why = sentence([...atOf(student), ...reasons(student, time.value)]);
   return html`<li class=${`first ${student.state}`}>
     <h2><${Name} id=${student.id} /></h2>
     <p>${words.urgency[student.state](time.value - student.at, row)}</p>
@@ -75,6 +84,8 @@ function First({ socket, student, row }) {
     <${Buttons} socket=${socket} student=${student} />
   </li>`;
 }
+
+const atOf = ({ place }) => (place ? [sets.atQuestion(place.number)] : []);
 
 const Name = ({ id }) =>
   html`<a href=${studentAddress(room.value.classroomId, id)}><mark>${nameOf(id)}</mark></a>`;
@@ -95,7 +106,7 @@ function Row({ socket, student }) {
   return html`<li class=${`row ${state}`}>
     <h2><${Name} id=${student.id} /></h2>
     ${state !== "with" && html`<button onClick=${() => go(socket, student)}>${words.go}<span class="unseen"> ${nameOf(student.id)}</span></button>`}
-    <p>${text ? text() : sentence(reasons(student, time.value).slice(0, 2)) || words.urgency[state]?.(time.value - student.at)}</p>
+    <p>${text ? text() : sentence(reasons(student, time.value).slice(0, 2)) || words.urgency[state]?.(time.value - student.at)}${atOf(student).map((each) => `, ${each}`)}</p>
   </li>`;
 }
 
@@ -114,6 +125,18 @@ function Class({ socket, open, students, onSplit }) {
   </div>`;
 }
 
+function Hard({ socket, question, students }) {
+  const settle = () => (settled.value = [...settled.value, question.questionId].slice(-MOST_SETTLED));
+  return html`<div class="first hard">
+    <h2 class="said"><a href=${pageAddress("sets", room.value.classroomId, question.setId)}><mark>${sets.hard(question.number, question.wrong, question.all)}</mark></a></h2>
+    <p class="why">${sets.hardHelp(question.usual)}</p>
+    <p class="do">
+      <button class="main" onClick=${() => (tellAll(socket, students), settle())}>${words.tellAll}</button>
+      <button onClick=${settle}>${words.oneByOne}</button>
+    </p>
+  </div>`;
+}
+
 function Calm({ students }) {
   const working = students.filter((each) => isWorking(each, time.value)).length;
   const unseen = notSeen(students, time.value).map((each) => nameOf(each.id));
@@ -125,6 +148,7 @@ function Calm({ students }) {
   return html`<div class="first">
     <h2 class="said">${title}</h2>
     <p class="why">${text} ${working > 0 && unseen.length > 0 && words.notVisited(unseen)}</p>
+    ${students.length > 0 && !students.some(isIn) && html`<p><a class="button" href=${pageAddress("sets", room.value.classroomId)}>${icon("sets")} ${sets.askClass}</a></p>`}
   </div>`;
 }
 

@@ -1,10 +1,12 @@
 // /class/ID and /class/ID/STUDENT: the board of a teacher.
-import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { AnswersLink } from "../answers/link.js";
-import { classAddress, termAddress } from "../cell.js";
+import { classAddress, pageAddress, termAddress } from "../cell.js";
 import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
-import { board as words, common, exactTimeOf, term, timeOf } from "../words.js";
+import { useSet } from "../sets/data.js";
+import { hardQuestions, placesOf } from "../sets/progress.js";
+import { board as words, byName, common, exactTimeOf, sets, term, timeOf } from "../words.js";
 import { Cover, covered, setCovered } from "./cover.js";
 import {
   active, alerts, alertsKnown, classes, clock, followAlerts, followClasses, followRoom, going, groupBy, isAway, me,
@@ -14,7 +16,8 @@ import { icon } from "./draw.js";
 import { useElsewhere, withElsewhere } from "./elsewhere.js";
 import { Find, finding, useKeys } from "./keys.js";
 import { More } from "./more.js";
-import { inRoom } from "./names.js";
+import { fullNameOf, inRoom } from "./names.js";
+import { MoveNames } from "./move.js";
 import { Next } from "./next.js";
 import { Panel } from "./panel.js";
 import { columnsFor, placeSeats, Room } from "./room.js";
@@ -26,6 +29,7 @@ import { WhoAreYou } from "./who.js";
 
 const LOST_MS = 10000; // shorter breaks are no news
 const FRESH_MS = 300000; // a class has a lesson for so long after its last metric
+const AT_QUESTION_MS = 900000; // a hand-in says for so long where a student is
 
 export function Page({ parts: [classroomId, openId], socket, state, go }) {
   const dialog = useRef();
@@ -48,6 +52,10 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   useEffect(() => followClasses(socket), [me.value]);
   useElsewhere(socket, state);
   useEffect(() => followRoom(socket, classroomId), [classroomId]);
+  const found = useSet(socket, classroomId);
+  const work = found?.sets ? found : null; // the open sets, if the cluster has sets
+  const places = useMemo(() => (work ? placesOf(work) : new Map()), [work]);
+  const hard = useMemo(() => (work ? hardQuestions(work) : []), [work]);
   // One subscription feeds the counts of all tabs too, unless this class is somebody else's.
   const filter = isMine ? { teacher_id: me.value } : { classroom_id: classroomId };
   // A class that is new to the teacher may have alerts already, so it needs a new snapshot.
@@ -58,7 +66,7 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   // Nothing is said until all of it has come: a list that is missing would look like an empty one.
   const isKnown = Boolean(room.value?.classroomId === classroomId && alertsKnown.value.has(classroomId) && time.value);
   useEffect(() => void (isKnown && sharePlan(socket, classroomId)), [isKnown, classroomId]);
-  const students = isKnown ? read(classroomId) : [];
+  const students = isKnown ? read(classroomId).map((each) => ({ ...each, place: recent(places.get(each.id)) })) : [];
   const ids = students.map((each) => each.id);
   useLayoutEffect(() => void (inRoom.value = ids), [ids.join("\n")]);
   const ended = isKnown ? endedLesson(room.value.record) : null;
@@ -94,18 +102,21 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
       ${finding.value && html`<${Find} students=${students} classroomId=${classroomId} go=${go} />`}
       <span class=${state.value.live ? "live" : "live lost"} role="status">${state.value.live ? common.live : common.connecting}</span>
       <time>${timeOf(clock.value)}</time>
+      <a class="button" href=${pageAddress("sets", classroomId)}>${icon("sets")} <span>${sets.title}</span></a>
       <${AnswersLink} socket=${socket} classroomId=${classroomId} />
       <a class="button" href=${termAddress(classroomId)}>${icon("weeks")} <span>${term.weeks}</span></a>
       <button onClick=${() => setCovered(true)}>${icon("cover")} <span>${words.cover}</span><kbd>P</kbd></button>
-      <${More} socket=${socket} classroomId=${classroomId} className=${className} ids=${ids} dialog=${dialog} />
+      <${More} socket=${socket} classroomId=${classroomId} className=${className} ids=${ids} dialog=${dialog}
+        mayName=${Boolean(work?.join.ownClasses && work.classroom)} />
     </header>
     <${Notice} lostAt=${lostAt} savedAt=${state.value.writableAt} silence=${silence} />
+    ${work?.join.ownClasses && html`<${MoveNames} key=${classroomId} socket=${socket} classroomId=${classroomId} found=${work} />`}
     <main>
       ${open
-        ? html`<${Panel} key=${openId} socket=${socket} classroomId=${classroomId} student=${open} row=${rowOf(openId)}
+        ? html`<${Panel} key=${openId} socket=${socket} classroomId=${classroomId} student=${open} row=${rowOf(openId)} setId=${places.get(openId)?.setId}
             others=${students.filter((each) => each.id !== openId && NEEDS.includes(each.state)).length} />`
         : html`<${Next} key=${classroomId} socket=${socket} students=${students} ended=${ended} stillAt=${stillAt} rowOf=${rowOf}
-            onShown=${(rows) => (shown.current = rows)} />`}
+            hard=${hard.filter(recent)} onShown=${(rows) => (shown.current = rows)} />`}
       <${Room} socket=${socket} classroomId=${classroomId} students=${students} openId=${openId} ended=${ended} stillAt=${stillAt} lostAt=${lostAt} />
     </main>
   </div>`;
@@ -115,11 +126,16 @@ function read(classroomId) {
   const { classroom, aggregates, lessons, visits } = room.value;
   const byStudent = groupBy(aggregates.values(), "studentId");
   const ids = [...new Set([...(classroom?.studentIds ?? []), ...byStudent.keys(), ...Object.keys(lessons)])].sort(byNumber);
+  // The ids of an own class are random.
+  if (classroomId.startsWith("own:")) ids.sort((a, b) => byName(fullNameOf(a), fullNameOf(b)));
   const here = [...alerts.value.values()].filter((each) => each.classroomId === classroomId);
   const records = { aggregates: byStudent, lessons, visits, alerts: groupBy(here, "studentId") };
   const own = { me: me.value, away: new Set(ids.filter(isAway)), going: going.value, sending: sending.value };
   return readStudents(ids, records, own, time.value);
 }
+
+// An open set may be of yesterday.
+const recent = (record) => (record && time.value - record.at < AT_QUESTION_MS ? record : null);
 
 // pupil-2 comes before pupil-10.
 const byNumber = new Intl.Collator("en", { numeric: true }).compare;

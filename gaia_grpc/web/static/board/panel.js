@@ -1,9 +1,9 @@
 // One student, in the place of the list, so that the room stays in sight.
 import { useEffect, useState } from "preact/hooks";
-import { classAddress, termAddress } from "../cell.js";
+import { classAddress, pageAddress, termAddress } from "../cell.js";
 import { html } from "../html.js";
 import { merge } from "../socket.js";
-import { board as words, dayOf, term, timeOf } from "../words.js";
+import { board as words, dayOf, sets, term, timeOf } from "../words.js";
 import { away, isAway, joinVisits, me, time, today, wallOf } from "./data.js";
 import { icon, lesson } from "./draw.js";
 import { fullNameOf, nameOf } from "./names.js";
@@ -13,7 +13,7 @@ import { NEEDS, timeOfRecord } from "./students.js";
 import { go, noting } from "./visits.js";
 import { Unsent, VisitOf } from "./visit.js";
 
-export function Panel({ socket, classroomId, student, row, others }) {
+export function Panel({ socket, classroomId, student, row, others, setId }) {
   const name = fullNameOf(student.id);
   const [inAnyClass, setInAnyClass] = useState(new Map());
   useEffect(
@@ -30,7 +30,7 @@ export function Panel({ socket, classroomId, student, row, others }) {
     <a class="back" href=${classAddress(classroomId)}>${icon("back")} ${words.back(others)}</a>
     <div>
       <h1 id="who">${needsHelp ? html`<mark>${name}</mark>` : name}</h1>
-      <p>${stateText(student, row)}</p>
+      <p>${stateText(student, row)} ${student.place && `${sentence([sets.atQuestion(student.place.number)])}.`}</p>
     </div>
     <${Unsent} />
     ${mine
@@ -41,6 +41,7 @@ export function Panel({ socket, classroomId, student, row, others }) {
             <button onClick=${() => go(socket, student)}>${words.go}</button>
             <${Away} id=${student.id} />
           </p>`}
+    ${setId && html`<p><a class="button" href=${pageAddress("sets", classroomId, setId, student.id)}>${icon("sets")} ${sets.answersOf(nameOf(student.id))}</a></p>`}
     <${Facts} student=${student} />
     ${student.alert && student.right + student.wrong > 0 && html`<${Chance} alert=${student.alert} name=${nameOf(student.id)} />`}
     ${student.lesson && html`<${Lesson} student=${student} />`}

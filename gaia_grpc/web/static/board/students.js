@@ -22,6 +22,8 @@ export const NEEDS = ["now", "asked", "soon", "look"];
 
 export const timeOfRecord = (timestamp) => (timestamp ? Date.parse(timestamp) : 0);
 
+export const asksForHelp = (alert, now) => alert.pattern === ASKED && Number(alert.mutedUntilMs ?? 0) <= now;
+
 // Adds up the windows of one student in all apps. The cluster counts the answers, and the server says
 // of what `kind` each metric type is.
 export function addUp(aggregates, now) {

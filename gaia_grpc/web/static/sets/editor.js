@@ -1,0 +1,168 @@
+// /edit/CLASS makes a set; /edit/CLASS/SET changes one.
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { classes, followClasses } from "../board/data.js";
+import { icon } from "../board/draw.js";
+import { pageAddress } from "../cell.js";
+import { saveCsv } from "../csv.js";
+import { html } from "../html.js";
+import { answers, board, dateOf, sets as words } from "../words.js";
+import { CHOICE, DRAFT, NUMBER, OPEN, useAct } from "./data.js";
+import { isBlank, missing, MOST_QUESTIONS, toEdit, toSave, useDraft } from "./draft.js";
+import { Bar, Dialog, Frame, Gone, Refusal } from "./frame.js";
+import { Import, Imported } from "./import.js";
+import { QuestionFields } from "./question.js";
+
+export const Page = ({ parts: [classroomId, setId], ...others }) => html`<${Frame} Body=${Editor} classroomId=${classroomId} setId=${setId} ...${others} />`;
+
+const answersTo = ({ counts = {} } = {}) => ["waiting", "open", "automatic", "byTeacher", "received"].reduce((sum, name) => sum + (counts[name] ?? 0), 0);
+
+function Editor(props) {
+  const { socket, found, set, setId, classroomId, go } = props;
+  const action = useAct(socket, classroomId);
+  const { draft, isChanged, change, drop, version } = useDraft(found, set, found.key);
+  const [chosen, choose] = useState(0);
+  const [dialog, setDialog] = useState("");
+  const [imported, setImported] = useState(null);
+  const [awaited, setAwaited] = useState(0); // a saved version of which the socket has not told yet
+  const form = useRef();
+  useLayoutEffect(() => {
+    if (!awaited || Number(set?.version) < awaited) return;
+    drop();
+    setAwaited(0);
+  }, [awaited, set?.version]);
+  if (setId && !set && !isChanged) return html`<${Gone} ...${props} />`;
+
+  const { questions } = draft;
+  const at = Math.min(chosen, questions.length - 1);
+  const state = set?.state ?? DRAFT;
+  const isBusy = action.isBusy || awaited > 0;
+  const countOf = (question) => answersTo(found.questions.get(question.questionId));
+  const setQuestions = (next, place, others) => {
+    change({ questions: next.length ? next : [toEdit({ kind: CHOICE })], ...others });
+    choose(place);
+  };
+
+  // Returns the saved set. A new one gets an address of its own.
+  const save = async (fields = {}) => {
+    const kept = questions.filter((each) => !isBlank(each));
+    const place = kept.findIndex(missing);
+    if (kept.length && kept.length < questions.length) setQuestions(kept, at);
+    if (place >= 0) return choose(place), action.refuse({ reason: missing(kept[place]), question: place + 1 });
+    if (kept.length > MOST_QUESTIONS) return action.refuse({ reason: "SET_TOO_LONG" });
+    const request = {
+      set_id: set?.setId ?? "", version: version ?? 0, state, title: draft.title.trim() || words.untitled(dateOf(Date.now())),
+      decimal_comma: draft.decimalComma, questions: kept.map(toSave), ...fields,
+    };
+    const done = await action.act("put_set", request);
+    if (!done) return;
+    if (done.set.setId === setId && !fields.state) return setAwaited(Number(done.set.version));
+    drop();
+    go(pageAddress(fields.state === OPEN ? "sets" : "edit", classroomId, done.set.setId), { replace: !set });
+  };
+  const add = () => {
+    setQuestions([...questions, toEdit({ kind: questions[at].kind })], questions.length);
+    form.current.elements.text.focus();
+  };
+  const move = (by) => setQuestions(questions.map((each, place) => (place === at ? questions[at + by] : place === at + by ? questions[at] : each)), at + by);
+  const remove = () => {
+    if (!isBlank(questions[at]) && !confirm(words.reallyDeleteQuestion(countOf(questions[at])))) return;
+    setQuestions(questions.filter((_, place) => place !== at), at);
+  };
+  const take = (read) => {
+    const kept = questions.filter((each) => !isBlank(each));
+    const decimalComma = kept.some((each) => each.kind === NUMBER) ? draft.decimalComma : read.decimal_comma;
+    setQuestions([...kept, ...read.questions.map(toEdit)], kept.length, { title: draft.title || read.title, decimalComma });
+    setImported(read);
+    setDialog("");
+  };
+  const saveTable = async () => {
+    const done = await action.act("write_set", { questions: questions.filter((each) => !isBlank(each)).map(toSave), decimal_comma: draft.decimalComma });
+    if (done) saveCsv(draft.title || words.newSet, done.csv);
+  };
+  const removeSet = async () => {
+    if (!confirm(words.reallyDeleteSet(found.answers.size)) || !(await action.act("delete_set", { set_id: setId }))) return;
+    drop();
+    go(pageAddress("sets", classroomId), { replace: true });
+  };
+  const discard = () => confirm(words.reallyDiscard) && (drop(), action.refuse(null));
+
+  return html`<${Bar} ...${props} here=${set?.title ?? words.newSet} />
+    <main class="two editor" inert=${isBusy}>
+      <header class="do">
+        <h1 class="unseen">${set?.title ?? words.newSet}</h1>
+        <p><b>${words.states[state]}.</b> <span class="soft">${words.stateHelp[state]}</span></p>
+        <span class="soft" role="status">${isChanged ? words.unsaved : set && words.saved}</span>
+        <button class=${state === OPEN && isChanged ? "main" : null} disabled=${!isChanged} onClick=${() => save()}>${board.save}</button>
+        ${state === OPEN
+          ? html`<a class="button" href=${pageAddress("sets", classroomId, setId)}>${words.toGrid}</a>`
+          : html`<button class="main" onClick=${() => save({ state: OPEN })}>${words.open}</button>`}
+      </header>
+      <div class="stack fields">
+        <label><b>${words.setTitle}</b><input name="title" maxlength="120" autocomplete="off" dir="auto" placeholder=${words.untitled(dateOf(Date.now()))}
+          value=${draft.title} onInput=${(event) => change({ title: event.target.value })} /></label>
+        <ol class="order">${questions.map((each, place) => html`<${Entry} key=${place} question=${each} place=${place} isChosen=${place === at} onChoose=${choose} />`)}</ol>
+        <p class="do">
+          <button disabled=${questions.length >= MOST_QUESTIONS} onClick=${add}>+ ${answers.question}</button>
+          <button onClick=${() => setDialog("import")}>${words.import}</button>
+        </p>
+      </div>
+      <div class="stack">
+        <${Refusal} refusal=${action.refusal}>
+          ${action.refusal?.reason === "SET_CHANGED" && html`<p class="do">
+            <button class="main" onClick=${() => save({ set_id: "", version: 0, state: DRAFT })}>${words.saveAsNew}</button>
+            <button onClick=${() => save({ version: set.version })}>${words.saveOver}</button>
+          </p>`}
+        <//>
+        <${Chooses} refusal=${action.refusal} choose=${choose} />
+        ${imported && html`<${Imported} read=${imported} />`}
+        <form class="box fields" ref=${form} onSubmit=${(event) => event.preventDefault()}>
+          <header class="do links">
+            <h2>${words.question(at + 1)}</h2>
+            <button type="button" class="bare" disabled=${!at} onClick=${() => move(-1)}>${words.moveUp}</button>
+            <button type="button" class="bare" disabled=${at === questions.length - 1} onClick=${() => move(1)}>${words.moveDown}</button>
+            <button type="button" class="bare" onClick=${remove}>${answers.delete}</button>
+          </header>
+          <${QuestionFields} question=${questions[at]} isFixed=${countOf(questions[at]) > 0 && action.refusal?.reason !== "QUESTION_HAS_ANSWERS"}
+            change=${(fields) => setQuestions(questions.map((each, place) => (place === at ? { ...each, ...fields } : each)), at)} />
+        </form>
+        <p class="do links">
+          <button class="bare" disabled=${questions.every(isBlank)} onClick=${saveTable}>${icon("save")} ${words.saveTable}</button>
+          ${set && html`<button class="bare" disabled=${isChanged} onClick=${() => setDialog("copy")}>${words.copy}</button>`}
+          ${set && state !== DRAFT && !found.answers.size && html`<button class="bare" onClick=${() => save({ state: DRAFT })}>${words.toDraft}</button>`}
+          ${isChanged && html`<button class="bare" onClick=${discard}>${words.discard}</button>`}
+          ${set && html`<button class="bare" onClick=${removeSet}>${words.deleteSet}</button>`}
+        </p>
+      </div>
+    </main>
+    ${dialog === "import" && html`<${Import} socket=${socket} onRead=${take} onClose=${() => setDialog("")} />`}
+    ${dialog === "copy" && html`<${Copy} ...${props} onClose=${() => setDialog("")} />`}`;
+}
+
+// Shows the question at fault.
+function Chooses({ refusal, choose }) {
+  useLayoutEffect(() => void (refusal?.question && choose(refusal.question - 1)), [refusal]);
+  return null;
+}
+
+function Entry({ question, place, isChosen, onChoose }) {
+  const { kind, text, references = [], number } = toSave(question);
+  const right = [references[0], references[0] && number?.unit].filter(Boolean).join(" ");
+  return html`<li><button aria-current=${isChosen} onClick=${() => onChoose(place)}>
+    <span>${place + 1}</span><span dir="auto">${text || answers.newQuestion}</span><small>${words.kinds[kind]}${right && ` · ${right}`}</small>
+  </button></li>`;
+}
+
+function Copy({ socket, classroomId, className, setId, go, onClose }) {
+  const action = useAct(socket, classroomId);
+  useEffect(() => followClasses(socket), []);
+  const targets = new Map([...(classes.value ?? [])].map(([id, each]) => [id, each.name || id])).set(classroomId, className);
+  const copy = async (id) => {
+    const done = await action.act("copy_set", { set_id: setId, to_classroom_id: id });
+    if (done) go(pageAddress("edit", id, done.set.setId));
+  };
+  return html`<${Dialog} title=${words.copy} onClose=${onClose}>
+    <p>${words.copyHelp}</p>
+    <p class="do">${[...targets].map(([id, name]) => html`<button key=${id} disabled=${action.isBusy} onClick=${() => copy(id)}>${name}</button>`)}</p>
+    <${Refusal} refusal=${action.refusal} />
+  <//>`;
+}

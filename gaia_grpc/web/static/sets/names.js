@@ -1,0 +1,114 @@
+// /names makes a class from pasted names; /names/CLASS changes one.
+import { useEffect, useState } from "preact/hooks";
+import { allowed, chosenId, followClasses, me } from "../board/data.js";
+import { icon } from "../board/draw.js";
+import { fullNameOf } from "../board/names.js";
+import { inCell, pageAddress } from "../cell.js";
+import { html } from "../html.js";
+import { entryOf } from "../stored.js";
+import { answers, board, byName, common, sets as words } from "../words.js";
+import { useAct } from "./data.js";
+import { Bar, Frame, membersOf, NotYet, Refusal } from "./frame.js";
+
+const MOST_STUDENTS = 60;
+const LONGEST_NAME = 60;
+const FIRST_TEACHER = "teacher"; // where all have one link, and nobody has said who they are
+
+export const Page = ({ parts: [classroomId], ...others }) =>
+  classroomId ? html`<${Frame} Body=${Change} classroomId=${classroomId} ...${others} />` : html`<${Create} ...${others} />`;
+
+// Reads a name a line, also from a numbered list or two columns of a spreadsheet. One line may list all.
+export function pastedNames(text) {
+  const isOneLine = !text.trim().includes("\n") && /,.*,|;/.test(text);
+  const lines = text.split(isOneLine ? /[,;]/ : "\n");
+  return lines.map((each) => each.replace(/^\s*(\d+[.)\t]|[-•*]\s)/, "").replace(/\s+/g, " ").trim()).filter(Boolean);
+}
+
+function fault(names, count) {
+  if (count > MOST_STUDENTS) return { reason: "TOO_MANY_STUDENTS" };
+  return names.some((each) => [...each].length > LONGEST_NAME) && { reason: "NAME_TOO_LONG" };
+}
+
+const Title = ({ value }) => html`<label><b>${words.className}</b>
+  <input name="title" required maxlength="100" autocomplete="off" dir="auto" placeholder=${words.classExample} defaultValue=${value} /></label>`;
+
+const Pasted = ({ title, text, onInput, rows, required }) => html`<label><b>${title}</b><small>${words.pasteHelp}</small>
+  <textarea name="names" rows=${rows} required=${required} spellcheck=${false} dir="auto" value=${text} onInput=${(event) => onInput(event.target.value)}></textarea></label>`;
+
+function Create({ socket, state, go }) {
+  const action = useAct(socket, "");
+  const [text, setText] = useState("");
+  useEffect(() => {
+    document.title = words.newClass;
+    return followClasses(socket);
+  }, []);
+  if (!allowed.value) return html`<${NotYet} state=${state} />`;
+  if (!allowed.value.own_classes) return html`<${NotYet} state=${state} refusal=${{ reason: allowed.value.sets ? "OWN_CLASSES_OFF" : "FEATURE_LEVEL" }} />`;
+  const names = pastedNames(text);
+  const save = async (event) => {
+    event.preventDefault();
+    if (fault(names, names.length)) return action.refuse(fault(names, names.length));
+    const teacherId = me.value || FIRST_TEACHER;
+    const done = await action.act("put_own_class", { name: event.target.elements.title.value.trim(), teacher_id: teacherId, add_names: names });
+    if (!done) return;
+    if (!me.value) chosenId.value = teacherId;
+    go(pageAddress("sets", done.classroom_id), { replace: true });
+  };
+  return html`<div class="sets">
+    <header class="bar"><nav aria-label=${words.newClass}><a href=${inCell("/")}>${icon("back")} ${common.toClasses}</a></nav></header>
+    <main class="narrow"><form class="box fields" onSubmit=${save}>
+      <h1>${words.newClass}</h1>
+      <${Title} />
+      <${Pasted} title=${words.students} text=${text} onInput=${setText} rows="10" required />
+      <p class="soft">${words.namesStored}</p>
+      <${Refusal} refusal=${action.refusal} />
+      <p class="do"><button class="main" disabled=${action.isBusy}>${words.makeClass}</button><span role="status">${names.length > 0 && words.nameCount(names.length)}</span></p>
+    </form></main>
+  </div>`;
+}
+
+function Change(props) {
+  const { socket, found, classroomId, className, go } = props;
+  const action = useAct(socket, classroomId);
+  const [text, setText] = useState("");
+  const [typed, setTyped] = useState({});
+  const [leaving, setLeaving] = useState([]);
+  const isOwn = classroomId.startsWith("own:");
+  const members = [...membersOf(found)].sort((a, b) => byName(fullNameOf(a.studentId), fullNameOf(b.studentId)));
+  const save = async (event) => {
+    event.preventDefault();
+    const added = pastedNames(text);
+    const wrong = isOwn && fault(added, members.length - leaving.length + added.length);
+    if (wrong) return action.refuse(wrong);
+    if (leaving.length && !confirm(words.reallyRemove(leaving.map(fullNameOf)))) return;
+    const names = Object.fromEntries(Object.entries(typed).filter(([id]) => !leaving.includes(id)).map(([id, name]) => [id, name.trim()]));
+    const title = event.target.elements.title?.value.trim() ?? className;
+    const change = { name: title === className ? "" : title, names, add_names: added, remove_student_ids: leaving };
+    if (await action.act("put_own_class", change)) go(pageAddress("sets", classroomId));
+  };
+  const remove = async () => confirm(words.reallyDeleteClass(className)) && (await action.act("delete_own_class")) && go(inCell("/"), { replace: true });
+  const row = ({ studentId: id, name = "" }) => {
+    const isLeaving = leaving.includes(id);
+    return html`<li key=${id} class="do">
+      <input value=${entryOf(typed, id) ?? name} placeholder=${name ? "" : fullNameOf(id)} aria-label=${words.nameOf(fullNameOf(id))} maxlength=${LONGEST_NAME} required=${isOwn}
+        disabled=${isLeaving} autocomplete="off" dir="auto" onInput=${(event) => setTyped({ ...typed, [id]: event.target.value })} />
+      ${isOwn && html`<button type="button" class="bare" onClick=${() => setLeaving(isLeaving ? leaving.filter((each) => each !== id) : [...leaving, id])}>
+        ${isLeaving ? words.keep : words.remove}<span class="unseen"> ${fullNameOf(id)}</span></button>`}
+    </li>`;
+  };
+  return html`<${Bar} ...${props} here=${words.students} />
+    <main class="narrow"><form class="box fields" onSubmit=${save}>
+      <h1>${words.editClass}</h1>
+      ${!found.join.ownClasses && html`<p>${words.refusals.OWN_CLASSES_OFF}</p>`}
+      ${isOwn && html`<${Title} value=${className} />`}
+      <ul class="typed">${members.map(row)}</ul>
+      ${isOwn && html`<${Pasted} title=${words.addStudents} text=${text} onInput=${setText} rows="3" />`}
+      <p class="soft">${words.namesStored}</p>
+      <${Refusal} refusal=${action.refusal} />
+      <p class="do">
+        <button class="main" disabled=${action.isBusy}>${board.save}</button>
+        <a class="button" href=${pageAddress("sets", classroomId)}>${answers.cancel}</a>
+        ${isOwn && html`<button type="button" class="bare delete" onClick=${remove}>${words.deleteClass}</button>`}
+      </p>
+    </form></main>`;
+}

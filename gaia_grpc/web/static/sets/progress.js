@@ -1,0 +1,49 @@
+// How far a class is in its sets, from the answers. Nothing here draws or stores.
+const LEAST_WRONG = 5;
+
+const isWrong = (answer) => answer.mark.verdict === "VERDICT_WRONG";
+const inOrder = (answers) => [...answers.values()].sort((a, b) => (a.answerId < b.answerId ? -1 : 1));
+
+// Returns a function from a question's id to a Map: student -> tries, oldest first.
+export function triesOf(answers) {
+  const found = new Map();
+  for (const each of inOrder(answers)) {
+    if (!found.has(each.questionId)) found.set(each.questionId, new Map());
+    const students = found.get(each.questionId);
+    students.set(each.studentId, [...(students.get(each.studentId) ?? []), each]);
+  }
+  return (questionId) => found.get(questionId) ?? new Map();
+}
+
+function placeOf({ sets, questions }, questionId) {
+  const set = sets.get(questions.get(questionId)?.setId);
+  const number = (set?.questionIds?.indexOf(questionId) ?? -1) + 1;
+  return number ? { setId: set.setId, questionId, number } : null;
+}
+
+// Returns student -> { setId, questionId, number, at } of the last hand-in.
+export function placesOf(found) {
+  const last = new Map(inOrder(found.answers).map((each) => [each.studentId, each]));
+  const places = [...last].map(([id, answer]) => [id, { ...placeOf(found, answer.questionId), at: Number(answer.submitMs) }]);
+  return new Map(places.filter(([, place]) => place.number));
+}
+
+// Returns the questions of which at least 5 and half of the marked first tries are wrong, the worst first.
+// `usual` is the most frequent wrong text, `at` the last wrong first try.
+export function hardQuestions(found) {
+  const tries = triesOf(found.answers);
+  const hard = [...found.questions.keys()].map((questionId) => {
+    const marked = [...tries(questionId).values()].filter(([first]) => first.mark.verdict);
+    const wrong = marked.map(([first]) => first).filter(isWrong);
+    const place = placeOf(found, questionId);
+    if (!place || wrong.length < Math.max(LEAST_WRONG, marked.length / 2)) return null;
+    const counts = new Map();
+    for (const { text } of wrong) counts.set(text.trim(), (counts.get(text.trim()) ?? 0) + 1);
+    const [text, count] = [...counts].sort((a, b) => b[1] - a[1])[0];
+    return {
+      ...place, wrong: wrong.length, all: marked.length, usual: count > 1 ? { text, count } : null,
+      at: Math.max(...wrong.map((each) => Number(each.submitMs))),
+    };
+  });
+  return hard.filter(Boolean).sort((a, b) => b.wrong - a.wrong);
+}

@@ -1,0 +1,127 @@
+"""What the whole class may see: the code, and counts of answers. It has no student's name or id."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+from ipaddress import ip_address
+from typing import Any, ClassVar, NamedTuple
+from urllib.parse import urlsplit
+
+import segno
+from gaia.answer.v1 import answer_pb2
+from gaia.join.v1 import join_pb2
+
+from gaia_grpc.client import Client, SetView
+from gaia_grpc.errors import ConfigError, InvalidArgumentError
+from gaia_grpc.web.config import WebConfig, parse_base
+from gaia_grpc.web.feeds import Shape
+from gaia_grpc.web.join.codes import scan_path
+from gaia_grpc.web.messages import Request
+from gaia_grpc.web.topics.set_tables import outcome_of
+from gaia_grpc.web.topics.sets import SetWatch, Students
+
+MAX_ADDRESS = 500
+
+
+class Screen(NamedTuple):
+    """What one projector asks for."""
+
+    classroom_id: str
+    set_id: str
+    answer_ids: frozenset[str]
+    """The answers whose texts the teacher has chosen. Any other might name its writer."""
+    address: str
+    """Where students reach the pages."""
+
+
+def read_screen(request: Request, config: WebConfig) -> Screen:
+    """Students get the operator's address, or else the one at which the teacher has the pages."""
+    try:
+        address = config.doors.public_url or parse_base(
+            "address", request.text("address", longest=MAX_ADDRESS, required=True)
+        )
+    except ConfigError as error:
+        raise InvalidArgumentError(error.message) from None
+    return Screen(
+        request.text("classroom_id", required=True),
+        request.text("set_id"),
+        frozenset(request.texts("answer_ids")),
+        address,
+    )
+
+
+class ProjectorFeed(SetWatch):
+    """`door` says how to join. `set` has the questions of a set that is no draft."""
+
+    sections: ClassVar[Mapping[str, Shape]] = {"door": Shape.ONE, "set": Shape.ONE}
+
+    def __init__(self, client: Client, screen: Screen, pass_key: str) -> None:
+        super().__init__(client, screen.classroom_id, screen.set_id)
+        self._screen = screen
+        self._pass_key = pass_key
+        self._square: tuple[str, list[str] | None] = "", None
+
+    async def _show_students(self, students: Students) -> None:
+        roster, join = students
+        address, code = self._screen.address, join.code.code
+        if self._square[0] != code:
+            is_useful = code and not _is_local(address)
+            link = address + scan_path(self._pass_key, code)
+            self._square = code, _modules(link) if is_useful else None
+        door = {
+            "name": (roster and roster.name) or self._classroom_id,
+            "students": len(join.members),
+            "joined": sum(each.HasField("hold") for each in join.members),
+            "may_join": join.join_codes,
+            "code": code,
+            "end_ms": join.code.end_ms,
+            "week": join.code.stay == join_pb2.STAY_WEEK,
+            "address": f"{address}/join",
+            "qr": self._square[1],
+        }
+        self.put("door", {"": door})
+
+    def _show_sets(self, view: SetView) -> None:
+        found = next((each for each in view.sets if each.set_id == self._set_id), None)
+        if found is None or found.state == answer_pb2.SET_STATE_DRAFT:
+            self.replace("set", {})
+            return
+        answers = defaultdict(list)
+        for each in view.answers:
+            answers[each.question_id].append(each)
+        by_id = {each.question_id: each for each in view.questions}
+        questions = [self._count(by_id[each], answers[each]) for each in found.question_ids]
+        self.put("set", {"": {"title": found.title, "questions": questions}})
+
+    def _count(
+        self, question: answer_pb2.Question, answers: Sequence[answer_pb2.Answer]
+    ) -> dict[str, Any]:
+        last = {each.student_id: each for each in answers}.values()
+        texts = Counter(each.text for each in last)
+        right, unit = next(iter(question.references), ""), question.number.unit
+        return {
+            "id": question.question_id,
+            "kind": answer_pb2.QuestionKind.Name(question.kind),
+            "text": question.text,
+            "right": right if right.endswith(unit) else f"{right} {unit}",
+            "answered": len(last),
+            "choices": [[each, texts[each]] for each in question.choices],
+            "outcomes": Counter(map(outcome_of, last)),
+            # In the order of the hand-ins they would tell who was quick.
+            "texts": sorted({e.text for e in answers if e.answer_id in self._screen.answer_ids}),
+        }
+
+
+def _is_local(address: str) -> bool:
+    """Returns whether the address would lead a phone to itself."""
+    host = urlsplit(address).hostname or ""
+    try:
+        return ip_address(host).is_loopback or ip_address(host).is_unspecified
+    except ValueError:
+        return host.rpartition(".")[2] == "localhost"
+
+
+def _modules(text: str) -> list[str]:
+    """Returns the rows of a QR, with 1 for a dark module."""
+    return ["".join(map(str, row)) for row in segno.make_qr(text, error="m").matrix]

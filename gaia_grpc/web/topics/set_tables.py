@@ -1,0 +1,57 @@
+"""Files of sets: the answers as a table."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Any
+
+from gaia.answer.v1 import answer_pb2
+
+from gaia_grpc.client import Client
+from gaia_grpc.files.spreadsheets import csv_text
+from gaia_grpc.web.messages import Request
+from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.topics.own_classes import read_join
+from gaia_grpc.web.topics.sets import subject_of
+
+COLUMNS = ("name", "student_id", "number", "question", "try", "answer", "mark")
+_VERDICTS = {answer_pb2.VERDICT_CORRECT: "correct", answer_pb2.VERDICT_WRONG: "wrong"}
+
+
+def outcome_of(answer: answer_pb2.Answer) -> str:
+    """Returns correct, wrong, received or open."""
+    if answer.mark.state == answer_pb2.ANSWER_STATE_RECEIVED:
+        return "received"
+    return _VERDICTS.get(answer.mark.verdict, "open")
+
+
+async def export_set(client: Client, request: Request, names: Names) -> dict[str, Any]:
+    """Returns `csv`: a row for each try, and one for each question that a student has left."""
+    classroom_id, set_id = subject_of(request)
+    words = request.texts_by_key("words")
+    found = await client.sets.get(classroom_id, set_id)
+    tries: dict[tuple[str, str], list[answer_pb2.Answer]] = {}
+    for question_id in found.set.question_ids:
+        async for each in client.answers.list(classroom_id, question_id=question_id):
+            tries.setdefault((each.student_id, question_id), []).append(each)
+    join = await read_join(client, classroom_id)
+    members = [each.student_id for each in join.members] if join else []
+    known = {key: each["name"] for key, each in (await names.of((), members)).items()}
+    students = {*members, *(student_id for student_id, _ in tries)}
+    missing = words.get("deleted", "deleted") if found.set.answers_expired else None
+    rows: list[tuple[str | int | None, ...]] = []
+    for student_id in sorted(students, key=lambda each: (known.get(each, "").casefold(), each)):
+        for number, question in enumerate(found.questions, 1):
+            start = known.get(student_id), student_id, number, question.text
+            rows += [
+                (*start, place, each.text, words.get(outcome_of(each), outcome_of(each)))
+                for place, each in enumerate(tries.get((student_id, question.question_id), ()), 1)
+            ] or [(*start, None, None, missing)]
+    text = await asyncio.to_thread(
+        csv_text,
+        [words.get(each, each) for each in COLUMNS],
+        rows,
+        decimal_comma=request.flag("decimal_comma"),
+        semicolons=request.flag("semicolons"),
+    )
+    return {"csv": text}

@@ -1,0 +1,191 @@
+"""The sets of a class, the answers to one, who has joined, and what a teacher does with them."""
+
+from __future__ import annotations
+
+import asyncio
+from abc import abstractmethod
+from collections.abc import Mapping
+from contextlib import aclosing, suppress
+from typing import Any, ClassVar, NamedTuple
+
+from gaia.answer.v1 import answer_pb2
+from gaia.classroom.v1 import classroom_pb2
+from gaia.join.v1 import join_pb2
+
+from gaia_grpc.client import Client, SetView
+from gaia_grpc.errors import InvalidArgumentError, NotFoundError
+from gaia_grpc.web.access import Visitor
+from gaia_grpc.web.feeds import Feed, Shape, insist
+from gaia_grpc.web.messages import MAX_TEXT, PlainRecords, Request, plain
+from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.topics.own_classes import typed_names
+
+ROSTER_INTERVAL_S = 5.0
+
+
+class Students(NamedTuple):
+    """A class without a roster has no `classroom`, and only the settings in `join`."""
+
+    classroom: classroom_pb2.Classroom | None
+    join: join_pb2.GetJoinResponse
+
+
+class SetWatch(Feed):
+    """Follows the students of a class and one of its sets, or the open ones."""
+
+    pause_s = 0.2
+
+    def __init__(self, client: Client, classroom_id: str, set_id: str) -> None:
+        super().__init__()
+        self._client = client
+        self._classroom_id = classroom_id
+        self._set_id = set_id
+        self._join_version = ""
+
+    @abstractmethod
+    async def _show_students(self, students: Students) -> None: ...
+
+    @abstractmethod
+    def _show_sets(self, view: SetView) -> None: ...
+
+    async def run(self) -> None:
+        await insist(self._read_students)
+        async with asyncio.TaskGroup() as group:
+            group.create_task(self._follow_sets())
+            while True:
+                await insist(self._read_students)
+
+    async def _follow_sets(self) -> None:
+        async with aclosing(self._client.sets.watch(self._classroom_id, self._set_id)) as views:
+            async for view in views:
+                self._show_sets(view)
+                self.complete()
+
+    async def _read_students(self) -> None:
+        """After the first time it waits for a change. Titles and names of a file make none."""
+        client, known = self._client, self._join_version
+        with suppress(NotFoundError):
+            join = await client.joining.get(
+                self._classroom_id, known_version=known, wait=ROSTER_INTERVAL_S
+            )
+            roster = (await client.classrooms.get(self._classroom_id)).classroom
+            await self._show_students(Students(roster, join))
+            self._join_version = join.version
+            return
+        join = await client.joining.get(known_version=known, wait=ROSTER_INTERVAL_S)
+        await self._show_students(Students(None, join))
+        self._join_version = join.version
+
+
+class SetFeed(SetWatch):
+    """`sets` has all of the class; `questions` and `answers` are those of the watched ones."""
+
+    sections: ClassVar[Mapping[str, Shape]] = {
+        "classroom": Shape.ONE,
+        "names": Shape.BY_KEY,
+        "join": Shape.ONE,
+        "sets": Shape.LIST,
+        "questions": Shape.LIST,
+        "answers": Shape.LIST,
+    }
+
+    def __init__(self, client: Client, classroom_id: str, set_id: str, names: Names) -> None:
+        super().__init__(client, classroom_id, set_id)
+        self._names = names
+        self._plain = {
+            "sets": PlainRecords("set_id"),
+            "questions": PlainRecords("question_id"),
+            "answers": PlainRecords("answer_id"),
+        }
+
+    async def _show_students(self, students: Students) -> None:
+        roster, join = students
+        ids = (roster.teacher_ids, roster.student_ids) if roster else ((), ())
+        self.replace("names", await self._names.of(*ids, typed_names(join)))
+        self.replace("classroom", {"": plain(roster)} if roster else {})
+        self.put("join", {"": plain(join)})
+
+    def _show_sets(self, view: SetView) -> None:
+        for section, records in self._plain.items():
+            self.replace(section, records.of(getattr(view, section)))
+
+
+def subject_of(request: Request) -> tuple[str, str]:
+    """Returns the class and the set that a request names."""
+    return request.text("classroom_id", required=True), request.text("set_id", required=True)
+
+
+def _state(request: Request) -> answer_pb2.SetState.ValueType:
+    try:
+        return answer_pb2.SetState.Value(request.text("state") or "SET_STATE_DRAFT")
+    except ValueError:
+        known = ", ".join(answer_pb2.SetState.keys()[1:])
+        raise InvalidArgumentError(f"state must be one of {known}") from None
+
+
+async def put_set(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Creates or replaces a set."""
+    stored = await client.sets.put(
+        request.text("classroom_id", required=True),
+        request.text("title", longest=MAX_TEXT),
+        request.records("questions", answer_pb2.Question),
+        state=_state(request),
+        decimal_comma=request.flag("decimal_comma"),
+        set_id=request.text("set_id"),
+        version=request.whole("version"),
+        request_id=request.text("request_id"),
+    )
+    return {"set": plain(stored)}
+
+
+async def set_state(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Opens or closes a set."""
+    return {"set": plain(await client.sets.set_state(*subject_of(request), _state(request)))}
+
+
+async def copy_set(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Makes a draft of a set in a class."""
+    target, request_id = request.text("to_classroom_id", required=True), request.text("request_id")
+    copy = await client.sets.copy(*subject_of(request), target, request_id=request_id)
+    return {"set": plain(copy)}
+
+
+async def delete_set(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Deletes a set with its answers."""
+    removed = await client.sets.delete(*subject_of(request), request_id=request.text("request_id"))
+    return {"removed_answers": removed}
+
+
+async def remove_answers(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Lets a student start a set again."""
+    removed = await client.sets.remove_answers(
+        *subject_of(request),
+        request.text("student_id", required=True),
+        request_id=request.text("request_id"),
+    )
+    return {"removed_answers": removed}
+
+
+async def open_join(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Draws a code."""
+    classroom_id = request.text("classroom_id", required=True)
+    return {"code": plain(await client.joining.open(classroom_id, week=request.flag("week")))}
+
+
+async def close_join(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Ends the code."""
+    await client.joining.close(
+        request.text("classroom_id", required=True), request_id=request.text("request_id")
+    )
+    return {}
+
+
+async def free_names(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Signs devices out."""
+    freed = await client.joining.free(
+        request.text("classroom_id", required=True),
+        request.texts("student_ids"),
+        everybody=request.flag("everybody"),
+        request_id=request.text("request_id"),
+    )
+    return {"freed": freed}

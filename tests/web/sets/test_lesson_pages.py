@@ -1,0 +1,360 @@
+"""A teacher's own class, sets, the grid and the projector, in Chromium."""
+
+from __future__ import annotations
+
+import csv
+import io
+import json
+import re
+import time
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+import pytest_asyncio
+import segno
+
+pytest.importorskip("playwright.async_api")
+
+from gaia.answer.v1 import answer_pb2
+from gaia.answer.v1.answer_pb2 import Question
+from playwright.async_api import expect
+
+from gaia_grpc.errors import NotFoundError
+from gaia_grpc.testing import Cluster, WebProcess
+from gaia_grpc.web.access import load_tokens
+from gaia_grpc.web.join.codes import scan_path
+from gaia_grpc.web.messages import MAX_JOINED
+from tests.web.browser import AXE, check_access, open_browser, visit
+from tests.web.sets.ice import NAMES, QUESTIONS, SETTINGS, begin_ice, go_on, make_room
+from tests.web.support import open_socket
+
+pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
+
+WICKED = "<img src=x onerror=alert(1)>"
+PHONE = {"viewport": {"width": 360, "height": 700}}
+FOLLOWS_MS = 2_000
+# Without a reload, so that axe stays. The old heading is marked.
+GO = """(address) => {
+    for (const each of document.querySelectorAll("h1")) each.classList.add("old");
+    history.pushState(null, "", address);
+    dispatchEvent(new PopStateEvent("popstate"));
+}"""
+FAULTS = """axe.run({ resultTypes: ["violations"] }).then(({ violations }) => violations
+    .filter(({ impact }) => ["serious", "critical"].includes(impact))
+    .map(({ id, nodes }) => [id, nodes[0].html]))"""
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def school():
+    async with open_browser() as browser, Cluster(1, settings=SETTINGS) as cluster:
+        with WebProcess(cluster.addresses) as web:
+            async with cluster.client() as client:
+                yield SimpleNamespace(
+                    client=client,
+                    browser=browser,
+                    web=web,
+                    teach=lambda path, teacher, **more: visit(
+                        browser, f"{web.origin}{path}#{web.tokens.teacher}", teacher, **more
+                    ),
+                )
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def ice(school):
+    return await begin_ice(school.client, "ice")
+
+
+def press(page, name):
+    either = page.get_by_role("button", name=name).or_(page.get_by_role("link", name=name))
+    return either.first.click()
+
+
+def cells(page, name):
+    return page.locator("tbody tr", has=page.get_by_role("link", name=name)).locator("td")
+
+
+async def download(page, button):
+    async with page.expect_download() as saved:
+        await press(page, button)
+    return Path(await (await saved.value).path())
+
+
+async def test_a_new_right_answer_reaches_grid_and_record_and_the_teachers_marks_stay(school):
+    asked = Question(kind=answer_pb2.QUESTION_KIND_NUMBER, text="7 times 8?", references=["54"])
+    room = await make_room(school.client, "seven", ["Ana", "Ben", "Cem", "Dua"], [asked])
+    for name, text in {"Ana": "54", "Ben": "56", "Cem": "56", "Dua": "54"}.items():
+        await room.hand_in(name, 1, text)
+    grid = f"/sets/{room.classroom_id}/{room.set_id}"
+    async with school.teach(grid, "seven") as kim:
+        page, record, editor = kim.page, await kim.context.new_page(), await kim.context.new_page()
+        await press(page, "1. 7 times 8?")
+        await page.locator(".exact .answer", has_text="54").wait_for()
+        [dua] = [
+            each.answer_id
+            async for each in school.client.answers.list(
+                room.classroom_id, student_id=room.ids["Dua"]
+            )
+        ]
+        await school.client.answers.mark(room.classroom_id, [dua], True, teacher_id="seven")
+        await page.locator(".byTeachers .answer, .exact .answer", has_text="Dua").first.wait_for()
+        await press(page, "Ice and water")
+        marks = page.locator("tbody td")
+        await expect(marks).to_have_text(["right: 54", "wrong: 56", "wrong: 56", "right: 54"])
+        await record.goto(
+            f"{school.web.origin}/lesson/{room.classroom_id}/{time.time_ns() // 10**6}"
+        )
+        ben = record.locator("tbody tr", has_text="Ben").locator("td")
+        await expect(ben).to_have_text(["", "1", "0", "1", "0"])  # minutes, right, wrong, hints
+        await editor.goto(school.web.origin + grid.replace("sets", "edit", 1))
+        await expect(editor.locator("[name=text]")).not_to_be_editable()
+        await editor.locator("[name=reference]").fill("56")
+        await editor.get_by_role("button", name="Save", exact=True).click()
+        await expect(editor.get_by_role("status")).to_have_text("Saved")
+        after = ["wrong: 54", "right: 56", "right: 56", "right: 54"]
+        await expect(marks).to_have_text(after, timeout=FOLLOWS_MS)
+        await expect(ben).to_have_text(["", "1", "1", "0", "0"], timeout=FOLLOWS_MS)
+
+
+async def test_a_hard_question_is_one_entry_and_the_projector_gets_no_student(school, ice):
+    await ice.record("Dario", *["error"] * 6)
+    await ice.record("Kofi", *["error"] * 6)  # he is still at question 1
+    for name in ("Ida", "Omar"):
+        await ice.record(name, *["error"] * 6, "help_request")
+    await ice.hand_in("Carla", 5, "Ben Özdemir talked all the time")
+    await ice.hand_in("Elif", 5, "Dividing")
+    async with school.teach(f"/class/{ice.classroom_id}", "ice") as kim:
+        page = kim.page
+        await expect(page.locator(".next .hard h2")).to_have_text(["Question 2: 14 of 21 wrong"])
+        await expect(page.locator(".next .hard")).to_contain_text("11 answered “It sinks”")
+        rows = page.locator(".next li")
+        for name, number in (("Ida", 2), ("Omar", 2), ("Kofi", 1)):
+            await expect(rows.filter(has_text=name)).to_contain_text(f"at question {number}")
+        await expect(rows.filter(has_text="Dario")).to_have_count(0)
+        await press(page, "One by one")
+        await expect(rows.filter(has_text="Dario")).to_have_count(1)
+        await page.locator(".seat", has_text="Elif").get_by_role("link").click()
+        await press(page, "What Elif wrote")
+
+        wall, frames = await kim.context.new_page(), []
+        wall.on("websocket", lambda socket: socket.on("framereceived", lambda f: frames.append(f)))
+        await wall.goto(f"{school.web.origin}/projector/{ice.classroom_id}/{ice.set_id}")
+        await expect(wall.locator(".count")).to_have_text("22 of 24 are in")
+        for number in (1, 2):
+            await press(wall, f"Question {number}")
+        await expect(wall.locator("ol li")).to_have_text(list(QUESTIONS[1].choices))
+        await press(wall, "Show the answers")
+        await expect(wall.locator("ol li span + span")).to_have_text(["11", "7 right", "2", "1"])
+        for name in ("Question 3", "Question 4", "Question 5", "Show the answers"):
+            await press(wall, name)
+        await press(page, "Show on the projector")
+        await expect(wall.locator("q")).to_have_text(["Dividing"])
+    sent = "\n".join(frames)
+    private = [*ice.ids.values(), *(part for name in NAMES for part in name.split())]
+    assert "Dividing" in sent
+    assert [each for each in private if each in sent] == []
+
+
+async def test_the_editor_loses_no_text_to_a_refusal_a_reload_or_another_teacher(school):
+    client = school.client
+    room = await make_room(client, "edit", ["Ana"], QUESTIONS[:1])
+    other = await client.own_classes.create("7c", ["Ben"], teacher_id="edit")
+    async with school.teach(f"/edit/{room.classroom_id}/{room.set_id}", "edit") as kim:
+        page = kim.page
+        page.on("dialog", lambda dialog: dialog.accept())
+        save, alert = page.get_by_role("button", name="Save", exact=True), page.get_by_role("alert")
+        await press(page, "+ Question")
+        await page.keyboard.type(WICKED)
+        await page.get_by_label("Choice 1", exact=True).fill("yes")
+        await page.get_by_label("Choice 2", exact=True).fill("no")
+        await save.click()
+        await expect(alert).to_have_text("Question 2: Tick the right choice.")
+        await press(page, "Number")
+        await page.locator("[name=reference]").fill("three")
+        await press(page, "Move up")
+        await page.reload()
+        await page.locator(".order button").last.click()
+        await save.click()
+        await expect(alert).to_contain_text("Question 1: The right answer and “Give or take” must")
+        await page.locator("[name=reference]").fill("3")
+        await client.sets.set_state(room.classroom_id, room.set_id, answer_pb2.SET_STATE_CLOSED)
+        await page.get_by_text("Closed.").wait_for()
+        await save.click()
+        await expect(page.get_by_role("status")).to_have_text("Saved")
+
+        await page.locator("[name=title]").fill("Mine")
+        now = await client.sets.get(room.classroom_id, room.set_id)
+        assert [each.text for each in now.questions] == [WICKED, QUESTIONS[0].text]
+        long = [Question(text=f"{at} " + "😀" * 1_990, references=["x"]) for at in range(12)]
+        theirs = {"set_id": room.set_id, "version": now.set.version}
+        await client.sets.put(room.classroom_id, "Theirs", long, **theirs)
+        await save.click()
+        await expect(alert).to_contain_text("Somebody has changed this set")
+        await press(page, "Save mine as a new set")
+        await expect(page.get_by_role("status")).to_have_text("Saved")
+        await press(page, "Copy to a class")
+        await press(page, "7c")
+        await page.get_by_role("link", name="7c · Sets").wait_for()
+        [copy] = [each async for each in client.sets.list(other)]
+        assert (copy.title, len(copy.question_ids)) == ("Mine", 2)
+
+        # That set is longer than a message of the socket.
+        await page.goto(f"{school.web.origin}/edit/{room.classroom_id}/{room.set_id}")
+        await page.locator("[name=title]").fill("Long")
+        await save.click()
+        await expect(page.get_by_role("status")).to_have_text("Saved")
+        now = await client.sets.get(room.classroom_id, room.set_id)
+        assert [each.text for each in now.questions] == [each.text for each in long]
+        await press(page, "Delete the set")
+        await expect(page.locator(".rows li")).to_have_text([re.compile("Mine")])
+
+
+async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her_class(school):
+    client = school.client
+    room = await make_room(client, "names", ["Ana", "Ben", "Cem"], QUESTIONS[2:])
+    await room.join("Ana", "Ben")
+    for number, text in ((1, "9"), (1, "0,92"), (2, WICKED), (3, "=1+1")):
+        await room.hand_in("Ana", number, text)
+    async with school.teach(f"/sets/{room.classroom_id}/{room.set_id}", "names") as kim:
+        page = kim.page
+        page.on("dialog", lambda dialog: dialog.accept())
+        wrote = ["right: 0,92 try 2", f"to mark {WICKED}", "handed in: =1+1"]
+        await expect(cells(page, "Ana")).to_have_text(wrote)
+        await press(page, "Ana")
+        await press(page, "Wrong")
+        await expect(cells(page, "Ana").nth(1)).to_have_text(f"wrong: {WICKED}")
+        table = (await download(page, "CSV")).read_text("utf-8-sig")
+        rows = [(row[0], row[2], *row[4:]) for row in csv.reader(io.StringIO(table))]
+        assert rows[1:6] == [
+            ("Ana", "1", "1", "9", "wrong"),
+            ("Ana", "1", "2", "'0,92", "right"),
+            ("Ana", "2", "1", WICKED, "wrong"),
+            ("Ana", "3", "1", "'=1+1", "handed in"),
+            ("Ben", "1", "", "", ""),
+        ]
+        await press(page, "3. What was hard")
+        await expect(page.locator(".received .answer")).to_contain_text(["=1+1"])
+        await expect(page.locator(".verdicts")).to_have_count(0)
+        await page.go_back()
+        await press(page, "Start again")
+        await press(page, "Free the name")
+        await expect(page.locator("tbody td:first-of-type")).to_have_text(
+            ["not in", "–no answer", "not in"]
+        )
+        await press(page, "Sign all out")
+        await expect(page.get_by_role("status")).to_have_text("Open · 0 of 3 are in")
+
+        await press(page, "6a Science · Sets")
+        await press(page, "Edit the names")
+        await page.get_by_label("Name of Ana").fill(WICKED)
+        await press(page, "Remove Ben")
+        await page.get_by_label("Add students").fill("1. Dua\tBerg\n\n2. Dua\tCole")
+        await press(page, "Save")
+        await expect(page.locator(".members li")).to_have_text(["<img", "Cem", "Dua B.", "Dua C."])
+        await press(page, "Edit the names")
+        await press(page, "Delete the class")
+        await page.get_by_role("heading", name="Your classes").wait_for()
+        with pytest.raises(NotFoundError):
+            await client.classrooms.get(room.classroom_id)
+
+
+async def test_the_board_offers_once_to_store_the_names_of_a_browser(school):
+    await school.client.classrooms.put("5b", teacher_ids=["move"], student_ids=["s-1", "s-2"])
+    async with school.teach("/sets/5b", "move") as kim:
+        page = kim.page
+        await page.get_by_text("2 students have no name").wait_for()
+        await page.evaluate("localStorage['gaia.names'] = JSON.stringify({'s-1': 'Ana', x: 'Eli'})")
+        await page.goto(f"{school.web.origin}/class/5b")
+        await press(page, "Store them")
+        await expect(page.locator(".offer")).to_have_count(0)
+        await expect(page.locator(".seat", has_text="Ana")).to_have_count(1)
+        assert json.loads(await page.evaluate("localStorage['gaia.names']")) == {"x": "Eli"}
+    members = (await school.client.joining.get("5b")).members
+    assert [each.name for each in members] == ["Ana", ""]
+
+
+async def test_the_qr_has_the_address_at_which_the_teacher_has_the_page(school, ice):
+    doors = {}
+    async with open_socket(school.web) as socket:
+        for at in ("http://localhost:8080", "http://[::1]", "https://gaia.example/x", "nonsense"):
+            subject = {"topic": "projector", "classroom_id": ice.classroom_id, "address": at}
+            await socket.send(type="subscribe", id=at, **subject)
+            doors[at] = (await socket.receive("snapshot", "error", name=at)).get("door")
+    assert [each and bool(each["qr"]) for each in doors.values()] == [False, False, True, None]
+    door = doors["https://gaia.example/x"]
+    link = "https://gaia.example/x" + scan_path(load_tokens(school.web.secret_file).pass_key, door["code"])
+    wanted = segno.make_qr(link, error="m").matrix
+    assert [[int(each) for each in row] for row in door["qr"]] == [list(row) for row in wanted]
+
+
+async def test_parts_without_an_end_close_the_socket(school):
+    async with open_socket(school.web) as socket:
+        for _ in range(MAX_JOINED // 60_000 + 1):
+            await socket.send(type="part", text="x" * 60_000)
+        assert await socket.closed_with() == 1009
+
+
+def addresses_of(room):
+    both = f"{room.classroom_id}/{room.set_id}"
+    return (
+        *(f"/sets/{both}/{room.ids['Carla']}", f"/edit/{both}", f"/projector/{both}"),
+        *(f"/sets/{room.classroom_id}", f"/names/{room.classroom_id}", "/names"),
+    )
+
+
+@pytest.mark.parametrize(
+    ("locale", "width", "scheme", "half"),
+    [
+        ("en", 1440, "light", slice(3)),
+        ("de", 320, "dark", slice(6)),
+        ("es", 820, "light", slice(3, 6)),
+    ],
+)
+async def test_everybody_can_use_the_pages(school, ice, locale, width, scheme, half):
+    look = {"locale": locale, "color_scheme": scheme, "viewport": {"width": width, "height": 800}}
+    async with school.teach("/names", "ice", **look) as kim:
+        page = kim.page
+        await page.evaluate(AXE)
+        for address in addresses_of(ice)[half]:
+            await page.evaluate(GO, address)
+            await page.locator(".sets main h1:not(.old)").wait_for(state="attached")
+            assert await page.evaluate(FAULTS) == [], address
+            assert await page.evaluate("document.documentElement.scrollWidth") <= width, address
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("locale", ["en", "de", "es"])
+async def test_everybody_can_use_each_page_in_each_language(school, locale):
+    room = await begin_ice(school.client, locale)
+    await go_on(room)
+    async with school.teach("/names", locale, locale=locale) as kim:
+        for address in (*addresses_of(room), f"/class/{room.classroom_id}"):
+            await kim.page.goto(school.web.origin + address)
+            await kim.page.locator("main h1").first.wait_for(state="attached")
+            await check_access(kim.page)
+
+
+async def test_with_the_settings_off_the_pages_say_why(school, ice):
+    await school.client.cluster.update_settings(dict.fromkeys(SETTINGS, "off"))
+    try:
+        async with school.teach("/names", "off") as kim:
+            await kim.page.get_by_text("can switch on classroom.own_classes").wait_for()
+            await kim.page.goto(f"{school.web.origin}/sets/{ice.classroom_id}/{ice.set_id}")
+            await kim.page.get_by_text("can switch on classroom.join_codes").wait_for()
+    finally:
+        await school.client.cluster.update_settings(SETTINGS)
+
+
+@pytest.mark.long
+async def test_before_the_upgrade_is_finished_the_pages_say_so_and_the_board_works(school):
+    old = {"GAIA_CONSENSUS_MAX_FEATURE_LEVEL": "21"}
+    async with Cluster(1, environment=old) as cluster, cluster.client() as client:
+        await client.classrooms.put("5b", teacher_ids=["kim"], student_ids=["s-1"])
+        with WebProcess(cluster.addresses) as web:
+            link = f"{web.origin}/class/5b#{web.tokens.teacher}"
+            async with visit(school.browser, link, "kim") as kim:
+                await press(kim.page, "Answers")
+                await kim.page.get_by_role("heading", name="New question").wait_for()
+                for path in ("/sets/5b", "/names", "/projector/5b"):
+                    await kim.page.goto(web.origin + path)
+                    await kim.page.get_by_text("finish the upgrade").wait_for()
