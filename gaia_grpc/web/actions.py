@@ -35,6 +35,8 @@ REQUEUED_AT_ONCE = 50
 READINGS: Mapping[str, Callable[[Client, Request, Names], Awaitable[dict[str, Any]]]] = {
     "export_lessons": export_lessons,
     "export_set": set_tables.export_set,
+    "read_set": set_tables.read_set,
+    "write_set": set_tables.write_set,
 }
 """The actions that change nothing, and so are for readers too."""
 

@@ -127,7 +127,8 @@ async def take(browser: object, web: WebProcess, picture: Picture) -> None:
     link = f"{web.origin}{picture.path}#{token}"
     async with visit(browser, link, "kim", viewport=size, color_scheme=picture.scheme) as visitor:
         page: Page = visitor.page
-        await page.locator(".seat, .sheet, .tiles, .verdict, .outcomes, .topic, .task").first.wait_for()
+        drawn = ".seat, .progress, .tiles, .verdict, .outcomes, .topic, .task"
+        await page.locator(drawn).first.wait_for()
         if picture.key:
             await page.keyboard.press(picture.key)
         await page.wait_for_timeout(DRAWN_MS)

@@ -38,7 +38,7 @@ class Screen(NamedTuple):
 def read_screen(request: Request, config: WebConfig) -> Screen:
     """Students get the operator's address, or else the one at which the teacher has the pages."""
     try:
-        address = config.doors.public_url or parse_base(
+        address = config.students_base or parse_base(
             "address", request.text("address", longest=MAX_ADDRESS, required=True)
         )
     except ConfigError as error:

@@ -100,8 +100,9 @@ class SetFeed(SetWatch):
 
     async def _show_students(self, students: Students) -> None:
         roster, join = students
-        ids = (roster.teacher_ids, roster.student_ids) if roster else ((), ())
-        self.replace("names", await self._names.of(*ids, typed_names(join)))
+        ids = roster or classroom_pb2.Classroom()
+        names = await self._names.of(ids.teacher_ids, ids.student_ids, typed_names(join))
+        self.replace("names", names)
         self.replace("classroom", {"": plain(roster)} if roster else {})
         self.put("join", {"": plain(join)})
 

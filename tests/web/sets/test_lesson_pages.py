@@ -6,7 +6,7 @@ import csv
 import io
 import json
 import re
-import time
+from contextlib import asynccontextmanager
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -21,6 +21,8 @@ from gaia.answer.v1.answer_pb2 import Question
 from playwright.async_api import expect
 
 from gaia_grpc.errors import NotFoundError
+from gaia_grpc.files.question_drafts import LEFT_OUT, NOTES
+from gaia_grpc.files.question_sets import write_set
 from gaia_grpc.testing import Cluster, WebProcess
 from gaia_grpc.web.access import load_tokens
 from gaia_grpc.web.join.codes import scan_path
@@ -80,40 +82,75 @@ async def download(page, button):
     return Path(await (await saved.value).path())
 
 
-async def test_a_new_right_answer_reaches_grid_and_record_and_the_teachers_marks_stay(school):
+@asynccontextmanager
+async def phone(school, code, name):
+    """Yields the page of a student who has joined."""
+    async with visit(school.browser, f"{school.web.origin}/join", **PHONE) as student:
+        await student.page.locator("#code").fill(code)
+        for button in ("Go on", name, f"I am {name}"):
+            await press(student.page, button)
+        yield student.page
+
+
+async def test_a_first_lesson_needs_only_the_pages(school):
+    async with school.teach("/", "first") as kim:
+        page = kim.page
+        await page.get_by_text("There are no classes yet").wait_for()
+        await press(page, "New class")
+        await page.get_by_label("Name of the class").fill("6a")
+        await page.get_by_label("Students").fill("\n".join(NAMES))
+        for button in ("Make the class", "Open an example set"):
+            await press(page, button)
+        await page.locator(".sheet").wait_for()
+        await press(page, "Let students join")
+        code = await page.locator(".code").inner_text()
+        await expect(page.locator(".local")).to_contain_text("gaia up --room")
+        async with phone(school, code, "Ben") as ben, phone(school, code, "Anna Br.") as anna:
+            await expect(page.locator(".count")).to_have_text("2 of 24 are in")
+            await press(page, "Answers by name")
+            for student, name, choice, mark in (
+                (ben, "Ben", "Water", "right"),
+                (anna, "Anna Br.", "Ice", "wrong"),
+            ):
+                await student.get_by_role("radio", name=choice).check()
+                await press(student, "Hand in")
+                await expect(cells(page, name).first).to_have_text(f"{mark}: {choice}")
+            await press(anna, "I need help")
+            await expect(page.locator("tbody th:has(mark)")).to_have_text(["Anna Br. help"])
+            await press(page, "Close the set")
+            await ben.get_by_text("No questions are open now").wait_for()
+
+
+async def test_grid_record_and_student_follow_a_new_right_answer_and_own_marks_stay(school):
     asked = Question(kind=answer_pb2.QUESTION_KIND_NUMBER, text="7 times 8?", references=["54"])
     room = await make_room(school.client, "seven", ["Ana", "Ben", "Cem", "Dua"], [asked])
-    for name, text in {"Ana": "54", "Ben": "56", "Cem": "56", "Dua": "54"}.items():
+    for name, text in {"Ana": "54", "Cem": "56", "Dua": "54.0"}.items():
         await room.hand_in(name, 1, text)
+    code = (await school.client.joining.open(room.classroom_id)).code
     grid = f"/sets/{room.classroom_id}/{room.set_id}"
-    async with school.teach(grid, "seven") as kim:
+    async with school.teach(grid, "seven") as kim, phone(school, code, "Ben") as ben:
         page, record, editor = kim.page, await kim.context.new_page(), await kim.context.new_page()
+        await ben.get_by_label("Your answer").fill("56")
+        await press(ben, "Hand in")
+        await expect(ben.locator(".outcome strong")).to_contain_text("Not yet")
         await press(page, "1. 7 times 8?")
-        await page.locator(".exact .answer", has_text="54").wait_for()
-        [dua] = [
-            each.answer_id
-            async for each in school.client.answers.list(
-                room.classroom_id, student_id=room.ids["Dua"]
-            )
-        ]
-        await school.client.answers.mark(room.classroom_id, [dua], True, teacher_id="seven")
-        await page.locator(".byTeachers .answer, .exact .answer", has_text="Dua").first.wait_for()
+        await press(page.locator(".exact .answer", has_text="Dua"), "Right")
         await press(page, "Ice and water")
         marks = page.locator("tbody td")
-        await expect(marks).to_have_text(["right: 54", "wrong: 56", "wrong: 56", "right: 54"])
-        await record.goto(
-            f"{school.web.origin}/lesson/{room.classroom_id}/{time.time_ns() // 10**6}"
-        )
-        ben = record.locator("tbody tr", has_text="Ben").locator("td")
-        await expect(ben).to_have_text(["", "1", "0", "1", "0"])  # minutes, right, wrong, hints
+        await expect(marks).to_have_text(["right: 54", "wrong: 56", "wrong: 56", "right: 54.0"])
+        await record.goto(f"{school.web.origin}/lesson/{room.classroom_id}/{10**14}")
+        figures = record.locator("tbody tr", has_text="Cem").locator("td")
+        await expect(figures).to_have_text(["", "1", "0", "1", "0"])  # minutes, right, wrong, hints
+
         await editor.goto(school.web.origin + grid.replace("sets", "edit", 1))
         await expect(editor.locator("[name=text]")).not_to_be_editable()
         await editor.locator("[name=reference]").fill("56")
         await editor.get_by_role("button", name="Save", exact=True).click()
         await expect(editor.get_by_role("status")).to_have_text("Saved")
-        after = ["wrong: 54", "right: 56", "right: 56", "right: 54"]
+        after = ["wrong: 54", "right: 56", "right: 56", "right: 54.0"]
         await expect(marks).to_have_text(after, timeout=FOLLOWS_MS)
-        await expect(ben).to_have_text(["", "1", "1", "0", "0"], timeout=FOLLOWS_MS)
+        await expect(figures).to_have_text(["", "1", "1", "0", "0"], timeout=FOLLOWS_MS)
+        await expect(ben.locator(".outcome strong")).to_contain_text("Right", timeout=FOLLOWS_MS)
 
 
 async def test_a_hard_question_is_one_entry_and_the_projector_gets_no_student(school, ice):
@@ -209,6 +246,41 @@ async def test_the_editor_loses_no_text_to_a_refusal_a_reload_or_another_teacher
         await expect(page.locator(".rows li")).to_have_text([re.compile("Mine")])
 
 
+async def test_an_import_names_the_lines_left_out_and_its_table_gives_the_same_set(school):
+    room = await make_room(school.client, "import", ["Ana"], QUESTIONS[:1])
+    gift = "Eis schwimmt. {T}\n\nPaare {=a -> b =c -> d =e -> f}\n\n7 mal 8? {#56:1}\n\nUnd? {}"
+    new = f"/edit/{room.classroom_id}"
+    async with school.teach(new, "import", locale="de") as kim:
+        page = kim.page
+        await press(page, "Importieren")
+        for text in ("Nur ein Satz.", gift):
+            await page.locator("[name=pasted]").fill(text)
+            await press(page, "Fragen hinzufügen")
+            if text != gift:
+                await expect(page.get_by_role("alert")).to_contain_text("Das ist weder GIFT noch")
+        await expect(page.locator(".imported li")).to_have_text(
+            ["Zeile 3 ist ausgelassen: Zuordnungsfragen kann GAIA nicht stellen."]
+        )
+        entries = ["Auswahl · Wahr", "Zahl · 56", "Frei"]
+        await expect(page.locator(".order small")).to_have_text(entries)
+        table = await download(page, "Als Tabelle sichern")
+        saved = table.read_bytes().decode()
+        await press(page, "Speichern")
+        await page.get_by_text("Gespeichert", exact=True).wait_for()
+        await page.evaluate(GO, new)
+        await page.get_by_text("Neue Frage").wait_for()
+        await press(page, "Importieren")
+        await page.locator("[type=file]").set_input_files(table)
+        await expect(page.locator(".order small")).to_have_text(entries)
+        await press(page, "Speichern")
+        await page.get_by_text("Gespeichert", exact=True).wait_for()
+        remarks = await page.evaluate("import('/static/words.js').then(({ sets }) => sets.remarks)")
+    assert remarks.keys() == (LEFT_OUT | NOTES).keys()
+    _, *both = [each async for each in school.client.sets.list(room.classroom_id)]
+    tables = [write_set(await school.client.sets.get(room.classroom_id, e.set_id)) for e in both]
+    assert tables[0] == tables[1] == saved
+
+
 async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her_class(school):
     client = school.client
     room = await make_room(client, "names", ["Ana", "Ben", "Cem"], QUESTIONS[2:])
@@ -239,7 +311,7 @@ async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her
         await press(page, "Start again")
         await press(page, "Free the name")
         await expect(page.locator("tbody td:first-of-type")).to_have_text(
-            ["not in", "–no answer", "not in"]
+            ["not in", re.compile("no answer"), "not in"]
         )
         await press(page, "Sign all out")
         await expect(page.get_by_role("status")).to_have_text("Open · 0 of 3 are in")
@@ -282,7 +354,9 @@ async def test_the_qr_has_the_address_at_which_the_teacher_has_the_page(school, 
             doors[at] = (await socket.receive("snapshot", "error", name=at)).get("door")
     assert [each and bool(each["qr"]) for each in doors.values()] == [False, False, True, None]
     door = doors["https://gaia.example/x"]
-    link = "https://gaia.example/x" + scan_path(load_tokens(school.web.secret_file).pass_key, door["code"])
+    link = "https://gaia.example/x" + scan_path(
+        load_tokens(school.web.secret_file).pass_key, door["code"]
+    )
     wanted = segno.make_qr(link, error="m").matrix
     assert [[int(each) for each in row] for row in door["qr"]] == [list(row) for row in wanted]
 

@@ -7,7 +7,7 @@ import { inRoom, served } from "../board/names.js";
 import { answersAddress, classAddress, hasNamesake, pageAddress, studentAddress } from "../cell.js";
 import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
-import { OPEN, useSet } from "../sets/data.js";
+import { OPEN, TEXT, useSet } from "../sets/data.js";
 import { answers as words, board, common, exactTimeOf, sets, term } from "../words.js";
 import { openOf, useAnswers } from "./data.js";
 import { QuestionForm } from "./form.js";
@@ -89,7 +89,7 @@ export function Page({ parts: [classroomId, questionId], socket, state, go }) {
               : html`<${Question} key=${questionId} socket=${socket} classroomId=${classroomId} question=${question} stored=${found.answers}
                   onEdit=${() => (question.setId ? go(pageAddress("edit", classroomId, question.setId)) : setForm("edit"))} />`}
       </div>
-      <${Honesty} />
+      ${[undefined, TEXT].includes(question?.kind) && html`<${Honesty} />`}
     </main>
   </div>`;
 }

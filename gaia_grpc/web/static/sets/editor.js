@@ -76,7 +76,7 @@ function Editor(props) {
     setDialog("");
   };
   const saveTable = async () => {
-    const done = await action.act("write_set", { questions: questions.filter((each) => !isBlank(each)).map(toSave), decimal_comma: draft.decimalComma });
+    const done = await action.act("write_set", { title: draft.title, questions: questions.filter((each) => !isBlank(each)).map(toSave), decimal_comma: draft.decimalComma });
     if (done) saveCsv(draft.title || words.newSet, done.csv);
   };
   const removeSet = async () => {

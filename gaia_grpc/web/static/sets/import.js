@@ -17,7 +17,7 @@ export function Import({ socket, onRead, onClose }) {
   const read = async (name, blob) => {
     if (blob.size > MOST_BYTES) return action.refuse({ reason: "FILE_TOO_LARGE" });
     const data = blob.size ? await base64Of(blob).catch(() => "") : "";
-    const done = await action.act("read_set", { name: name.slice(-128).toWellFormed?.() ?? name, data });
+    const done = await action.act("read_set", { name, data, words: words.trueFalse });
     if (done) onRead(done);
   };
   const paste = (event) => {
@@ -35,7 +35,12 @@ export function Import({ socket, onRead, onClose }) {
   <//>`;
 }
 
-export const Imported = ({ read: { questions, left_out: leftOut } }) => html`<div class="box stack imported" role="status">
+export const Imported = ({ read: { questions, left_out: leftOut, notes } }) => html`<div class="box stack imported" role="status">
   <p><mark>${words.imported(questions.length, leftOut.length)}</mark></p>
-  ${leftOut.length > 0 && html`<ul tabindex="0">${leftOut.map(({ line, reason, message }) => html`<li>${words.line(line, words.leftOut[reason] ?? message)}</li>`)}</ul>`}
+  ${leftOut.length + notes.length > 0 && html`<ul tabindex="0">
+    ${leftOut.map((each) => html`<li>${words.lineLeftOut(each.line, sentenceOf(each))}</li>`)}
+    ${notes.map((each) => html`<li class="soft">${words.lineNote(each.line, sentenceOf(each))}</li>`)}
+  </ul>`}
 </div>`;
+
+const sentenceOf = ({ code, parameters }) => words.remarks[code].replace(/\{(\w+)\}/g, (_, name) => parameters[name]);

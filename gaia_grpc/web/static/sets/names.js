@@ -101,11 +101,11 @@ function Change(props) {
       <h1>${words.editClass}</h1>
       ${!found.join.ownClasses && html`<p>${words.refusals.OWN_CLASSES_OFF}</p>`}
       ${isOwn && html`<${Title} value=${className} />`}
+      ${isOwn && html`<${Pasted} title=${words.addStudents} text=${text} onInput=${setText} rows="2" />`}
       <ul class="typed">${members.map(row)}</ul>
-      ${isOwn && html`<${Pasted} title=${words.addStudents} text=${text} onInput=${setText} rows="3" />`}
       <p class="soft">${words.namesStored}</p>
       <${Refusal} refusal=${action.refusal} />
-      <p class="do">
+      <p class="do stays">
         <button class="main" disabled=${action.isBusy}>${board.save}</button>
         <a class="button" href=${pageAddress("sets", classroomId)}>${answers.cancel}</a>
         ${isOwn && html`<button type="button" class="bare delete" onClick=${remove}>${words.deleteClass}</button>`}
