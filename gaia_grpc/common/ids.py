@@ -43,6 +43,11 @@ def is_plain_id(text: str) -> bool:
     return _PLAIN.fullmatch(text) is not None
 
 
+def is_lms_name(text: str) -> bool:
+    """Returns whether a text can stand before the colon in the ids of an LMS."""
+    return re.fullmatch(r"[A-Za-z0-9._-]{1,32}", text) is not None
+
+
 def normalize_school_id(text: str) -> str:
     """Returns the id in its one form.
 

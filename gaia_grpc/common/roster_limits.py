@@ -8,6 +8,8 @@ MAX_TEACHERS: Final = 1_000
 MAX_STUDENTS: Final = 10_000
 MAX_PLACES: Final = 1_000
 """Places in a seating plan."""
+MAX_GROUPS: Final = 32
+"""Groups of one member of a classroom."""
 
 # An import is applied without a pause.
 MAX_IMPORT_CLASSROOMS: Final = 20_000

@@ -184,6 +184,14 @@ class World(School):
         receipt = {"series": "s", "below": below}
         return {"merged_calls": {**calls, "numbers": [next(self._names)], "receipt": receipt}}
 
+    def lms_address(self):
+        return {"lms_id": self.name(), "secret_sha256": digest(self.name()), "lifetime_ms": DAY_MS}
+
+    def lms_registration(self):
+        self.do(invite_lms=(address := self.lms_address()))
+        del address["lifetime_ms"]
+        return {**address, "registration": {"issuer": self.name(), "client_id": "gaia"}}
+
     def signed_in(self):
         token = {"token_sha256": digest(self.name())}
         with self.caller("door"):
@@ -271,6 +279,9 @@ BODIES = {
     "appoint_operator": lambda w: {"principal_id": "pat", "token_sha256": digest(w.name())},
     "sign_in": lambda w: {"teacher_id": "lms:kim", "token_sha256": digest(w.name())},
     "sign_out": World.signed_in,
+    "invite_lms": World.lms_address,
+    "register_lms": World.lms_registration,
+    "delete_lms": lambda w: {"lms_id": w.lms_registration()["lms_id"]},
     "put_school": lambda w: {"school_id": w.name()},
     "close_school": lambda w: {**w.made("put_school", "school_id"), "to_cell_id": "other"},
     "put_question": lambda w: {"classroom_id": ROOM, "question_id": w.name(), "text": "Why?"},

@@ -49,6 +49,7 @@ STAYS = {
 BY_A_RULE = {
     "CredentialRecord": "expire_ms",
     "InvitationRecord": "expire_ms",
+    "LmsRecord": "expire_ms",
     "OmissionRecord": "times_ms",
     "PastWindowRecord": "end_ms",
     "SeriesRecord": "times_ms",
@@ -101,6 +102,10 @@ def school_log(seed, steps):
             quiz.apply_fields(end_lesson={"classroom_id": ROOM})
         quiz.advance(draw.choice([1_000, MINUTE, 6 * MINUTE, 16 * MINUTE]))
     quiz.do(invite_peer={"secret_sha256": digest("join"), "lifetime_ms": HOUR})
+    address = {"lms_id": "lms", "secret_sha256": digest("lms")}
+    quiz.do(invite_lms={**address, "lifetime_ms": HOUR})
+    quiz.do(register_lms={**address, "registration": {"issuer": "lms"}})
+    quiz.do(invite_lms={**address, "lifetime_ms": HOUR})
     return quiz
 
 

@@ -113,11 +113,12 @@ def _app(app_name: str, timeline_id: str) -> str:
 def _about_school(data: StudentData) -> Iterator[str]:
     yield _section(
         "Classes", "Classes whose lists name the student.",
-        "Class, Name, Seat, Name that a teacher typed, A device is signed in",
+        "Class, Name, Seat, Name that a teacher typed, A device is signed in, Groups",
         (
             (
                 each.classroom_id, each.name, each.seat + 1 if each.HasField("seat") else None,
                 each.typed_name or None, "yes" if each.HasField("hold") else "no",
+                ", ".join(each.group_ids) or None,
             )
             for each in data.memberships
         ),

@@ -14,7 +14,7 @@ from gaia_grpc.common.ids import MAX_CHARACTERS
 
 TARGETS: Final = (
     "student_id", "alert_id", "classroom_id", "task_id", "task_type", "principal_id", "node_id",
-    "teacher_id", "school_id", "account",
+    "teacher_id", "school_id", "account", "lms_id",
 )  # fmt: skip
 """Fields that say what a call is about; the first one that is set counts."""
 PARTS: Final = ("filter", "policy", "budget")

@@ -16,6 +16,7 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia_grpc.common.ids import SIGNED_IN
 from gaia_grpc.common.shift import Shift
 from gaia_grpc.state.access.invitations import Invitations, check_digest, check_time_known
+from gaia_grpc.state.access.lms import LmsTable
 from gaia_grpc.state.access.record import (
     APP,
     DOOR,
@@ -60,6 +61,7 @@ class AccessTable:
         self._tokens: dict[bytes, int] = {}
         """SHA-256 of a token -> number of its credential."""
         self._invitations = Invitations(context, self._check_secure)
+        self._lms = LmsTable(context, self._check_secure)
         self.commands: Mapping[str, CommandHandler] = {
             "put_principal": self.put,
             "delete_principal": self.delete,
@@ -69,15 +71,18 @@ class AccessTable:
             "sign_in": self.sign_in,
             "sign_out": self.sign_out,
             **self._invitations.commands,
+            **self._lms.commands,
         }
         self.queries: Mapping[str, QueryHandler] = {
             "get_principal": self.get,
             "list_principals": self.list_page,
             "find_credential": self.find_credential,
+            **self._lms.queries,
         }
         self.parts: Sequence[Part] = (
             Section("principal", self._freeze, self._load),
             *self._invitations.parts,
+            *self._lms.parts,
         )
 
     def settings_changed(self) -> None:
@@ -236,12 +241,14 @@ class AccessTable:
     def postpone_ends(self, length_ms: int) -> None:
         """Lengthens all tokens and invitations that have an end and have not reached it."""
         self._invitations.postpone_ends(length_ms)
+        self._lms.set_ends(lambda end_ms: end_ms + length_ms)
         now_ms = self._context.now_ms
         self._set_ends(lambda each: each.expire_ms + (length_ms if each.expire_ms > now_ms else 0))
 
     def move_ends(self, shift: Shift) -> None:
         """Moves the ends that tokens and invitations got after a time."""
         self._invitations.move_ends(shift)
+        self._lms.set_ends(shift.move)
         self._set_ends(lambda each: moved_end_ms(each, shift))
 
     def _set_ends(self, end_of: Callable[[Credential], int]) -> None:

@@ -231,6 +231,8 @@ class AlertNotifier:
         for teacher_id in self._classrooms.teachers_of(alert.classroom_id):
             if teacher_id in (alert.teacher_id, alert.escalated_to):
                 continue
+            if not self._classrooms.groups.allows(alert.classroom_id, teacher_id, alert.student_id):
+                continue
             count = self._open_counts.get((alert.timeline_id, teacher_id), 0)
             if not best or count < fewest:
                 best, fewest = teacher_id, count

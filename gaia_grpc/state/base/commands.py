@@ -42,7 +42,7 @@ FEATURE_LEVEL = 23
    20  bounds on what one caller can cost the others, and schools whose people stay apart
    21  records that follow hand-ins and marks, and budgets that tell reserved from spent money
    22  sets of questions, codes and holds of students who join, and classes that a teacher makes
-   23  an LMS that registers itself, and answers that are reported together
+   23  an LMS that registers itself, teachers of some groups, and answers that are reported together
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -189,6 +189,7 @@ LEVELS: Mapping[str, int] = MappingProxyType(
         **dict.fromkeys(("confirm_skips", "take_back_skips"), PROBATION_LEVEL),
         "correct_budget": MONEY_LEVEL,
         **dict.fromkeys(SET_COMMANDS, SETS_LEVEL),
+        **dict.fromkeys(("invite_lms", "register_lms", "delete_lms"), LMS_LEVEL),
     }
 )
 """Name of the command's body -> the level that the cluster must have."""

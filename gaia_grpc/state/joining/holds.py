@@ -134,9 +134,10 @@ class HoldTable:
         """Returns the picture of now; the service does the waiting."""
         self._check_level()
         settings = self._context.settings
+        is_limited = self._classrooms.is_limited(body.classroom_id)  # a code shows all names
         found = join_pb2.GetJoinResponse(
             members=self._members(body.classroom_id, now_ms) if body.classroom_id else (),
-            code=self._code_of(body.classroom_id, now_ms),
+            code=None if is_limited else self._code_of(body.classroom_id, now_ms),
             join_codes=settings.is_on("classroom.join_codes"),
             own_classes=settings.is_on("classroom.own_classes"),
         )

@@ -17,10 +17,11 @@ from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
 from gaia_grpc.common.ids import name_first
 from gaia_grpc.common.roster_limits import MAX_STUDENTS, MAX_TEACHERS
 from gaia_grpc.state.base import page_tokens, refusal, topics
-from gaia_grpc.state.base.commands import ROSTERS_LEVEL, SHARES_LEVEL
+from gaia_grpc.state.base.commands import LMS_LEVEL, ROSTERS_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.base.timestamps import timestamp
+from gaia_grpc.state.schools.groups import Entries, Groups
 from gaia_grpc.state.schools.seats import Seats
 from gaia_grpc.state.schools.table import SchoolTable
 
@@ -87,6 +88,7 @@ class ClassroomTable:
         self._pieces: list[Classroom] = []
         self.followers: list[Callable[[str, Collection[str], bool], None]] = []
         """Each gets a classroom, the students who have left it, and whether it is deleted."""
+        self.groups = Groups()
         self.seats = Seats(context, self.names)
         self.commands: Mapping[str, CommandHandler] = {
             "put_classroom": self.put,
@@ -101,6 +103,7 @@ class ClassroomTable:
         self.parts: Sequence[Part] = (
             Section("classroom", self._freeze, self._load, loaded=self._loaded),
             *self.seats.parts,
+            *self.groups.parts,
         )
 
     def settings_changed(self) -> None:
@@ -111,7 +114,7 @@ class ClassroomTable:
         record = self._records.get(classroom_id)
         if record is None or not self._context.sees(classroom_id):
             raise refusal.not_found("classroom", classroom_id)
-        return record
+        return self._narrowed(record)
 
     def classrooms_of(self, teacher_id: str) -> Sequence[str]:
         """Returns the ids of a teacher's classrooms, sorted; the caller must not change them."""
@@ -156,13 +159,31 @@ class ClassroomTable:
         return len(self.schools_with(student_id) - {school_id}) > (0 if school_id else 1)
 
     def names(self, classroom_id: str, teacher_id: str, student_id: str) -> bool:
-        """Returns whether a roster names the teacher and the student; an empty id matches."""
+        """Returns whether a roster gives the teacher the student; an empty id matches."""
         known = self._records.get(classroom_id)
         return (
             known is not None
             and _holds(known.teacher_ids, teacher_id)
             and _holds(known.student_ids, student_id)
+            and (not teacher_id or self.groups.allows(classroom_id, teacher_id, student_id))
         )
+
+    def is_limited(self, classroom_id: str) -> bool:
+        """Returns whether the caller is a teacher who has only some groups of a classroom."""
+        sight = self._context.sight
+        return sight is not None and sight.teacher_id in self.groups.limited(classroom_id)
+
+    def _narrowed(self, record: Classroom) -> Classroom:
+        """Returns a roster with the students that the caller has."""
+        if not self.is_limited(record.classroom_id):
+            return record
+        own = [at for at in record.student_ids if self._context.sees(record.classroom_id, at)]
+        return replace(record, student_ids=tuple(own))
+
+    def _message(self, record: Classroom) -> classroom_pb2.Classroom:
+        message = record.message()
+        message.limited_teacher_ids.extend(sorted(self.groups.limited(record.classroom_id)))
+        return message
 
     # --- commands
 
@@ -186,7 +207,15 @@ class ClassroomTable:
             teacher_ids=_members("add_teacher_ids", sorted(teachers), MAX_TEACHERS),
             student_ids=_members("add_student_ids", sorted(students), MAX_STUDENTS),
         )
-        return self._put(record)
+        result = self._put(record)
+        has_groups = body.student_groups or body.limit_teachers or body.unlimit_teacher_ids
+        if has_groups and self._context.feature_level >= LMS_LEVEL:
+            of_students = _entries(body.student_groups, students)
+            limits = _entries(body.limit_teachers, teachers)
+            if self.groups.change(body.classroom_id, of_students, limits, body.unlimit_teacher_ids):
+                self._touch(body.classroom_id)
+                return self._result(self._records[body.classroom_id])
+        return result
 
     def _put(self, record: Classroom) -> command_pb2.CommandResult:
         """Stores a classroom if it differs and there is room."""
@@ -211,7 +240,7 @@ class ClassroomTable:
 
     def _result(self, record: Classroom) -> command_pb2.CommandResult:
         """Returns a stored classroom, and its members whom another school has too."""
-        result = command_pb2.CommandResult(classroom=record.message())
+        result = command_pb2.CommandResult(classroom=self._message(record))
         if record.school_id and self._context.feature_level >= SHARES_LEVEL:
             own = ("", record.school_id)
             for role, index in self._indexes.items():
@@ -392,6 +421,7 @@ class ClassroomTable:
             if role == "student" and (left or not after.classroom_id):
                 for follow in self.followers:
                     follow(before.classroom_id, left, not after.classroom_id)
+            self.groups.forget(before.classroom_id, role, left)
 
     # --- Replay
 
@@ -418,7 +448,7 @@ class ClassroomTable:
     def get(self, body: classroom_pb2.GetClassroomRequest, now_ms: int) -> query_pb2.QueryResult:
         del now_ms
         record = self.visible(body.classroom_id)
-        answer = classroom_pb2.GetClassroomResponse(classroom=record.message())
+        answer = classroom_pb2.GetClassroomResponse(classroom=self._message(record))
         return query_pb2.QueryResult(get_classroom=answer)
 
     def list_page(
@@ -437,7 +467,7 @@ class ClassroomTable:
                 answer.next_page_token = page_tokens.encode(body, last)
                 break
             record = self._records[classroom_id]
-            answer.classrooms.append(record.message())
+            answer.classrooms.append(self._message(self._narrowed(record)))
             room -= record.size
         return query_pb2.QueryResult(list_classrooms=answer)
 
@@ -508,6 +538,14 @@ def _unlist(index: Index, classroom_id: str, person_ids: set[str]) -> None:
 def _holds(members: tuple[str, ...], member: str) -> bool:
     place = bisect_left(members, member)
     return not member or members[place : place + 1] == (member,)
+
+
+def _entries(given: Sequence[classroom_pb2.MemberGroups], members: set[str]) -> Entries:
+    return {
+        each.member_id: tuple(sorted(set(each.group_ids)))
+        for each in given
+        if each.member_id in members
+    }
 
 
 def _record(body: command_pb2.PutClassroom | classroom_pb2.ClassroomImport) -> Classroom:

@@ -75,6 +75,8 @@ class Seats:
         classroom_id = body.classroom_id
         self._check_classroom(classroom_id)
         plan = self._plans.get(classroom_id)
+        if plan is not None:
+            plan = plan.only(lambda student_id: self._context.sees(classroom_id, student_id))
         found = None if plan is None else self._in_roster(classroom_id, plan).message(classroom_id)
         return query_pb2.QueryResult(get_seats=classroom_pb2.GetSeatsResponse(plan=found))
 

@@ -45,6 +45,7 @@ LOG_TIMES: Final[Mapping[str, str]] = {
     "LessonRecord": "start_ms last_ms ended_ms",
     "LessonsRecord": "deleted_ms break_ms",
     "LimitRecord": "filled_ms wake_ms",
+    "LmsRecord": "register_ms",
     "LockRecord": "acquire_ms",
     "NamesRecord": "used_ms",
     "OperationalRecord": "last_ms told_ms",
@@ -212,6 +213,7 @@ RULES: Final[Mapping[str, Callable[[Any, Shift], None]]] = {
     "InterventionRecord": _packed("intervention", alert_pb2.Intervention),
     "InvitationRecord": _invitation,
     "LessonRecord": _lesson,
+    "LmsRecord": _invitation,
     "SessionRecord": _session,
     "TaskRecord": _task,
 }

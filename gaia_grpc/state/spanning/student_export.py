@@ -191,6 +191,7 @@ class StudentExport:
                 seat=seats.get(room),
                 typed_name=self._names.of(room).get(student_id),
                 hold=None if held is None else held.hold,
+                group_ids=self._classrooms.groups.of_student(room, student_id),
             )
         for each in self._access.bound_to(student_id):
             data.principals.append(self._ask(page, "get_principal", principal_id=each).principal)

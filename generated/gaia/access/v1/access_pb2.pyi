@@ -793,6 +793,342 @@ class SignOutResponse(_message.Message):
 Global___SignOutResponse: _TypeAlias = SignOutResponse  # noqa: Y015
 
 @_typing.final
+class Lms(_message.Message):
+    """Lms is a learning management system from which people come by LTI 1.3."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LMS_ID_FIELD_NUMBER: _builtins.int
+    REGISTRATION_FIELD_NUMBER: _builtins.int
+    REGISTER_TIME_FIELD_NUMBER: _builtins.int
+    ADDRESS_EXPIRE_TIME_FIELD_NUMBER: _builtins.int
+    lms_id: _builtins.str
+    """Its name. With a colon it begins the ids of its courses and people."""
+    @_builtins.property
+    def registration(self) -> Global___LmsRegistration:
+        """Absent until it has registered."""
+
+    @_builtins.property
+    def register_time(self) -> _timestamp_pb2.Timestamp:
+        """Log time of the registration."""
+
+    @_builtins.property
+    def address_expire_time(self) -> _timestamp_pb2.Timestamp:
+        """Log time at which its unused address ends; absent if it has none."""
+
+    def __init__(
+        self,
+        *,
+        lms_id: _builtins.str = ...,
+        registration: Global___LmsRegistration | None = ...,
+        register_time: _timestamp_pb2.Timestamp | None = ...,
+        address_expire_time: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["address_expire_time", b"address_expire_time", "register_time", b"register_time", "registration", b"registration"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address_expire_time", b"address_expire_time", "lms_id", b"lms_id", "register_time", b"register_time", "registration", b"registration"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Lms: _TypeAlias = Lms  # noqa: Y015
+
+@_typing.final
+class LmsRegistration(_message.Message):
+    """LmsRegistration is what an LMS says of itself. It has no secret."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ISSUER_FIELD_NUMBER: _builtins.int
+    CLIENT_ID_FIELD_NUMBER: _builtins.int
+    DEPLOYMENT_ID_FIELD_NUMBER: _builtins.int
+    AUTH_URL_FIELD_NUMBER: _builtins.int
+    TOKEN_URL_FIELD_NUMBER: _builtins.int
+    KEYS_URL_FIELD_NUMBER: _builtins.int
+    AUDIENCE_FIELD_NUMBER: _builtins.int
+    ORIGINS_FIELD_NUMBER: _builtins.int
+    issuer: _builtins.str
+    """Issuer of its ID tokens; required."""
+    client_id: _builtins.str
+    """Its id for GAIA; required."""
+    deployment_id: _builtins.str
+    """The only deployment that may launch; empty is each."""
+    auth_url: _builtins.str
+    """Where it authenticates a launch; required."""
+    token_url: _builtins.str
+    """Where it gives access tokens; required."""
+    keys_url: _builtins.str
+    """Where it has its public keys; required."""
+    audience: _builtins.str
+    """Audience of a request for an access token; empty is token_url."""
+    @_builtins.property
+    def origins(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Further origins of its pages, which may frame the students' page."""
+
+    def __init__(
+        self,
+        *,
+        issuer: _builtins.str = ...,
+        client_id: _builtins.str = ...,
+        deployment_id: _builtins.str = ...,
+        auth_url: _builtins.str = ...,
+        token_url: _builtins.str = ...,
+        keys_url: _builtins.str = ...,
+        audience: _builtins.str = ...,
+        origins: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["audience", b"audience", "auth_url", b"auth_url", "client_id", b"client_id", "deployment_id", b"deployment_id", "issuer", b"issuer", "keys_url", b"keys_url", "origins", b"origins", "token_url", b"token_url"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LmsRegistration: _TypeAlias = LmsRegistration  # noqa: Y015
+
+@_typing.final
+class InviteLmsRequest(_message.Message):
+    """InviteLmsRequest names an LMS and the secret of its address."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LMS_ID_FIELD_NUMBER: _builtins.int
+    SECRET_SHA256_FIELD_NUMBER: _builtins.int
+    LIFETIME_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    lms_id: _builtins.str
+    """Name of the LMS; required."""
+    secret_sha256: _builtins.bytes
+    """SHA-256 of the secret, 32 bytes."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def lifetime(self) -> _duration_pb2.Duration:
+        """Log time until the address ends; required."""
+
+    def __init__(
+        self,
+        *,
+        lms_id: _builtins.str = ...,
+        secret_sha256: _builtins.bytes = ...,
+        lifetime: _duration_pb2.Duration | None = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["lifetime", b"lifetime"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lifetime", b"lifetime", "lms_id", b"lms_id", "request_id", b"request_id", "secret_sha256", b"secret_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___InviteLmsRequest: _TypeAlias = InviteLmsRequest  # noqa: Y015
+
+@_typing.final
+class InviteLmsResponse(_message.Message):
+    """InviteLmsResponse says where the change stands in the log."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___InviteLmsResponse: _TypeAlias = InviteLmsResponse  # noqa: Y015
+
+@_typing.final
+class RegisterLmsRequest(_message.Message):
+    """RegisterLmsRequest gives the whole registration."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LMS_ID_FIELD_NUMBER: _builtins.int
+    SECRET_SHA256_FIELD_NUMBER: _builtins.int
+    REGISTRATION_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    lms_id: _builtins.str
+    """Name of the LMS; required."""
+    secret_sha256: _builtins.bytes
+    """SHA-256 of the secret of its address, 32 bytes."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def registration(self) -> Global___LmsRegistration:
+        """The registration; required."""
+
+    def __init__(
+        self,
+        *,
+        lms_id: _builtins.str = ...,
+        secret_sha256: _builtins.bytes = ...,
+        registration: Global___LmsRegistration | None = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["registration", b"registration"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lms_id", b"lms_id", "registration", b"registration", "request_id", b"request_id", "secret_sha256", b"secret_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RegisterLmsRequest: _TypeAlias = RegisterLmsRequest  # noqa: Y015
+
+@_typing.final
+class RegisterLmsResponse(_message.Message):
+    """RegisterLmsResponse says where the change stands in the log."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RegisterLmsResponse: _TypeAlias = RegisterLmsResponse  # noqa: Y015
+
+@_typing.final
+class ListLmsRequest(_message.Message):
+    """ListLmsRequest selects LMSs."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SECRET_SHA256_FIELD_NUMBER: _builtins.int
+    ID_PREFIXES_FIELD_NUMBER: _builtins.int
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    PAGE_SIZE_FIELD_NUMBER: _builtins.int
+    PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    secret_sha256: _builtins.bytes
+    """Only the LMS whose unused address has a secret with this SHA-256, if set."""
+    consistency: _common_pb2.Consistency.ValueType
+    """Freshness of the answer; linearizable by default."""
+    page_size: _builtins.int
+    """Most LMSs to return, 1 to 1,000; 0 is 100."""
+    page_token: _builtins.str
+    """next_page_token of the page before; empty for the first page."""
+    @_builtins.property
+    def id_prefixes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Only those with one of these prefixes, like `moodle:`, if set."""
+
+    def __init__(
+        self,
+        *,
+        secret_sha256: _builtins.bytes = ...,
+        id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
+        consistency: _common_pb2.Consistency.ValueType = ...,
+        page_size: _builtins.int = ...,
+        page_token: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["consistency", b"consistency", "id_prefixes", b"id_prefixes", "page_size", b"page_size", "page_token", b"page_token", "secret_sha256", b"secret_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListLmsRequest: _TypeAlias = ListLmsRequest  # noqa: Y015
+
+@_typing.final
+class ListLmsResponse(_message.Message):
+    """ListLmsResponse is one page."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SYSTEMS_FIELD_NUMBER: _builtins.int
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    next_page_token: _builtins.str
+    """Token of the next page; empty on the last."""
+    @_builtins.property
+    def systems(self) -> _containers.RepeatedCompositeFieldContainer[Global___Lms]:
+        """LMSs in the order of their names."""
+
+    def __init__(
+        self,
+        *,
+        systems: _abc.Iterable[Global___Lms] | None = ...,
+        next_page_token: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["next_page_token", b"next_page_token", "systems", b"systems"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListLmsResponse: _TypeAlias = ListLmsResponse  # noqa: Y015
+
+@_typing.final
+class DeleteLmsRequest(_message.Message):
+    """DeleteLmsRequest names an LMS."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LMS_ID_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    lms_id: _builtins.str
+    """Name of the LMS; required."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        lms_id: _builtins.str = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lms_id", b"lms_id", "request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteLmsRequest: _TypeAlias = DeleteLmsRequest  # noqa: Y015
+
+@_typing.final
+class DeleteLmsResponse(_message.Message):
+    """DeleteLmsResponse says where the change stands in the log."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteLmsResponse: _TypeAlias = DeleteLmsResponse  # noqa: Y015
+
+@_typing.final
 class ListAuditEventsRequest(_message.Message):
     """ListAuditEventsRequest selects events."""
 

@@ -84,6 +84,26 @@ class AccessServiceStub(object):
                 request_serializer=gaia_dot_access_dot_v1_dot_access__pb2.SignOutRequest.SerializeToString,
                 response_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.SignOutResponse.FromString,
                 _registered_method=True)
+        self.InviteLms = channel.unary_unary(
+                '/gaia.access.v1.AccessService/InviteLms',
+                request_serializer=gaia_dot_access_dot_v1_dot_access__pb2.InviteLmsRequest.SerializeToString,
+                response_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.InviteLmsResponse.FromString,
+                _registered_method=True)
+        self.RegisterLms = channel.unary_unary(
+                '/gaia.access.v1.AccessService/RegisterLms',
+                request_serializer=gaia_dot_access_dot_v1_dot_access__pb2.RegisterLmsRequest.SerializeToString,
+                response_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.RegisterLmsResponse.FromString,
+                _registered_method=True)
+        self.ListLms = channel.unary_unary(
+                '/gaia.access.v1.AccessService/ListLms',
+                request_serializer=gaia_dot_access_dot_v1_dot_access__pb2.ListLmsRequest.SerializeToString,
+                response_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.ListLmsResponse.FromString,
+                _registered_method=True)
+        self.DeleteLms = channel.unary_unary(
+                '/gaia.access.v1.AccessService/DeleteLms',
+                request_serializer=gaia_dot_access_dot_v1_dot_access__pb2.DeleteLmsRequest.SerializeToString,
+                response_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.DeleteLmsResponse.FromString,
+                _registered_method=True)
         self.ListAuditEvents = channel.unary_unary(
                 '/gaia.access.v1.AccessService/ListAuditEvents',
                 request_serializer=gaia_dot_access_dot_v1_dot_access__pb2.ListAuditEventsRequest.SerializeToString,
@@ -175,6 +195,41 @@ class AccessServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def InviteLms(self, request, context):
+        """InviteLms lets an LMS register itself once, with the secret of an address. It ends an earlier
+        address of that LMS; a registration stays until the new one replaces it. There are at most 64
+        LMSs. It needs feature level 23.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def RegisterLms(self, request, context):
+        """RegisterLms keeps what an LMS has said of itself, and uses up its address. A door needs the
+        LMS's name and a colon among its id_prefixes. NOT_FOUND means that the secret is wrong, used or
+        too old. ALREADY_EXISTS means that the name belongs to another issuer, or that another LMS has
+        this issuer and client_id.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListLms(self, request, context):
+        """ListLms reads the LMSs that are registered or invited, a page at a time. A door with lms_only
+        gets only its own.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def DeleteLms(self, request, context):
+        """DeleteLms removes the registration and the address of an LMS. Its classrooms stay, and so do
+        the tokens and passes that its people have.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def ListAuditEvents(self, request, context):
         """ListAuditEvents reads what this peer wrote down about the calls that it served, oldest first. Ask
         each peer for the whole. The newest events may be missing for a second.
@@ -241,6 +296,26 @@ def add_AccessServiceServicer_to_server(servicer, server):
                     servicer.SignOut,
                     request_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.SignOutRequest.FromString,
                     response_serializer=gaia_dot_access_dot_v1_dot_access__pb2.SignOutResponse.SerializeToString,
+            ),
+            'InviteLms': grpc.unary_unary_rpc_method_handler(
+                    servicer.InviteLms,
+                    request_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.InviteLmsRequest.FromString,
+                    response_serializer=gaia_dot_access_dot_v1_dot_access__pb2.InviteLmsResponse.SerializeToString,
+            ),
+            'RegisterLms': grpc.unary_unary_rpc_method_handler(
+                    servicer.RegisterLms,
+                    request_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.RegisterLmsRequest.FromString,
+                    response_serializer=gaia_dot_access_dot_v1_dot_access__pb2.RegisterLmsResponse.SerializeToString,
+            ),
+            'ListLms': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListLms,
+                    request_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.ListLmsRequest.FromString,
+                    response_serializer=gaia_dot_access_dot_v1_dot_access__pb2.ListLmsResponse.SerializeToString,
+            ),
+            'DeleteLms': grpc.unary_unary_rpc_method_handler(
+                    servicer.DeleteLms,
+                    request_deserializer=gaia_dot_access_dot_v1_dot_access__pb2.DeleteLmsRequest.FromString,
+                    response_serializer=gaia_dot_access_dot_v1_dot_access__pb2.DeleteLmsResponse.SerializeToString,
             ),
             'ListAuditEvents': grpc.unary_unary_rpc_method_handler(
                     servicer.ListAuditEvents,
@@ -484,6 +559,114 @@ class AccessService(object):
             '/gaia.access.v1.AccessService/SignOut',
             gaia_dot_access_dot_v1_dot_access__pb2.SignOutRequest.SerializeToString,
             gaia_dot_access_dot_v1_dot_access__pb2.SignOutResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def InviteLms(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.access.v1.AccessService/InviteLms',
+            gaia_dot_access_dot_v1_dot_access__pb2.InviteLmsRequest.SerializeToString,
+            gaia_dot_access_dot_v1_dot_access__pb2.InviteLmsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def RegisterLms(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.access.v1.AccessService/RegisterLms',
+            gaia_dot_access_dot_v1_dot_access__pb2.RegisterLmsRequest.SerializeToString,
+            gaia_dot_access_dot_v1_dot_access__pb2.RegisterLmsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ListLms(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.access.v1.AccessService/ListLms',
+            gaia_dot_access_dot_v1_dot_access__pb2.ListLmsRequest.SerializeToString,
+            gaia_dot_access_dot_v1_dot_access__pb2.ListLmsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def DeleteLms(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.access.v1.AccessService/DeleteLms',
+            gaia_dot_access_dot_v1_dot_access__pb2.DeleteLmsRequest.SerializeToString,
+            gaia_dot_access_dot_v1_dot_access__pb2.DeleteLmsResponse.FromString,
             options,
             channel_credentials,
             insecure,

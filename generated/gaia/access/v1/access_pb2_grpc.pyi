@@ -67,6 +67,25 @@ class AccessServiceStub:
     """
     SignOut: _grpc.UnaryUnaryMultiCallable[_access_pb2.SignOutRequest, _access_pb2.SignOutResponse]
     """SignOut ends a token that SignIn accepted. Any other token stays, and is no error."""
+    InviteLms: _grpc.UnaryUnaryMultiCallable[_access_pb2.InviteLmsRequest, _access_pb2.InviteLmsResponse]
+    """InviteLms lets an LMS register itself once, with the secret of an address. It ends an earlier
+    address of that LMS; a registration stays until the new one replaces it. There are at most 64
+    LMSs. It needs feature level 23.
+    """
+    RegisterLms: _grpc.UnaryUnaryMultiCallable[_access_pb2.RegisterLmsRequest, _access_pb2.RegisterLmsResponse]
+    """RegisterLms keeps what an LMS has said of itself, and uses up its address. A door needs the
+    LMS's name and a colon among its id_prefixes. NOT_FOUND means that the secret is wrong, used or
+    too old. ALREADY_EXISTS means that the name belongs to another issuer, or that another LMS has
+    this issuer and client_id.
+    """
+    ListLms: _grpc.UnaryUnaryMultiCallable[_access_pb2.ListLmsRequest, _access_pb2.ListLmsResponse]
+    """ListLms reads the LMSs that are registered or invited, a page at a time. A door with lms_only
+    gets only its own.
+    """
+    DeleteLms: _grpc.UnaryUnaryMultiCallable[_access_pb2.DeleteLmsRequest, _access_pb2.DeleteLmsResponse]
+    """DeleteLms removes the registration and the address of an LMS. Its classrooms stay, and so do
+    the tokens and passes that its people have.
+    """
     ListAuditEvents: _grpc.UnaryUnaryMultiCallable[_access_pb2.ListAuditEventsRequest, _access_pb2.ListAuditEventsResponse]
     """ListAuditEvents reads what this peer wrote down about the calls that it served, oldest first. Ask
     each peer for the whole. The newest events may be missing for a second.
@@ -118,6 +137,25 @@ class AccessServiceAsyncStub(AccessServiceStub):
     """
     SignOut: _aio.UnaryUnaryMultiCallable[_access_pb2.SignOutRequest, _access_pb2.SignOutResponse]  # type: ignore[assignment]
     """SignOut ends a token that SignIn accepted. Any other token stays, and is no error."""
+    InviteLms: _aio.UnaryUnaryMultiCallable[_access_pb2.InviteLmsRequest, _access_pb2.InviteLmsResponse]  # type: ignore[assignment]
+    """InviteLms lets an LMS register itself once, with the secret of an address. It ends an earlier
+    address of that LMS; a registration stays until the new one replaces it. There are at most 64
+    LMSs. It needs feature level 23.
+    """
+    RegisterLms: _aio.UnaryUnaryMultiCallable[_access_pb2.RegisterLmsRequest, _access_pb2.RegisterLmsResponse]  # type: ignore[assignment]
+    """RegisterLms keeps what an LMS has said of itself, and uses up its address. A door needs the
+    LMS's name and a colon among its id_prefixes. NOT_FOUND means that the secret is wrong, used or
+    too old. ALREADY_EXISTS means that the name belongs to another issuer, or that another LMS has
+    this issuer and client_id.
+    """
+    ListLms: _aio.UnaryUnaryMultiCallable[_access_pb2.ListLmsRequest, _access_pb2.ListLmsResponse]  # type: ignore[assignment]
+    """ListLms reads the LMSs that are registered or invited, a page at a time. A door with lms_only
+    gets only its own.
+    """
+    DeleteLms: _aio.UnaryUnaryMultiCallable[_access_pb2.DeleteLmsRequest, _access_pb2.DeleteLmsResponse]  # type: ignore[assignment]
+    """DeleteLms removes the registration and the address of an LMS. Its classrooms stay, and so do
+    the tokens and passes that its people have.
+    """
     ListAuditEvents: _aio.UnaryUnaryMultiCallable[_access_pb2.ListAuditEventsRequest, _access_pb2.ListAuditEventsResponse]  # type: ignore[assignment]
     """ListAuditEvents reads what this peer wrote down about the calls that it served, oldest first. Ask
     each peer for the whole. The newest events may be missing for a second.
@@ -206,6 +244,45 @@ class AccessServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_access_pb2.SignOutResponse, _abc.Awaitable[_access_pb2.SignOutResponse]]:
         """SignOut ends a token that SignIn accepted. Any other token stays, and is no error."""
+
+    def InviteLms(
+        self,
+        request: _access_pb2.InviteLmsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.InviteLmsResponse, _abc.Awaitable[_access_pb2.InviteLmsResponse]]:
+        """InviteLms lets an LMS register itself once, with the secret of an address. It ends an earlier
+        address of that LMS; a registration stays until the new one replaces it. There are at most 64
+        LMSs. It needs feature level 23.
+        """
+
+    def RegisterLms(
+        self,
+        request: _access_pb2.RegisterLmsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.RegisterLmsResponse, _abc.Awaitable[_access_pb2.RegisterLmsResponse]]:
+        """RegisterLms keeps what an LMS has said of itself, and uses up its address. A door needs the
+        LMS's name and a colon among its id_prefixes. NOT_FOUND means that the secret is wrong, used or
+        too old. ALREADY_EXISTS means that the name belongs to another issuer, or that another LMS has
+        this issuer and client_id.
+        """
+
+    def ListLms(
+        self,
+        request: _access_pb2.ListLmsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.ListLmsResponse, _abc.Awaitable[_access_pb2.ListLmsResponse]]:
+        """ListLms reads the LMSs that are registered or invited, a page at a time. A door with lms_only
+        gets only its own.
+        """
+
+    def DeleteLms(
+        self,
+        request: _access_pb2.DeleteLmsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_access_pb2.DeleteLmsResponse, _abc.Awaitable[_access_pb2.DeleteLmsResponse]]:
+        """DeleteLms removes the registration and the address of an LMS. Its classrooms stay, and so do
+        the tokens and passes that its people have.
+        """
 
     def ListAuditEvents(
         self,

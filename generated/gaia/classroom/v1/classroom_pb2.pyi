@@ -33,6 +33,7 @@ class Classroom(_message.Message):
     STUDENT_IDS_FIELD_NUMBER: _builtins.int
     UPDATE_TIME_FIELD_NUMBER: _builtins.int
     SCHOOL_ID_FIELD_NUMBER: _builtins.int
+    LIMITED_TEACHER_IDS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """Id; see ClassroomService."""
     name: _builtins.str
@@ -55,6 +56,10 @@ class Classroom(_message.Message):
         level 14 on, each change makes it grow by at least a millisecond.
         """
 
+    @_builtins.property
+    def limited_teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Teachers who have only the students of some groups, sorted."""
+
     def __init__(
         self,
         *,
@@ -64,14 +69,43 @@ class Classroom(_message.Message):
         student_ids: _abc.Iterable[_builtins.str] | None = ...,
         update_time: _timestamp_pb2.Timestamp | None = ...,
         school_id: _builtins.str = ...,
+        limited_teacher_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["update_time", b"update_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "name", b"name", "school_id", b"school_id", "student_ids", b"student_ids", "teacher_ids", b"teacher_ids", "update_time", b"update_time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "limited_teacher_ids", b"limited_teacher_ids", "name", b"name", "school_id", b"school_id", "student_ids", b"student_ids", "teacher_ids", b"teacher_ids", "update_time", b"update_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Classroom: _TypeAlias = Classroom  # noqa: Y015
+
+@_typing.final
+class MemberGroups(_message.Message):
+    """MemberGroups names the groups of one student or teacher within a classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    MEMBER_ID_FIELD_NUMBER: _builtins.int
+    GROUP_IDS_FIELD_NUMBER: _builtins.int
+    member_id: _builtins.str
+    """The student or teacher; required."""
+    @_builtins.property
+    def group_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most 32 groups, in any order."""
+
+    def __init__(
+        self,
+        *,
+        member_id: _builtins.str = ...,
+        group_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["group_ids", b"group_ids", "member_id", b"member_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___MemberGroups: _TypeAlias = MemberGroups  # noqa: Y015
 
 @_typing.final
 class SharedIds(_message.Message):
@@ -195,6 +229,9 @@ class ChangeClassroomRequest(_message.Message):
     REMOVE_TEACHER_IDS_FIELD_NUMBER: _builtins.int
     REMOVE_STUDENT_IDS_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_GROUPS_FIELD_NUMBER: _builtins.int
+    LIMIT_TEACHERS_FIELD_NUMBER: _builtins.int
+    UNLIMIT_TEACHER_IDS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """Id; required."""
     request_id: _builtins.str
@@ -215,6 +252,18 @@ class ChangeClassroomRequest(_message.Message):
     def remove_student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Students to remove, at most 10,000."""
 
+    @_builtins.property
+    def student_groups(self) -> _containers.RepeatedCompositeFieldContainer[Global___MemberGroups]:
+        """Replaces the groups of these students. Those who are not on the roster afterwards are skipped."""
+
+    @_builtins.property
+    def limit_teachers(self) -> _containers.RepeatedCompositeFieldContainer[Global___MemberGroups]:
+        """Limits these teachers to these groups; with none, a teacher has no student. The same are skipped."""
+
+    @_builtins.property
+    def unlimit_teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Teachers who have all students again."""
+
     def __init__(
         self,
         *,
@@ -224,10 +273,13 @@ class ChangeClassroomRequest(_message.Message):
         remove_teacher_ids: _abc.Iterable[_builtins.str] | None = ...,
         remove_student_ids: _abc.Iterable[_builtins.str] | None = ...,
         request_id: _builtins.str = ...,
+        student_groups: _abc.Iterable[Global___MemberGroups] | None = ...,
+        limit_teachers: _abc.Iterable[Global___MemberGroups] | None = ...,
+        unlimit_teacher_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["add_student_ids", b"add_student_ids", "add_teacher_ids", b"add_teacher_ids", "classroom_id", b"classroom_id", "remove_student_ids", b"remove_student_ids", "remove_teacher_ids", b"remove_teacher_ids", "request_id", b"request_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["add_student_ids", b"add_student_ids", "add_teacher_ids", b"add_teacher_ids", "classroom_id", b"classroom_id", "limit_teachers", b"limit_teachers", "remove_student_ids", b"remove_student_ids", "remove_teacher_ids", b"remove_teacher_ids", "request_id", b"request_id", "student_groups", b"student_groups", "unlimit_teacher_ids", b"unlimit_teacher_ids"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

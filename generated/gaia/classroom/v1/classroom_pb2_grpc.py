@@ -131,6 +131,11 @@ class ClassroomServiceServicer(object):
         """ChangeClassroom adds members to a classroom and removes others; all the rest stay. So two
         changes at once lose nothing. An unknown classroom is created if members are added. Members that
         are there already, or are gone, are no error.
+
+        From feature level 23 it also sets groups; below, it ignores them. A limited teacher has only
+        the students who are in one of those groups: the others are in no response and no alert of
+        that teacher, who also can't change seats, typed names, codes or holds. Groups and limits end
+        when their member leaves the roster.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -57,6 +57,11 @@ class ClassroomServiceStub:
     """ChangeClassroom adds members to a classroom and removes others; all the rest stay. So two
     changes at once lose nothing. An unknown classroom is created if members are added. Members that
     are there already, or are gone, are no error.
+
+    From feature level 23 it also sets groups; below, it ignores them. A limited teacher has only
+    the students who are in one of those groups: the others are in no response and no alert of
+    that teacher, who also can't change seats, typed names, codes or holds. Groups and limits end
+    when their member leaves the roster.
     """
     DeleteClassroom: _grpc.UnaryUnaryMultiCallable[_classroom_pb2.DeleteClassroomRequest, _classroom_pb2.DeleteClassroomResponse]
     """DeleteClassroom removes a classroom with all records that have its id, on every timeline:
@@ -142,6 +147,11 @@ class ClassroomServiceAsyncStub(ClassroomServiceStub):
     """ChangeClassroom adds members to a classroom and removes others; all the rest stay. So two
     changes at once lose nothing. An unknown classroom is created if members are added. Members that
     are there already, or are gone, are no error.
+
+    From feature level 23 it also sets groups; below, it ignores them. A limited teacher has only
+    the students who are in one of those groups: the others are in no response and no alert of
+    that teacher, who also can't change seats, typed names, codes or holds. Groups and limits end
+    when their member leaves the roster.
     """
     DeleteClassroom: _aio.UnaryUnaryMultiCallable[_classroom_pb2.DeleteClassroomRequest, _classroom_pb2.DeleteClassroomResponse]  # type: ignore[assignment]
     """DeleteClassroom removes a classroom with all records that have its id, on every timeline:
@@ -234,6 +244,11 @@ class ClassroomServiceServicer:
         """ChangeClassroom adds members to a classroom and removes others; all the rest stay. So two
         changes at once lose nothing. An unknown classroom is created if members are added. Members that
         are there already, or are gone, are no error.
+
+        From feature level 23 it also sets groups; below, it ignores them. A limited teacher has only
+        the students who are in one of those groups: the others are in no response and no alert of
+        that teacher, who also can't change seats, typed names, codes or holds. Groups and limits end
+        when their member leaves the roster.
         """
 
     def DeleteClassroom(

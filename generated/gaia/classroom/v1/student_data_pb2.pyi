@@ -173,6 +173,7 @@ class Membership(_message.Message):
     SEAT_FIELD_NUMBER: _builtins.int
     TYPED_NAME_FIELD_NUMBER: _builtins.int
     HOLD_FIELD_NUMBER: _builtins.int
+    GROUP_IDS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     name: _builtins.str
@@ -185,6 +186,10 @@ class Membership(_message.Message):
     def hold(self) -> _join_pb2.Hold:
         """The hold of a device that has joined under this name; may be absent."""
 
+    @_builtins.property
+    def group_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The student's groups in it, sorted."""
+
     def __init__(
         self,
         *,
@@ -193,10 +198,11 @@ class Membership(_message.Message):
         seat: _builtins.int | None = ...,
         typed_name: _builtins.str = ...,
         hold: _join_pb2.Hold | None = ...,
+        group_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "hold", b"hold", "seat", b"seat"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "classroom_id", b"classroom_id", "hold", b"hold", "name", b"name", "seat", b"seat", "typed_name", b"typed_name"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "classroom_id", b"classroom_id", "group_ids", b"group_ids", "hold", b"hold", "name", b"name", "seat", b"seat", "typed_name", b"typed_name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__seat: _TypeAlias = _typing.Literal["seat"]  # noqa: Y015
     _WhichOneofArgType__seat: _TypeAlias = _typing.Literal["_seat", b"_seat"]  # noqa: Y015

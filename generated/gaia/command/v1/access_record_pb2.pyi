@@ -162,3 +162,43 @@ class InvitationRecord(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___InvitationRecord: _TypeAlias = InvitationRecord  # noqa: Y015
+
+@_typing.final
+class LmsRecord(_message.Message):
+    """LmsRecord is one LMS that is registered or invited."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LMS_ID_FIELD_NUMBER: _builtins.int
+    REGISTRATION_FIELD_NUMBER: _builtins.int
+    REGISTER_MS_FIELD_NUMBER: _builtins.int
+    SECRET_SHA256_FIELD_NUMBER: _builtins.int
+    EXPIRE_MS_FIELD_NUMBER: _builtins.int
+    lms_id: _builtins.str
+    """Name."""
+    register_ms: _builtins.int
+    """When it registered."""
+    secret_sha256: _builtins.bytes
+    """SHA-256 of the secret of its address; empty after the use."""
+    expire_ms: _builtins.int
+    """End of that address; 0 after the use."""
+    @_builtins.property
+    def registration(self) -> _access_pb2.LmsRegistration:
+        """Absent until it has registered."""
+
+    def __init__(
+        self,
+        *,
+        lms_id: _builtins.str = ...,
+        registration: _access_pb2.LmsRegistration | None = ...,
+        register_ms: _builtins.int = ...,
+        secret_sha256: _builtins.bytes = ...,
+        expire_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["registration", b"registration"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["expire_ms", b"expire_ms", "lms_id", b"lms_id", "register_ms", b"register_ms", "registration", b"registration", "secret_sha256", b"secret_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LmsRecord: _TypeAlias = LmsRecord  # noqa: Y015

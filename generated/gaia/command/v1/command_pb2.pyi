@@ -159,6 +159,9 @@ class Command(_message.Message):
     REPORT_CERTIFICATE_FIELD_NUMBER: _builtins.int
     SIGN_IN_FIELD_NUMBER: _builtins.int
     SIGN_OUT_FIELD_NUMBER: _builtins.int
+    INVITE_LMS_FIELD_NUMBER: _builtins.int
+    REGISTER_LMS_FIELD_NUMBER: _builtins.int
+    DELETE_LMS_FIELD_NUMBER: _builtins.int
     PUT_SCHOOL_FIELD_NUMBER: _builtins.int
     CLOSE_SCHOOL_FIELD_NUMBER: _builtins.int
     PUT_QUESTION_FIELD_NUMBER: _builtins.int
@@ -417,6 +420,18 @@ class Command(_message.Message):
         """Ends such a token."""
 
     @_builtins.property
+    def invite_lms(self) -> Global___InviteLms:
+        """Lets an LMS register itself once."""
+
+    @_builtins.property
+    def register_lms(self) -> Global___RegisterLms:
+        """Keeps its registration."""
+
+    @_builtins.property
+    def delete_lms(self) -> Global___DeleteLms:
+        """Removes both."""
+
+    @_builtins.property
     def put_school(self) -> Global___PutSchool:
         """Makes the cluster serve a school."""
 
@@ -574,6 +589,9 @@ class Command(_message.Message):
         report_certificate: Global___ReportCertificate | None = ...,
         sign_in: Global___SignIn | None = ...,
         sign_out: Global___SignOut | None = ...,
+        invite_lms: Global___InviteLms | None = ...,
+        register_lms: Global___RegisterLms | None = ...,
+        delete_lms: Global___DeleteLms | None = ...,
         put_school: Global___PutSchool | None = ...,
         close_school: Global___CloseSchool | None = ...,
         put_question: _answer_record_pb2.PutQuestion | None = ...,
@@ -598,11 +616,11 @@ class Command(_message.Message):
         delete_budget: Global___DeleteBudget | None = ...,
         correct_budget: Global___CorrectBudget | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "update_settings", b"update_settings"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_lms", b"delete_lms", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "invite_lms", b"invite_lms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_lms", b"register_lms", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "update_settings", b"update_settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "credential", b"credential", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "credential", b"credential", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_lms", b"delete_lms", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "ingress_assigned", b"ingress_assigned", "invite_lms", b"invite_lms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_lms", b"register_lms", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "confirm_skips", "take_back_skips", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_seats", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "sign_in", "sign_out", "put_school", "close_school", "put_question", "delete_question", "submit_answer", "report_marks", "mark_answers", "remove_answers", "put_set", "delete_set", "open_join", "close_join", "free_names", "take_name", "leave_name", "put_own_class", "delete_own_class", "end_lesson", "put_limit", "delete_limit", "put_budget", "delete_budget", "correct_budget"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "confirm_skips", "take_back_skips", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_seats", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "sign_in", "sign_out", "invite_lms", "register_lms", "delete_lms", "put_school", "close_school", "put_question", "delete_question", "submit_answer", "report_marks", "mark_answers", "remove_answers", "put_set", "delete_set", "open_join", "close_join", "free_names", "take_name", "leave_name", "put_own_class", "delete_own_class", "end_lesson", "put_limit", "delete_limit", "put_budget", "delete_budget", "correct_budget"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -2207,6 +2225,9 @@ class ChangeClassroom(_message.Message):
     ADD_STUDENT_IDS_FIELD_NUMBER: _builtins.int
     REMOVE_TEACHER_IDS_FIELD_NUMBER: _builtins.int
     REMOVE_STUDENT_IDS_FIELD_NUMBER: _builtins.int
+    STUDENT_GROUPS_FIELD_NUMBER: _builtins.int
+    LIMIT_TEACHERS_FIELD_NUMBER: _builtins.int
+    UNLIMIT_TEACHER_IDS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """Id; an unknown classroom is created if members are added."""
     @_builtins.property
@@ -2225,6 +2246,18 @@ class ChangeClassroom(_message.Message):
     def remove_student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Students to remove, sorted."""
 
+    @_builtins.property
+    def student_groups(self) -> _containers.RepeatedCompositeFieldContainer[_classroom_pb2.MemberGroups]:
+        """New groups of students."""
+
+    @_builtins.property
+    def limit_teachers(self) -> _containers.RepeatedCompositeFieldContainer[_classroom_pb2.MemberGroups]:
+        """New limits of teachers."""
+
+    @_builtins.property
+    def unlimit_teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Teachers whose limit ends, sorted."""
+
     def __init__(
         self,
         *,
@@ -2233,10 +2266,13 @@ class ChangeClassroom(_message.Message):
         add_student_ids: _abc.Iterable[_builtins.str] | None = ...,
         remove_teacher_ids: _abc.Iterable[_builtins.str] | None = ...,
         remove_student_ids: _abc.Iterable[_builtins.str] | None = ...,
+        student_groups: _abc.Iterable[_classroom_pb2.MemberGroups] | None = ...,
+        limit_teachers: _abc.Iterable[_classroom_pb2.MemberGroups] | None = ...,
+        unlimit_teacher_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["add_student_ids", b"add_student_ids", "add_teacher_ids", b"add_teacher_ids", "classroom_id", b"classroom_id", "remove_student_ids", b"remove_student_ids", "remove_teacher_ids", b"remove_teacher_ids"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["add_student_ids", b"add_student_ids", "add_teacher_ids", b"add_teacher_ids", "classroom_id", b"classroom_id", "limit_teachers", b"limit_teachers", "remove_student_ids", b"remove_student_ids", "remove_teacher_ids", b"remove_teacher_ids", "student_groups", b"student_groups", "unlimit_teacher_ids", b"unlimit_teacher_ids"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2541,6 +2577,90 @@ class InvitePeer(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___InvitePeer: _TypeAlias = InvitePeer  # noqa: Y015
+
+@_typing.final
+class InviteLms(_message.Message):
+    """InviteLms lets an LMS register itself with the secret of an address."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LMS_ID_FIELD_NUMBER: _builtins.int
+    SECRET_SHA256_FIELD_NUMBER: _builtins.int
+    LIFETIME_MS_FIELD_NUMBER: _builtins.int
+    lms_id: _builtins.str
+    """Name of the LMS."""
+    secret_sha256: _builtins.bytes
+    """SHA-256 of the secret."""
+    lifetime_ms: _builtins.int
+    """Lifetime in milliseconds."""
+    def __init__(
+        self,
+        *,
+        lms_id: _builtins.str = ...,
+        secret_sha256: _builtins.bytes = ...,
+        lifetime_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lifetime_ms", b"lifetime_ms", "lms_id", b"lms_id", "secret_sha256", b"secret_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___InviteLms: _TypeAlias = InviteLms  # noqa: Y015
+
+@_typing.final
+class RegisterLms(_message.Message):
+    """RegisterLms uses up that address."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LMS_ID_FIELD_NUMBER: _builtins.int
+    SECRET_SHA256_FIELD_NUMBER: _builtins.int
+    REGISTRATION_FIELD_NUMBER: _builtins.int
+    lms_id: _builtins.str
+    """Name of the LMS."""
+    secret_sha256: _builtins.bytes
+    """SHA-256 of the secret."""
+    @_builtins.property
+    def registration(self) -> _access_pb2.LmsRegistration:
+        """What the LMS says of itself."""
+
+    def __init__(
+        self,
+        *,
+        lms_id: _builtins.str = ...,
+        secret_sha256: _builtins.bytes = ...,
+        registration: _access_pb2.LmsRegistration | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["registration", b"registration"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lms_id", b"lms_id", "registration", b"registration", "secret_sha256", b"secret_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RegisterLms: _TypeAlias = RegisterLms  # noqa: Y015
+
+@_typing.final
+class DeleteLms(_message.Message):
+    """DeleteLms removes the registration and the address of an LMS."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LMS_ID_FIELD_NUMBER: _builtins.int
+    lms_id: _builtins.str
+    """Name of the LMS."""
+    def __init__(
+        self,
+        *,
+        lms_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lms_id", b"lms_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteLms: _TypeAlias = DeleteLms  # noqa: Y015
 
 @_typing.final
 class AppointOperator(_message.Message):

@@ -92,6 +92,8 @@ class SnapshotRecord(_message.Message):
     DELETIONS_FIELD_NUMBER: _builtins.int
     PRINCIPAL_FIELD_NUMBER: _builtins.int
     INVITATION_FIELD_NUMBER: _builtins.int
+    LMS_FIELD_NUMBER: _builtins.int
+    GROUPS_FIELD_NUMBER: _builtins.int
     SOURCE_FIELD_NUMBER: _builtins.int
     TIMELINE_FIELD_NUMBER: _builtins.int
     WINDOW_FIELD_NUMBER: _builtins.int
@@ -234,6 +236,14 @@ class SnapshotRecord(_message.Message):
     @_builtins.property
     def invitation(self) -> _access_record_pb2.InvitationRecord:
         """An invitation for machines; absent in an open cluster."""
+
+    @_builtins.property
+    def lms(self) -> _access_record_pb2.LmsRecord:
+        """An LMS that registers itself; absent in an open cluster."""
+
+    @_builtins.property
+    def groups(self) -> Global___GroupsRecord:
+        """The groups of one member of a classroom."""
 
     @_builtins.property
     def source(self) -> _metrics_record_pb2.SourceRecord:
@@ -398,6 +408,8 @@ class SnapshotRecord(_message.Message):
         deletions: Global___Deletions | None = ...,
         principal: _access_record_pb2.PrincipalRecord | None = ...,
         invitation: _access_record_pb2.InvitationRecord | None = ...,
+        lms: _access_record_pb2.LmsRecord | None = ...,
+        groups: Global___GroupsRecord | None = ...,
         source: _metrics_record_pb2.SourceRecord | None = ...,
         timeline: _metrics_record_pb2.TimelineRecord | None = ...,
         window: _metrics_record_pb2.WindowRecord | None = ...,
@@ -431,11 +443,11 @@ class SnapshotRecord(_message.Message):
         own_ids: _join_record_pb2.OwnIdsRecord | None = ...,
         left_students: Global___BacklogRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "request", b"request", "request_sweeps", b"request_sweeps", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks", "question_set", "join", "names", "own_ids", "left_students"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "lms", "groups", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks", "question_set", "join", "names", "own_ids", "left_students"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -1744,6 +1756,42 @@ class LockWaitRecord(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___LockWaitRecord: _TypeAlias = LockWaitRecord  # noqa: Y015
+
+@_typing.final
+class GroupsRecord(_message.Message):
+    """GroupsRecord has the groups of a student, or those to which a teacher is limited."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    MEMBER_ID_FIELD_NUMBER: _builtins.int
+    IS_TEACHER_FIELD_NUMBER: _builtins.int
+    GROUP_IDS_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    member_id: _builtins.str
+    """The student or teacher."""
+    is_teacher: _builtins.bool
+    """Whether it is a teacher."""
+    @_builtins.property
+    def group_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The groups, sorted."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        member_id: _builtins.str = ...,
+        is_teacher: _builtins.bool = ...,
+        group_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "group_ids", b"group_ids", "is_teacher", b"is_teacher", "member_id", b"member_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GroupsRecord: _TypeAlias = GroupsRecord  # noqa: Y015
 
 @_typing.final
 class ClassroomRecord(_message.Message):

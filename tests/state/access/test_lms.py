@@ -1,0 +1,160 @@
+"""An LMS that registers itself, and teachers whom it limits to some groups."""
+
+import pytest
+from gaia.access.v1.access_pb2 import ROLE_DOOR, ROLE_TEACHER
+
+from gaia_grpc.state.access.lms import MAX_LMS
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LMS_LEVEL
+from tests.state.access.school import School, digest
+from tests.state.snapshot_checks import check_restored
+from tests.state.test_schools_apart import publish
+
+HOUR_MS = 3_600_000
+
+
+def invite(log, name, secret=None):
+    address = {"lms_id": name, "secret_sha256": digest(secret or name)}
+    return log.apply_fields(invite_lms={**address, "lifetime_ms": HOUR_MS}).refusal.reason
+
+
+def register(log, name, secret=None, issuer=None):
+    address = {"lms_id": name, "secret_sha256": digest(secret or name)}
+    registration = {"issuer": issuer or name, "client_id": "gaia"}
+    return log.apply_fields(register_lms={**address, "registration": registration}).refusal.reason
+
+
+def listed(log, **fields):
+    found = log.ask(list_lms=fields).list_lms.systems
+    return {each.lms_id: each.registration.issuer for each in found}
+
+
+def test_an_address_works_once_until_its_end_or_the_next_one():
+    log = School().secure()
+    for name in "abc":
+        invite(log, name)
+    invite(log, "b", "newer")
+    assert listed(log, secret_sha256=digest("a")) == {"a": ""}
+    assert [register(log, "a", "c"), register(log, "a"), register(log, "a")] == [
+        "NOT_FOUND", "", "NOT_FOUND",
+    ]  # fmt: skip
+    assert [register(log, "b"), register(log, "b", "newer")] == ["NOT_FOUND", ""]
+    check_restored(log.entries, len(log.entries) - 1)
+    log.advance(HOUR_MS)
+    assert register(log, "c") == "NOT_FOUND"
+    assert not listed(log, secret_sha256=digest("a")) | listed(log, secret_sha256=digest("c"))
+    log.do(delete_lms={"lms_id": "b"})
+    assert listed(log) == {"a": "a", "c": ""}
+
+
+def test_a_name_and_a_client_belong_to_one_lms():
+    log = School().secure()
+    invite(log, "a")
+    register(log, "a")
+    invite(log, "a")
+    invite(log, "b")
+    assert register(log, "a", issuer="other") == register(log, "b", issuer="a") == "NAME_TAKEN"
+    assert listed(log) == {"a": "a", "b": ""}
+    assert register(log, "a") == ""
+
+
+def test_a_door_registers_only_its_own_lms_and_a_narrow_one_reads_no_other():
+    log = School().secure()
+    log.add("wide", ROLE_DOOR, id_prefixes=["a:"])
+    log.add("narrow", ROLE_DOOR, id_prefixes=["a:"], lms_only=True)
+    for name in "ab":
+        invite(log, name)
+    with log.caller("wide"):
+        assert register(log, "b") == "NOT_YOUR_ROSTER"
+        assert list(listed(log)) == ["a", "b"]
+    with log.caller("narrow"):
+        assert register(log, "a") == ""
+        assert list(listed(log)) == ["a"]
+        assert log.query(list_lms={"id_prefixes": ["b:"]}).refusal.reason == "NOT_YOUR_ROSTER"
+
+
+def test_there_is_a_bound_and_a_feature_level():
+    log = School().secure()
+    assert not any(invite(log, f"n{number}") for number in range(MAX_LMS))
+    assert (invite(log, "more"), invite(log, "n0")) == ("RESOURCE_EXHAUSTED", "")
+    token = log.ask(list_lms={"page_size": MAX_LMS - 1}).list_lms.next_page_token
+    assert (len(listed(log)), list(listed(log, page_token=token))) == (MAX_LMS, ["n9"])
+    assert invite(School(level=LMS_LEVEL - 1).secure(), "a") == "FEATURE_LEVEL"
+    assert invite(School(), "a") == "CLUSTER_OPEN"
+
+
+# --- groups
+
+
+def change(log, students=(), teachers=(), **fields):
+    def entries(given):
+        return [{"member_id": key, "group_ids": list(ids)} for key, ids in dict(given).items()]
+
+    groups = {"student_groups": entries(students), "limit_teachers": entries(teachers)}
+    return log.do(change_classroom={"classroom_id": "5b", **groups, **fields}).classroom
+
+
+def with_groups(level=FEATURE_LEVEL):
+    """Returns a class in which aide has the group 1, and so ana and ben."""
+    log = School(("classroom.join_codes", "on"), level=level).secure()
+    members = {"add_teacher_ids": ["aide", "kim"], "add_student_ids": ["ana", "ben", "cem", "dua"]}
+    change(log, {"ana": "1", "ben": "12", "cem": "2", "eve": "1"}, {"aide": "1"}, **members)
+    for name in ("aide", "kim"):
+        log.add(name, ROLE_TEACHER)
+    return log
+
+
+def seen_by(log, teacher):
+    with log.caller(teacher):
+        return list(
+            log.ask(get_classroom={"classroom_id": "5b"}).get_classroom.classroom.student_ids
+        )
+
+
+def test_a_limited_teacher_reaches_only_the_students_of_her_groups():
+    log, room = with_groups(), {"classroom_id": "5b"}
+    everybody = seen_by(log, "kim")
+    assert everybody == ["ana", "ben", "cem", "dua"]
+    seats = [{"place": place, "student_id": each} for place, each in enumerate(everybody)]
+    log.do(put_seats={**room, "seats": seats})
+    log.do(open_join={**room, "code": "BCDFGHJK"})
+    for student in reversed(everybody):
+        assert publish(log, "5b", student=student).accepted_count
+    alerts = log.ask(list_alerts={"filter": room}).list_alerts.alerts
+    assert {each.student_id: each.teacher_id for each in alerts} == {
+        "dua": "kim", "cem": "kim", "ben": "aide", "ana": "aide",
+    }  # fmt: skip
+    with log.caller("aide"):
+        for query in (
+            {"get_classroom": room}, {"list_classrooms": {}}, {"get_seats": room},
+            {"get_join": room}, {"list_alerts": {}}, {"list_aggregates": room},
+            {"list_lessons": {**room, "with_lone_work": True}},
+        ):  # fmt: skip
+            text = str(log.ask(**query))
+            assert [each for each in everybody if f'"{each}"' in text] == ["ana", "ben"], query
+        assert not log.ask(get_join=room).get_join.HasField("code")
+        for name in ("put_seats", "open_join", "close_join", "free_names", "put_own_class"):
+            assert log.refuse(**{name: room}).reason == "ROLE"
+    check_restored(log.entries, len(log.entries) - 1)
+
+
+def test_groups_and_limits_change_and_end_with_the_membership():
+    log = with_groups()
+    change(log, {"ana": "", "dua": "1"}, add_student_ids=["eve"])
+    assert seen_by(log, "aide") == ["ben", "dua"]
+    exported = log.ask(export_student_data={"student_id": "ben"}).export_student_data
+    assert exported.data.memberships[0].group_ids == ["1", "2"]
+    log.do(delete_student_data={"student_id": "ben"})
+    change(log, add_student_ids=["ben"])
+    assert seen_by(log, "aide") == ["dua"]
+    assert change(log, teachers={"aide": ""}).limited_teacher_ids == ["aide"]
+    assert seen_by(log, "aide") == []
+    assert not change(log, unlimit_teacher_ids=["aide"]).limited_teacher_ids
+    assert seen_by(log, "aide") == seen_by(log, "kim")
+    change(log, teachers={"aide": "1"})
+    log.do(delete_classroom={"classroom_id": "5b"})
+    assert not change(log, add_teacher_ids=["aide"]).limited_teacher_ids
+
+
+@pytest.mark.parametrize(("level", "count"), [(LMS_LEVEL - 1, 4), (LMS_LEVEL, 2)])
+def test_groups_count_from_their_feature_level(level, count):
+    assert len(seen_by(with_groups(level), "aide")) == count
