@@ -31,6 +31,7 @@ from gaia_grpc.web.prefix import prefix_of, with_prefix
 from gaia_grpc.web.signin.lti import LtiDoor
 from gaia_grpc.web.signin.oidc import SignInDoor
 from gaia_grpc.web.signin.pages import LAUNCH_HEADERS, SIGN_IN_HEADERS
+from gaia_grpc.web.signin.platforms import Platforms
 from gaia_grpc.web.site import Site
 from gaia_grpc.web.socket import serve_socket
 
@@ -81,25 +82,29 @@ def create_app(site: Site) -> ASGIApp:
     proxies = os.environ.get("FORWARDED_ALLOW_IPS", "127.0.0.1,::1")
     behind_proxy: Any = ProxyHeadersMiddleware(pages, proxies)  # type: ignore[arg-type]
     config = site.config
-    parts = (config.doors, site.cells.own.client, site.names, site.remote, config.pass_key)
+    door = site.cells.own.client
+    platforms = Platforms(config.doors, door)
+    parts = (config.doors, door, site.names, site.remote, config.pass_key, platforms)
     for_people = {
         "signin": routes.Route(SignInDoor(*parts), SIGN_IN_HEADERS),
         "lti": routes.Route(LtiDoor(*parts), LAUNCH_HEADERS),
         "join/": routes.Route(JoinDoor(site, proxies), JOIN_HEADERS),
     }
-    app = routes.Routes(site.entrance, _with_headers(behind_proxy, page, site.also), for_people)
+    with_headers = _with_headers(behind_proxy, page, site.also, platforms)
+    app = routes.Routes(site.entrance, with_headers, for_people)
     return room.guard(app) if config.room else app
 
 
-def _with_headers(pages: ASGIApp, page: str, also: Sequence[str]) -> ASGIApp:
+def _with_headers(pages: ASGIApp, page: str, also: Sequence[str], platforms: Platforms) -> ASGIApp:
     """Returns the pages under the prefix of each request, and with their security headers."""
 
     async def show(scope: Scope, receive: Receive, send: Send) -> None:
         prefix = prefix_of(scope)
+        framers = await platforms.origins() if scope["path"] == "/join" else ()
 
         async def send_with_headers(message: Message) -> None:
             if message["type"] == "http.response.start":
-                own = raw_headers(security_headers(with_prefix(page, prefix), also))
+                own = raw_headers(security_headers(with_prefix(page, prefix), also, framers))
                 message["headers"] = [*message["headers"], *own]
             await send(message)
 
@@ -110,12 +115,15 @@ def _with_headers(pages: ASGIApp, page: str, also: Sequence[str]) -> ASGIApp:
     return show
 
 
-def security_headers(page: str, also: Sequence[str]) -> list[tuple[str, str]]:
+def security_headers(
+    page: str, also: Sequence[str], framers: Sequence[str] = ()
+) -> list[tuple[str, str]]:
     """Returns the headers of all responses of the pages, errors included.
 
     Args:
         page: the HTML as it is sent, whose import map the policy allows.
         also: origins of other web processes, which the page may connect to.
+        framers: origins whose pages may frame it.
     """
     hashes = [
         base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()
@@ -129,7 +137,7 @@ def security_headers(page: str, also: Sequence[str]) -> list[tuple[str, str]]:
         "object-src": ["'none'"],
         "base-uri": ["'none'"],
         "form-action": ["'none'"],
-        "frame-ancestors": ["'none'"],
+        "frame-ancestors": list(framers) or ["'none'"],
     }
     return [
         ("Content-Security-Policy", "; ".join(" ".join([k, *v]) for k, v in policy.items())),

@@ -23,7 +23,8 @@ MAX_FORM_BYTES: Final = 128 << 10
 class States:
     """Seals the state of sign-ins of one kind."""
 
-    def __init__(self, secret: str, purpose: str) -> None:
+    def __init__(self, secret: str, purpose: str, lifetime_s: int = LIFETIME_S) -> None:
+        self._lifetime_s = lifetime_s
         key = hmac.digest(secret.encode(), purpose.encode(), "sha256")
         self._fernet = Fernet(base64.urlsafe_b64encode(key))
 
@@ -34,7 +35,7 @@ class States:
         """Returns the state; None if it was changed or is too old."""
         padded = text + "=" * (-len(text) % 4)
         try:
-            state: dict[str, str] = json.loads(self._fernet.decrypt(padded, LIFETIME_S))
+            state: dict[str, str] = json.loads(self._fernet.decrypt(padded, self._lifetime_s))
         except (InvalidToken, ValueError):
             return None
         return state

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Final, NoReturn
 from urllib.parse import urlsplit
 
 from gaia_grpc.common.bounded import read_small
-from gaia_grpc.common.ids import check_school_id
+from gaia_grpc.common.ids import check_school_id, is_lms_name
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
 from gaia_grpc.files.documents import read_toml
 from gaia_grpc.web.prefix import PREFIX, PREFIX_RULE
@@ -19,7 +19,8 @@ FRAGMENT: Final = "fragment"
 XAPI: Final = "xapi"
 KEY_FILE: Final = "lti-key.pem"
 _LOOPBACK: Final = ("localhost", "127.0.0.1", "::1")
-_PLATFORM_NAME: Final = re.compile(r"[A-Za-z0-9._-]{1,32}")
+_ORIGIN: Final = re.compile(r"(https?://[a-z0-9._-]+(?::\d{1,5})?)(?:[/?#]|$)", re.ASCII)
+_OF_THE_LMS: Final = ("issuer", "client_id", "auth_url", "token_url", "keys_url")
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +34,11 @@ class Provider:
     """The claim that has a teacher's id."""
     domain: str = ""
     """The required value of Google's claim `hd`."""
+    trust_addresses: bool = False
+    """Whether `email` counts without `email_verified`."""
+    required: Mapping[str, str] = field(default_factory=dict)
+    """Claims with their required values, where one issuer serves many schools."""
+    scope: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +48,7 @@ class Activity:
     url: str
     launch: str
     """How it gets the pass: `FRAGMENT` or `XAPI`."""
+    title: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,13 +56,21 @@ class Platform:
     """An LMS. Its name and a colon begin the ids of its courses and people."""
 
     name: str
-    issuer: str
-    client_id: str
-    deployments: tuple[str, ...]
-    auth_url: str
-    token_url: str
-    keys_url: str
-    activities: Mapping[str, Activity]
+    issuer: str = ""
+    """Empty in the table of an LMS that registers itself."""
+    client_id: str = ""
+    deployments: tuple[str, ...] = ()
+    """Without any, each counts."""
+    auth_url: str = ""
+    token_url: str = ""
+    keys_url: str = ""
+    activities: Mapping[str, Activity] = field(default_factory=dict)
+    audience: str = ""
+    """Of a request for an access token, if it is not `token_url`."""
+    origins: tuple[str, ...] = ()
+    """Of its pages, beside those of `issuer` and `auth_url`."""
+    separate_groups: bool = False
+    """Whether a teacher whom the list of members calls a student has only her groups."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +93,7 @@ class DoorsConfig:
     provider: Provider | None = None
     platforms: tuple[Platform, ...] = ()
     key_file: Path = Path(KEY_FILE)
-    """The key with which GAIA asks an LMS for the members of a course."""
+    """The key with which GAIA signs what it sends to an LMS."""
 
     @property
     def signs_in(self) -> bool:
@@ -96,6 +111,13 @@ def is_safe_url(url: str) -> bool:
     return bool(host) and protected and url.isascii() and url.isprintable()
 
 
+def origin_of(url: str) -> str:
+    """Returns the origin of a URL in a form that is safe in a header; empty if it has none."""
+    found = _ORIGIN.match(url.lower())
+    usual = ":443" if url.lower().startswith("https") else ":80"
+    return found[1].removesuffix(usual) if found else ""
+
+
 def load_doors(path: Path, key_folder: Path | None = None) -> DoorsConfig:
     """Reads the file. The key for an LMS lies in `key_folder`, unless the file names one.
 
@@ -108,7 +130,8 @@ def load_doors(path: Path, key_folder: Path | None = None) -> DoorsConfig:
         raise ConfigError(f"--doors: {error.message}") from error
     provider = _provider(top.table("signin")) if top.has("signin") else None
     platforms = tuple(_platform(*each) for each in top.table("lti").tables())
-    if len({(each.issuer, each.client_id) for each in platforms}) < len(platforms):
+    clients = [(each.issuer, each.client_id) for each in platforms if each.issuer]
+    if len(set(clients)) < len(clients):
         top.refuse("lti", "has two platforms with the same issuer and client_id")
     public_url = ""
     if provider or platforms or top.has("public_url"):
@@ -153,24 +176,39 @@ def _provider(table: _Table) -> Provider:
         client_secret=secret,
         claim=table.text("claim", "email"),
         domain=table.text("domain", ""),
+        trust_addresses=table.flag("trust_addresses"),
+        required=table.table("require").all_texts(),
+        scope=table.text("scope", ""),
     )
+    if provider.scope and "openid" not in provider.scope.split():
+        table.refuse("scope", "must have openid")
     table.finish()
     return provider
 
 
 def _platform(name: str, table: _Table) -> Platform:
-    if not _PLATFORM_NAME.fullmatch(name):
-        table.refuse("", f"needs a name that matches {_PLATFORM_NAME.pattern}")
+    if not is_lms_name(name):
+        table.refuse("", "needs a name that matches [A-Za-z0-9._-]{1,32}")
     platform = Platform(
         name=name,
-        issuer=table.text("issuer"),
-        client_id=table.text("client_id"),
-        deployments=table.texts("deployments"),
-        auth_url=table.url("auth_url"),
-        token_url=table.url("token_url"),
-        keys_url=table.url("keys_url"),
+        deployments=table.texts("deployments") if table.has("deployments") else (),
         activities=dict(_activity(*each) for each in table.table("activities").tables()),
+        audience=table.text("audience", ""),
+        origins=table.texts("origins") if table.has("origins") else (),
+        separate_groups=table.flag("separate_groups"),
     )
+    if not all(map(origin_of, platform.origins)):
+        table.refuse("origins", 'must be like ["https://lms.example"]')
+    if [key for key in _OF_THE_LMS if table.has(key)]:
+        platform = replace(
+            platform,
+            issuer=table.text("issuer"),
+            client_id=table.text("client_id"),
+            deployments=table.texts("deployments"),
+            auth_url=table.url("auth_url"),
+            token_url=table.url("token_url"),
+            keys_url=table.url("keys_url"),
+        )
     table.finish()
     return platform
 
@@ -180,7 +218,7 @@ def _activity(name: str, table: _Table) -> tuple[str, Activity]:
         app_name = check_school_id("the name", name)
     except InvalidArgumentError as error:
         table.refuse("", f"is that of an app: {error.message}")
-    activity = Activity(table.url("url"), table.text("launch", FRAGMENT))
+    activity = Activity(table.url("url"), table.text("launch", FRAGMENT), table.text("title", ""))
     if activity.launch not in (FRAGMENT, XAPI):
         table.refuse("launch", f'must be "{FRAGMENT}" or "{XAPI}"')
     table.finish()
@@ -216,6 +254,15 @@ class _Table:
         if not (isinstance(values, list) and values and all(type(one) is str for one in values)):
             self.refuse(key, 'must be a list of texts, like ["1"]')
         return tuple(values)
+
+    def all_texts(self) -> dict[str, str]:
+        return {key: self.text(key) for key in self._values}
+
+    def flag(self, key: str) -> bool:
+        value = self._values[key] if self.has(key) else False
+        if not isinstance(value, bool):
+            self.refuse(key, "must be true or false")
+        return value
 
     def url(self, key: str) -> str:
         url = self.text(key)

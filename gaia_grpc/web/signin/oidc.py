@@ -3,7 +3,7 @@
 /signin           leads to /signin/start at the public address, which must get the cookie
 /signin/start     sends the browser to the provider
 /signin/done      takes the provider's answer, and sends the browser to /#TOKEN
-/signin/offered   tells the pages whether there is a provider
+/signin/offered   tells the pages whether there is a provider, and an LMS
 """
 
 from __future__ import annotations
@@ -26,6 +26,7 @@ from gaia_grpc.web.signin import browser
 from gaia_grpc.web.signin.config import DoorsConfig, Provider
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.signin.pages import Page, RefusalError
+from gaia_grpc.web.signin.platforms import Platforms
 from gaia_grpc.web.signin.provider import Issuer, Json, Remote, text_in
 from gaia_grpc.web.signin.tokens import sign_in
 
@@ -42,19 +43,27 @@ class SignInDoor:
     """See the module."""
 
     def __init__(
-        self, config: DoorsConfig, door: Client, names: Names, remote: Remote, secret: str
+        self,
+        config: DoorsConfig,
+        door: Client,
+        names: Names,
+        remote: Remote,
+        secret: str,
+        platforms: Platforms,
     ) -> None:
+        self._platforms = platforms
         self._public_url = config.public_url
         self._flow: _Flow | None = None
         if config.provider is not None:
-            self._flow = _Flow(config, config.provider, door, names, remote, secret)
+            self._flow = _Flow(config, config.provider, door, names, remote, secret, platforms)
 
     async def __call__(self, exchange: Exchange) -> None:
         exchange.require_method("GET")
         page, flow = Page(exchange), self._flow
         path = exchange.path.rstrip("/")
         if path == "/signin/offered":
-            await exchange.answer(200, json.dumps({"offered": flow is not None}).encode())
+            offered = {"offered": flow is not None, "lms": bool(await self._platforms.last_known())}
+            await exchange.answer(200, json.dumps(offered).encode())
         elif flow is None:
             await page.show(page.words("refused"), f"<p>{page.words('not_offered')}</p>", 404)
         elif path in ("/signin/start", "/signin/done"):
@@ -74,15 +83,18 @@ class _Flow:
         names: Names,
         remote: Remote,
         secret: str,
+        platforms: Platforms,
     ) -> None:
         self._provider = provider
+        self._platforms = platforms
         self._door = door
         self._names = names
         self._remote = remote
         self._issuer = Issuer(remote, provider.issuer, provider.client_id)
         self._states = browser.States(secret, "signin")
         self._redirect_uri = f"{config.public_url}/signin/done"
-        self._lms_prefixes = tuple(f"{each.name}:" for each in config.platforms)
+        self._start_uri = f"{config.public_url}/signin/start"
+        self._lms_names = [each.name for each in config.platforms]
         # With this prefix, no other host of the school's domain can set the cookie.
         self._has_tls = config.public_url.startswith("https:")
         self._cookie = "__Host-gaia-signin" if self._has_tls else "gaia-signin"
@@ -91,10 +103,14 @@ class _Flow:
 
     async def start(self, exchange: Exchange, page: Page) -> None:
         state = {name: secrets.token_hex(24) for name in ("state", "nonce", "verifier")}
+        fields = await browser.fields_of(exchange)
+        if "tile" in fields:
+            state["tile"] = "1"
+        usual = "openid email" if self._provider.claim == "email" else "openid email profile"
         query = {
             "response_type": "code",
             "client_id": self._provider.client_id,
-            "scope": "openid email" if self._provider.claim == "email" else "openid email profile",
+            "scope": self._provider.scope or usual,
             "redirect_uri": self._redirect_uri,
             "state": state["state"],
             "nonce": state["nonce"],
@@ -103,7 +119,7 @@ class _Flow:
         }
         if self._provider.domain:
             query["hd"] = self._provider.domain  # Google then offers only these accounts
-        if "again" in await browser.fields_of(exchange):
+        if "again" in fields:
             # Else the provider's session would bring the refused account back at once.
             query["prompt"] = "select_account" if self._provider.issuer == GOOGLE else "login"
         url = browser.with_query((await self._discover())["authorization_endpoint"], query)
@@ -112,6 +128,11 @@ class _Flow:
     async def finish(self, exchange: Exchange, page: Page) -> None:
         fields = await browser.fields_of(exchange)
         state = self._states.open(browser.cookie_of(exchange, self._cookie))
+        if "code" in fields and "state" not in fields and "tile" not in (state or ()):
+            # A portal's tile. Its code is bound to no browser, so an ordinary sign-in begins; only
+            # once, or a provider that drops every state would send the browser round and round.
+            await page.send_to(f"{self._start_uri}?tile=1")
+            return
         if state is None or fields.get("state") != state["state"]:
             raise RefusalError("stale")
         if "code" not in fields:
@@ -155,12 +176,17 @@ class _Flow:
         given = (await self._remote.ask(found["token_endpoint"], form, **headers)).json
         id_token = text_in(given, "id_token")
         claims = await self._issuer.claims(id_token, found["jwks_uri"], state["nonce"])
-        if provider.claim not in claims and (url := text_in(found, "userinfo_endpoint")):
-            # A provider that follows the standard strictly has it only there.
+        needed = {provider.claim, *provider.required}
+        if provider.claim == "email" and not provider.trust_addresses:
+            needed.add("email_verified")
+        if needed - claims.keys() and (url := text_in(found, "userinfo_endpoint")):
+            # The standard lets a provider have them only there.
             bearer = f"Bearer {text_in(given, 'access_token')}"
             more = (await self._remote.ask(url, authorization=bearer)).json
             if more.get("sub") != claims["sub"]:
                 raise RefusalError("invalid", "userinfo is about another subject")
+            # The flag speaks only of the address in the same answer.
+            (claims if "email" in more else more).pop("email_verified", None)
             claims |= more
         return claims
 
@@ -171,9 +197,19 @@ class _Flow:
             raise RefusalError("setup", f"the provider sends no claim {claim}")
         if domain and text_in(claims, "hd").lower() != domain.lower():
             raise RefusalError("other_domain")
-        if claim == "email" and claims.get("email_verified") not in (True, "true"):
-            raise RefusalError("unverified", "the claim email_verified is not true")
+        for name, value in self._provider.required.items():
+            if text_in(claims, name) != value:
+                raise RefusalError("other_domain", f"the claim {name} is not as in signin.require")
+        is_verified = claims.get("email_verified") in (True, "true")
+        if claim == "email" and not is_verified and not self._provider.trust_addresses:
+            detail = "the claim email_verified is not true; see trust_addresses in the manual"
+            raise RefusalError("unverified", detail)
         return identity.lower() if claim in ADDRESS_CLAIMS else identity
+
+    async def _is_of_an_lms(self, teacher_id: str) -> bool:
+        """Only an LMS says who its people are."""
+        name, colon, _ = teacher_id.partition(":")
+        return bool(colon) and (name in self._lms_names or name in await self._platforms.current())
 
     async def _token(self, identity: str, nonce: str) -> str:
         """Signs in the teacher with this id, or the one who has it in the file of names."""
@@ -181,8 +217,7 @@ class _Flow:
         is_listed = "@" in identity or self._provider.claim in USER_NAME_CLAIMS
         listed = await self._names.id_of(identity) if is_listed else ""
         for attempt, teacher_id in enumerate((listed, identity)):
-            # Only an LMS says who its people are.
-            if teacher_id.startswith(self._lms_prefixes):
+            if await self._is_of_an_lms(teacher_id):
                 continue
             try:
                 with suppress(ValueError, NotFoundError):

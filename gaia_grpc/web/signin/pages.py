@@ -9,7 +9,7 @@ from typing import Final
 
 import structlog
 
-from gaia_grpc.errors import GaiaError
+from gaia_grpc.errors import ConfigError, GaiaError
 from gaia_grpc.web.doors.exchange import Exchange
 from gaia_grpc.web.prefix import prefix_of, with_prefix
 
@@ -35,10 +35,53 @@ WORDS: Final[Mapping[str, tuple[str, str, str]]] = {
         "der Übersicht.",
         "No se pudo leer la lista de estudiantes del curso. Aparecerán al abrir una actividad.",
     ),
+    "not_enrolled": (
+        "You are not enrolled in this course. If you open the board, you become one of its "
+        "teachers in GAIA.",
+        "Sie sind nicht in diesen Kurs eingeschrieben. Wenn Sie die Übersicht öffnen, werden Sie "
+        "in GAIA eine seiner Lehrkräfte.",
+        "No estás en este curso. Si abres el panel, pasarás a ser docente del curso en GAIA.",
+    ),
+    "own_groups": (
+        "You see only the students of your own groups. Each appears after opening an activity.",
+        "Sie sehen nur die Lernenden Ihrer eigenen Gruppen, sobald diese eine Aktivität öffnen.",
+        "Solo ves a los estudiantes de tus grupos. Aparecerán al abrir una actividad.",
+    ),
+    "preview": ("Preview as a student", "Vorschau für Lernende", "Vista previa como estudiante"),
+    "own_questions": ("GAIA’s own questions", "Fragen in GAIA", "Preguntas de GAIA"),
+    "choose": ("Choose an activity", "Aktivität wählen", "Elegir una actividad"),
+    "choose_help": (
+        "The link takes students there, and teachers to the board.",
+        "Der Link führt Lernende dorthin und Lehrkräfte zur Übersicht.",
+        "El enlace lleva allí a los estudiantes, y a los docentes al panel.",
+    ),
+    "register": ("Register GAIA", "GAIA registrieren", "Registrar GAIA"),
+    "register_help": (
+        "This address is still unused. Paste it where your LMS asks for a tool’s registration URL.",
+        "Diese Adresse ist noch unbenutzt. Fügen Sie sie dort ein, wo Ihr LMS nach der "
+        "Registrierungs-URL eines Tools fragt.",
+        "Esta dirección aún no se ha usado. Pégala donde tu LMS pida la URL de registro de una "
+        "herramienta.",
+    ),
+    "registered": ("GAIA is registered", "GAIA ist registriert", "GAIA está registrado"),
+    "registered_help": (
+        "Now activate the tool in your LMS.",
+        "Aktivieren Sie das Tool jetzt in Ihrem LMS.",
+        "Ahora activa la herramienta en tu LMS.",
+    ),
+    "not_registered": ("Not registered", "Nicht registriert", "Sin registrar"),
+    "stale_address": (
+        "This address was used already, or is too old.",
+        "Diese Adresse wurde schon benutzt oder ist zu alt.",
+        "Esta dirección ya se usó o ha caducado.",
+    ),
     "no_storage": (
-        "This browser can’t open GAIA inside another page.",
-        "Dieser Browser kann GAIA nicht innerhalb einer anderen Seite öffnen.",
-        "Este navegador no puede abrir GAIA dentro de otra página.",
+        "This browser keeps nothing for GAIA. Allow its cookies, and open it again from your "
+        "course.",
+        "Dieser Browser speichert nichts für GAIA. Bitte Cookies erlauben und aus dem Kurs neu "
+        "öffnen.",
+        "Este navegador no guarda nada para GAIA. Hay que permitir sus cookies y abrirlo de nuevo "
+        "desde el curso.",
     ),
     "not_offered": (
         "Sign-in is not set up here. Ask your school’s IT for a link.",
@@ -103,6 +146,8 @@ WORDS: Final[Mapping[str, tuple[str, str, str]]] = {
         "Un servidor no responde. Conviene intentarlo de nuevo en un minuto.",
     ),
 }
+SCRIPT: Final = '<script type="module" src="/lti/launch.js"></script>'
+NOT_UPGRADED: Final = "not every peer is upgraded yet"
 _STATUSES: Final = {"not_offered": 404, "unreachable": 503}
 _POLICY: Final = "default-src 'self'; object-src 'none'; base-uri 'none'"
 _HEADERS: Final = (
@@ -143,23 +188,31 @@ class Page:
         wanted = re.findall(r"(?:^|,)\s*([a-z]+)", exchange.header("accept-language").lower())
         self._language = next((each for each in wanted if each in LANGUAGES), LANGUAGES[0])
 
+    def text(self, key: str, who: str = "") -> str:
+        return WORDS[key][LANGUAGES.index(self._language)].format(who)
+
     def words(self, key: str, who: str = "") -> str:
         """Returns a text as HTML."""
-        return escape(WORDS[key][LANGUAGES.index(self._language)].format(who))
+        return escape(self.text(key, who))
+
+    def for_support(self, detail: str) -> str:
+        """Returns the line for the school's IT."""
+        text = f'<span lang="en">{escape(detail)}</span>'
+        return f'<p class="soft">{self.words("for_support")} {text}</p>'
 
     def form(self, action: str, fields: Mapping[str, str], label: str, attributes: str) -> str:
-        """Returns a form that shows only its button."""
+        """Returns a form that shows only its button, whose label is HTML."""
         hidden = "".join(
             f'<input type="hidden" name="{escape(name)}" value="{escape(value)}">'
             for name, value in fields.items()
         )
-        button = f'<button class="main">{self.words(label)}</button>'
+        button = f'<button class="main">{label}</button>'
         return f'<form action="{escape(action)}" {attributes}>{hidden}{button}</form>'
 
-    def link(self, url: str, label: str, attributes: str = "") -> str:
+    def link(self, url: str, label: str, attributes: str = "", style: str = "button main") -> str:
         """Returns a link that looks like a button."""
         text = self.words(label)
-        return f'<p><a class="button main" href="{escape(url)}" {attributes}>{text}</a></p>'
+        return f'<p><a class="{style}" href="{escape(url)}" {attributes}>{text}</a></p>'
 
     async def show(self, title: str, html: str, status: int = 200, headers: Headers = ()) -> None:
         """Sends a page; its title is HTML too."""
@@ -190,8 +243,7 @@ class Page:
         log.warning("sign_in_refused", why=refusal.why, detail=refusal.detail)
         html = f"<p>{self.words(refusal.why, refusal.who)}</p>{more}"
         if refusal.detail:
-            detail = f'<span lang="en">{escape(refusal.detail)}</span>'
-            html += f'<p class="soft">{self.words("for_support")} {detail}</p>'
+            html += self.for_support(refusal.detail)
         await self.show(self.words(title), html, _STATUSES.get(refusal.why, 403))
 
 
@@ -202,7 +254,10 @@ def _of_cluster(error: GaiaError) -> RefusalError:
         "ROLE": "the token of gaia web needs the role door",
         "NOT_YOUR_ROSTER": "the door needs the name of the LMS and a colon as its --prefix; "
         "for a provider it needs --no-lms-only",
-        "FEATURE_LEVEL": "not every peer is upgraded yet",
+        "FEATURE_LEVEL": NOT_UPGRADED,
+        "UNIMPLEMENTED": NOT_UPGRADED,
+        "CLUSTER_OPEN": "an LMS needs a secure cluster",
+        ConfigError.reason: error.message,
         "METHOD": error.message,
         "TOO_LARGE": error.message,
     }.get(reason)

@@ -5,6 +5,9 @@ from __future__ import annotations
 import asyncio
 import json
 import math
+import os
+import socket
+import ssl
 import time
 from collections.abc import Callable
 from contextlib import suppress
@@ -45,40 +48,80 @@ class Remote:
 
     async def ask(self, url: str, form: Json | None = None, **headers: str) -> Answer:
         """Gets a JSON object; with a `form` by POST."""
+        return await self._request("GET" if form is None else "POST", url, headers, data=form)
+
+    async def send(self, url: str, content: Json, **headers: str) -> Answer:
+        """Posts a JSON object, and gets one."""
+        return await self._request("POST", url, headers, json=content)
+
+    async def _request(
+        self, method: str, url: str, headers: dict[str, str], **content: Any
+    ) -> Answer:
         if not is_safe_url(url):
             raise RefusalError("setup", "the server named an address without https")
-        # Made late, since it takes a moment to load the system's certificates.
-        self._http = self._http or httpx.AsyncClient(timeout=TIMEOUT_S)
-        host = urlsplit(url).hostname
+        # Made late, since it takes a moment to load the certificates.
+        self._http = self._http or httpx.AsyncClient(timeout=TIMEOUT_S, verify=_trusted())
+        # Without the query, which may have a secret.
+        where = f"{urlsplit(url).hostname}{urlsplit(url).path}"[:200]
         body = bytearray()
         try:
             async with (
                 asyncio.timeout(TIMEOUT_S),
                 self._http.stream(
-                    "GET" if form is None else "POST",
-                    url,
-                    data=form,
-                    headers={"accept": "application/json", **headers},
+                    method, url, headers={"accept": "application/json", **headers}, **content
                 ) as response,
             ):
                 async for piece in response.aiter_bytes():
                     body += piece
                     if len(body) > MAX_ANSWER_BYTES:
-                        raise RefusalError("setup", f"the answer of {host} is too large")
+                        raise RefusalError("setup", f"the answer of {where} is too large")
         except (httpx.HTTPError, httpx.InvalidURL, TimeoutError, ValueError) as error:
-            raise RefusalError("unreachable", f"{host}: {type(error).__name__}") from None
+            raise _failure(where, error) from None
         found = None
         with suppress(ValueError, RecursionError):
             found = json.loads(body)
         if not response.is_success or not isinstance(found, dict):
             what = text_in(found, "error")[:40] if isinstance(found, dict) else "no JSON object"
             why = "unreachable" if response.is_server_error else "invalid"
-            raise RefusalError(why, f"{host} answered {response.status_code} {what}".strip())
+            raise RefusalError(why, f"{where} answered {response.status_code} {what}".strip())
         return Answer(found, response.links.get("next", {}).get("url", ""))
 
     async def close(self) -> None:
         if self._http is not None:
             await self._http.aclose()
+
+
+def _trusted() -> ssl.SSLContext:
+    """httpx knows only the public CAs, and a school installs its own on the machine."""
+    context = httpx.create_ssl_context()
+    if not os.environ.get("SSL_CERT_FILE") and not os.environ.get("SSL_CERT_DIR"):
+        context.load_default_certs()
+    return context
+
+
+def _failure(where: str, error: BaseException) -> RefusalError:
+    """Names the cause of a failed request. The error's own text may quote a header's secret."""
+    cause: BaseException | None = error
+    what = type(error).__name__
+    while cause is not None:
+        if isinstance(cause, ssl.SSLCertVerificationError):
+            cure = "for a CA of your own, install it on this machine or set SSL_CERT_FILE"
+            detail = f"its certificate is not trusted ({cause.verify_message}); {cure}"
+            return RefusalError("setup", f"{where}: {detail}")
+        if isinstance(cause, ssl.SSLError):
+            what = f"TLS fails ({getattr(cause, 'reason', None) or type(cause).__name__})"
+        elif isinstance(cause, socket.gaierror):
+            what = "the name is not in the DNS"
+        elif isinstance(cause, TimeoutError | httpx.TimeoutException):
+            what = f"no answer within {TIMEOUT_S:g} s"
+            break
+        elif isinstance(cause, OSError) and cause.errno:
+            what = os.strerror(cause.errno)
+        if isinstance(cause, BaseExceptionGroup):  # one for each address of the host
+            cause = cause.exceptions[0]
+        else:
+            cause = cause.__cause__ or cause.__context__
+    return RefusalError("unreachable", f"{where}: {what}")
 
 
 class Issuer:

@@ -17,10 +17,10 @@ export function Waiting({ state, refusal }) {
 
 // An app on the home screen has no address bar, so the link can be pasted here too.
 export function NoLink({ maySignIn }) {
-  const [isOffered, setOffered] = useState(false);
+  const [{ offered: isOffered, lms: hasLms }, setWays] = useState({});
   useEffect(() => {
     if (!maySignIn) return;
-    fetch(`${ROOT}/signin/offered`).then((answer) => answer.json()).then(({ offered }) => setOffered(offered), () => {});
+    fetch(`${ROOT}/signin/offered`).then((answer) => answer.json()).then(setWays, () => {});
   }, []);
   const open = (event) => {
     event.preventDefault();
@@ -31,9 +31,10 @@ export function NoLink({ maySignIn }) {
     field.reportValidity();
   };
   return html`<main class="entry"><header><img src="/static/icon.svg" alt="" width="28" height="28" />GAIA</header><div>
-    <h1>${isOffered ? words.signIn : words.noLink}</h1>
+    <h1>${isOffered ? words.signIn : hasLms ? words.fromCourse : words.noLink}</h1>
     ${isOffered && html`<p><a class="button main" href="/signin">${words.signInAtSchool}</a></p>`}
-    <p class=${isOffered ? "soft" : null}>${isOffered ? words.orLink : words.noLinkHelp}</p>
+    ${hasLms && html`<p>${words.fromCourseHelp}</p>`}
+    <p class=${isOffered || hasLms ? "soft" : null}>${isOffered || hasLms ? words.orLink : words.noLinkHelp}</p>
     <form class="do" onSubmit=${open}>
       <input name="link" required aria-label=${words.yourLink} placeholder=${words.yourLink} autocomplete="off"
         onInput=${(event) => event.target.setCustomValidity("")} />

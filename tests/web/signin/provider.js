@@ -1,5 +1,7 @@
 // oidc-provider on loopback, for the tests of sign-in: node provider.js MODULES PORT REDIRECT_URI.
 // Whoever types an address is its owner. One that begins with "unverified" is not verified.
+// For "okta" the ID token has the address and only userinfo the flag. For "split" the ID token has
+// the flag and only userinfo the address. For others both are only in userinfo.
 import { createServer } from "node:http";
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
@@ -14,12 +16,17 @@ const provider = new Provider(`http://localhost:${port}`, {
   // Its own login page loads a font from the internet.
   features: { devInteractions: { enabled: false } },
   pkce: { required: () => true },
-  findAccount: (_, id) => ({
-    accountId: id,
-    claims: () => ({ sub: id, email: id, email_verified: !id.startsWith("unverified") }),
-  }),
+  conformIdTokenClaims: false,
+  findAccount: (_, id) => ({ accountId: id, claims: (use) => ({ sub: id, ...claimsOf(id)[use] }) }),
 });
 const callback = provider.callback();
+
+function claimsOf(email) {
+  const userinfo = { email, email_verified: !email.startsWith("unverified") };
+  if (email.startsWith("okta")) return { id_token: { email }, userinfo };
+  if (email.startsWith("split")) return { id_token: { email_verified: true }, userinfo: { email } };
+  return { userinfo };
+}
 
 async function logIn(request, response) {
   const accountId = new URL(request.url, provider.issuer).searchParams.get("email");

@@ -14,6 +14,8 @@ export const common = {
   close: "Schließen",
   noLink: "Diese Seite braucht ihren Link",
   noLinkHelp: "Öffnen Sie den Link, den Sie erhalten haben oder den gaia up ausgegeben hat. Der Browser merkt ihn sich. Ist er abgelaufen, bitten Sie um einen neuen.",
+  fromCourse: "Bitte aus dem Kurs öffnen",
+  fromCourseHelp: "Ist Ihre Klasse ein Kurs Ihrer Lernplattform, öffnen Sie dort einen GAIA-Link.",
   yourLink: "Ihr Link",
   open: "Öffnen",
   notALink: "Fügen Sie den ganzen Link ein, mit dem Teil nach dem #.",

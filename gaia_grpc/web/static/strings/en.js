@@ -15,6 +15,8 @@ export const common = {
   close: "Close",
   noLink: "This page needs its link",
   noLinkHelp: "Open the link that you were given, or that gaia up has printed. The browser keeps it. If it has ended, ask for a new one.",
+  fromCourse: "Open it from your course",
+  fromCourseHelp: "If your class is a course in your learning platform, open a GAIA link there.",
   yourLink: "Your link",
   open: "Open",
   notALink: "Paste the whole link, with the part after the #.",

@@ -15,6 +15,8 @@ export const common = {
   close: "Cerrar",
   noLink: "Esta página necesita su enlace",
   noLinkHelp: "Abre el enlace que te dieron o que mostró gaia up. El navegador lo recuerda. Si ha caducado, pide uno nuevo.",
+  fromCourse: "Ábrelo desde tu curso",
+  fromCourseHelp: "Si tu clase es un curso de tu plataforma educativa, abre allí un enlace de GAIA.",
   yourLink: "Tu enlace",
   open: "Abrir",
   notALink: "Pega el enlace entero, con la parte que sigue a #.",

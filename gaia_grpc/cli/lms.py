@@ -1,0 +1,158 @@
+"""`gaia lms`: the one-time address with which an LMS registers itself, and those that have."""
+
+from __future__ import annotations
+
+import hashlib
+import secrets
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from gaia_grpc.cli.durations import parse_duration
+from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
+from gaia_grpc.cli.output import (
+    LOG_TIME,
+    ListByDefault,
+    print_json,
+    print_note,
+    print_table,
+    time_text,
+)
+from gaia_grpc.cli.secure.handing_over import PAGES
+from gaia_grpc.errors import ConfigError
+
+if TYPE_CHECKING:
+    from gaia.access.v1 import access_pb2
+
+    from gaia_grpc.client import Client
+
+app = typer.Typer(
+    help="Moodle, Canvas or another LMS that registers itself.",
+    cls=ListByDefault,
+    rich_markup_mode=None,
+)
+
+NameArgument = Annotated[
+    str, typer.Argument(metavar="NAME", help="With a colon it begins the ids of the LMS.")
+]
+
+
+@app.command("add")
+def add(
+    name: NameArgument,
+    pages: Annotated[
+        str,
+        typer.Option(
+            "--pages", envvar="GAIA_PAGES", metavar="URL", help="Public address of `gaia web`."
+        ),
+    ] = PAGES,
+    doors: Annotated[
+        list[str] | None,
+        typer.Option("--door", metavar="NAME", help="A door that serves it; repeatable."),
+    ] = None,
+    expires: Annotated[
+        str, typer.Option("--expires", metavar="TIME", help="Time in which it must be used.")
+    ] = "24h",
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+) -> None:
+    """Print the address that the LMS's admin pastes. It works once."""
+    from gaia.access.v1 import access_pb2
+
+    from gaia_grpc.cli.connect import connect
+    from gaia_grpc.web.config import parse_base
+
+    base, secret = parse_base("--pages", pages or PAGES), secrets.token_urlsafe(24)
+    request = access_pb2.InviteLmsRequest(
+        lms_id=name,
+        secret_sha256=hashlib.sha256(secret.encode()).digest(),
+        lifetime=parse_duration("--expires", expires),
+    )
+
+    async def run() -> None:
+        async with connect(cluster) as client:
+            lacking = await _doors_to_widen(client, f"{name}:", doors or [])
+            await client.call(lambda peer: peer.access.InviteLms, request)
+            for door in lacking:
+                await _widen(client, door, f"{name}:")
+
+    run_async(run())
+    print(f"{base}/lti/register/{secret}")
+    print_note(f"paste this address into the LMS within {expires}; it works once")
+
+
+@app.command("list")
+def list_lms(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False) -> None:
+    """List each LMS that has registered or has an address. Those of a doors' file are not here."""
+    from gaia.access.v1 import access_pb2
+
+    from gaia_grpc.cli.ask import ask
+
+    found = ask(cluster, lambda peer: peer.access.ListLms, access_pb2.ListLmsRequest())
+    if json_output:
+        print_json(found)
+        return
+    print_table(
+        ("NAME", "ISSUER", "CLIENT", f"REGISTERED ({LOG_TIME}, UTC)", "ADDRESS ENDS"),
+        (
+            (
+                each.lms_id,
+                each.registration.issuer or "-",
+                each.registration.client_id or "-",
+                time_text(each.register_time),
+                time_text(each.address_expire_time),
+            )
+            for each in found.systems
+        ),
+        "no LMS has registered; `gaia lms add NAME` makes the address for that",
+    )
+
+
+@app.command("remove")
+def remove(name: NameArgument, cluster: ClusterOption = DEFAULT_CLUSTER) -> None:
+    """Remove the registration and the address of an LMS, so that nobody comes from it any more."""
+    from gaia.access.v1 import access_pb2
+
+    from gaia_grpc.cli.ask import ask
+
+    ask(cluster, lambda peer: peer.access.DeleteLms, access_pb2.DeleteLmsRequest(lms_id=name))
+    print(f"removed {name}; its classrooms stay, and tokens and passes last until their end")
+
+
+async def _doors_to_widen(
+    client: Client, prefix: str, named: list[str]
+) -> list[access_pb2.Principal]:
+    """Returns the doors that must get the prefix. Raises `ConfigError` if that is not clear."""
+    from gaia.access.v1 import access_pb2
+
+    from gaia_grpc.rosters.writer import list_all_classrooms, list_principals
+
+    doors = await list_principals(client, access_pb2.ROLE_DOOR)
+    if not doors:
+        raise ConfigError(
+            f"`gaia web` needs a door: `gaia access add web --role door --prefix {prefix}`"
+        )
+    names = [each.principal_id for each in doors]
+    if unknown := sorted(set(named) - set(names)):
+        raise ConfigError(f"--door: {unknown[0]!r} is not one of {', '.join(names)}")
+    if any(prefix in each.id_prefixes for each in doors):
+        doors = [each for each in doors if each.principal_id in named]
+    elif any(each.classroom_id.startswith(prefix) for each in await list_all_classrooms(client)):
+        raise ConfigError(
+            f"there are classrooms whose ids begin with {prefix}, and the LMS could change them: "
+            "choose another name, or give the door this prefix with `gaia access set`"
+        )
+    elif named:
+        doors = [each for each in doors if each.principal_id in named]
+    elif len({(*each.id_prefixes, each.lms_only) for each in doors}) > 1:
+        raise ConfigError(f"the doors differ, so choose with --door: {', '.join(names)}")
+    return [each for each in doors if prefix not in each.id_prefixes]
+
+
+async def _widen(client: Client, door: access_pb2.Principal, prefix: str) -> None:
+    from gaia.access.v1 import access_pb2
+
+    request = access_pb2.PutPrincipalRequest(
+        principal_id=door.principal_id, role=door.role, id_prefixes=[*door.id_prefixes, prefix]
+    )
+    await client.call(lambda peer: peer.access.PutPrincipal, request)
+    print_note(f"the door {door.principal_id} has the prefix {prefix} now")

@@ -1,0 +1,200 @@
+"""Where a checked launch leads: a teacher to the board, a student to an activity."""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+import json
+import math
+import secrets
+import time
+from dataclasses import asdict, dataclass
+from html import escape
+from typing import Final
+from urllib.parse import quote
+
+import structlog
+
+from gaia_grpc.client import Client
+from gaia_grpc.errors import NotFoundError
+from gaia_grpc.web.doors.passes import Pass, Seal
+from gaia_grpc.web.signin import browser, courses, linking
+from gaia_grpc.web.signin.config import FRAGMENT, Activity, Platform
+from gaia_grpc.web.signin.courses import Members, Visit
+from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.signin.pages import Page, RefusalError
+from gaia_grpc.web.signin.platforms import Platforms
+from gaia_grpc.web.signin.provider import Json, Remote
+from gaia_grpc.web.signin.rosters import Roster
+from gaia_grpc.web.signin.tokens import sign_in
+
+PASS_LIFETIME_S: Final = 4 * 3_600
+"""Also the time for which the button "Open the board" works."""
+MEMBERS_TIMEOUT_S: Final = 30.0
+STUDENT_TIMEOUT_S: Final = 5.0
+"""A student waits no longer for the list, which only tells whether it is a teacher's preview."""
+_NEW_TAB: Final = 'target="_blank" rel="noopener"'
+
+log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
+
+
+@dataclass(frozen=True, slots=True)
+class Launch:
+    """A launch that has passed all checks."""
+
+    platform: Platform
+    claims: Json
+    nonce: str
+    in_tab: bool
+    """Whether the browser has said that it is in no frame."""
+    framed_by: str
+    """Origin of the page around it; empty if that is unknown."""
+
+
+class Admission:
+    """See the module."""
+
+    def __init__(
+        self,
+        public_url: str,
+        door: Client,
+        names: Names,
+        remote: Remote,
+        secret: str,
+        platforms: Platforms,
+    ) -> None:
+        self._public_url = public_url
+        self._door = door
+        self._names = names
+        self._remote = remote
+        self._platforms = platforms
+        self._tickets = browser.States(secret, "board", PASS_LIFETIME_S)
+        self._seal = Seal(secret)
+
+    async def admit(self, page: Page, launch: Launch) -> None:
+        visit = courses.visit_in(launch.platform, launch.claims)
+        role = courses.role_in_course(launch.claims.get(f"{courses.CLAIM}roles"))
+        if not role:
+            raise RefusalError("no_role")
+        if role == courses.TEACHER:
+            await self._admit_teacher(page, launch, visit)
+            return
+        app_name, activity = linking.activity_in(launch.platform, launch.claims)
+        if role == courses.STUDENT and await self._admit_student(launch, visit):
+            url = self._with_pass(visit, app_name, activity)
+        else:
+            url = linking.preview_url(activity)
+        is_own = activity is linking.OWN_QUESTIONS
+        if is_own and launch.framed_by not in ("", *await self._platforms.origins()):
+            cure = f'add origins = ["{launch.framed_by}"] to [lti.{visit.lms}]'
+            log.warning("frame_not_allowed", detail=cure)
+            html = page.link(url, "new_tab", _NEW_TAB) + page.for_support(cure)
+            await page.show(page.words("own_questions"), html)
+        else:
+            await page.send_to(url)
+
+    # --- students
+
+    async def _admit_student(self, launch: Launch, visit: Visit) -> bool:
+        """Returns False for a teacher's preview."""
+        roster = await Roster.open(self._door, visit, launch.nonce)
+        if not roster.has_only_student:
+            if roster.is_preview(await self._members(launch.platform, visit, STUDENT_TIMEOUT_S)):
+                return False
+            await roster.add_student()
+        self._remember_name(launch, visit)
+        return True
+
+    def _with_pass(self, visit: Visit, app_name: str, activity: Activity) -> str:
+        """Returns the address of the activity, with a pass."""
+        ids = (visit.person_id, visit.classroom_id, app_name)
+        end_s = math.ceil(time.time()) + PASS_LIFETIME_S
+        given = self._seal.close(Pass(self._seal.holder("", *ids), "", *ids, "", end_s))
+        if activity.launch == FRAGMENT:
+            return f"{activity.url}{'&' if '#' in activity.url else '#'}gaia_pass={given}"
+        account = {"homePage": self._public_url, "name": visit.person_id}
+        return browser.with_query(
+            activity.url,
+            {
+                "endpoint": f"{self._public_url}/xapi/",
+                "auth": f"Basic {base64.b64encode(f':{given}'.encode()).decode()}",
+                "actor": json.dumps({"objectType": "Agent", "account": account}),
+            },
+        )
+
+    # --- teachers
+
+    async def _admit_teacher(self, page: Page, launch: Launch, visit: Visit) -> None:
+        roster = await Roster.open(self._door, visit, launch.nonce)
+        members = await self._members(launch.platform, visit, MEMBERS_TIMEOUT_S)
+        # A manager of the LMS may look at every course, and must not join each by that.
+        is_guest = members is not None and not members.has(visit.person_id)
+        if not is_guest:
+            await self._add_teacher(launch.platform, roster, members)
+        self._remember_name(launch, visit)
+        notes = {
+            "no_members": members is None,
+            "not_enrolled": is_guest and not roster.has_teacher,
+            "own_groups": roster.is_limited,
+        }
+        if launch.in_tab and members is not None and not is_guest:
+            await self._send_to_board(page, visit)
+            return
+        # The board lets no site frame it. A teacher has few tokens, so only a press makes one.
+        ticket = self._tickets.close({"visit": json.dumps(asdict(visit)), "joins": "1" * is_guest})
+        html = f"<p>{page.words('board_help')}</p>"
+        html += page.form(
+            "/lti/board", {"ticket": ticket}, page.words("open_board"), f'method="post" {_NEW_TAB}'
+        )
+        try:
+            _, activity = linking.activity_in(launch.platform, launch.claims)
+            html += page.link(linking.preview_url(activity), "preview", _NEW_TAB, style="button")
+        except RefusalError as error:
+            html += f"<p>{page.words(error.why)}</p>{page.for_support(error.detail)}"
+        html += "".join(f'<p class="soft">{page.words(key)}</p>' for key in notes if notes[key])
+        await page.show(escape(visit.title or "GAIA"), html)
+
+    async def open_board(self, page: Page, sealed: str) -> None:
+        """Answers the button of a teacher's launch."""
+        ticket = self._tickets.open(sealed)
+        if ticket is None:
+            raise RefusalError("stale_launch")
+        visit = Visit(**json.loads(ticket["visit"]))
+        platform = (await self._platforms.last_known()).get(visit.lms)
+        if platform is None:
+            raise RefusalError("stale_launch")
+        if ticket["joins"]:
+            roster = await Roster.open(self._door, visit, secrets.token_hex(24))
+            members = await self._members(platform, visit, MEMBERS_TIMEOUT_S)
+            await self._add_teacher(platform, roster, members)
+        await self._send_to_board(page, visit)
+
+    async def _add_teacher(
+        self, platform: Platform, roster: Roster, members: Members | None
+    ) -> None:
+        await roster.add_teacher(members, separate_groups=platform.separate_groups)
+        if members is not None:
+            self._names.remember(members.names)
+
+    async def _send_to_board(self, page: Page, visit: Visit) -> None:
+        try:
+            token = await sign_in(self._door, visit.person_id, secrets.token_hex(24))
+        except NotFoundError:
+            raise RefusalError("stale_launch", "the teacher has left the roster") from None
+        await page.send_to(f"/class/{quote(visit.classroom_id, safe='')}#{token}")
+
+    # --- both
+
+    def _remember_name(self, launch: Launch, visit: Visit) -> None:
+        if name := courses.name_in(launch.claims):
+            self._names.remember({visit.person_id: name})
+
+    async def _members(self, platform: Platform, visit: Visit, limit_s: float) -> Members | None:
+        key = self._platforms.key
+        try:
+            async with asyncio.timeout(limit_s):
+                return await courses.read_members(self._remote, key, platform, visit.members_url)
+        except (RefusalError, TimeoutError) as error:
+            detail = error.detail if isinstance(error, RefusalError) else "the LMS is too slow"
+            log.warning("members_unreadable", classroom=visit.classroom_id, detail=detail)
+            return None

@@ -1,0 +1,45 @@
+"""A secure peer, a web process with a doors' file, and Chromium without third-party cookies."""
+
+import asyncio
+import re
+from contextlib import asynccontextmanager
+from types import SimpleNamespace
+
+from playwright.async_api import async_playwright
+
+from tests.support.doors import open_doors
+from tests.support.patience import PATIENCE_S
+from tests.web.browser import QUIET, find_chromium
+
+
+@asynccontextmanager
+async def open_school(file, port):
+    chromium = find_chromium()
+    async with open_doors(secure=True, webs=0) as doors, async_playwright() as playwright:
+        flags = [*QUIET, "--test-third-party-cookie-phaseout"]
+        browser, web = await asyncio.gather(
+            playwright.chromium.launch(executable_path=chromium, args=flags),
+            doors.start_web(port=port, doors=file),
+        )
+        yield SimpleNamespace(doors=doors, web=web, browser=browser, file=file)
+        await browser.close()
+
+
+@asynccontextmanager
+async def new_browser(school, url, **options):
+    async with await school.browser.new_context(**options) as context:
+        context.set_default_timeout(PATIENCE_S * 1000)
+        page = await context.new_page()
+        await page.goto(url)
+        yield page
+
+
+async def token_in(page):
+    await page.wait_for_url(re.compile(r"//127\.0\.0\.1:\d+/(class/[^#]*)?$"))
+    return await page.evaluate("localStorage['gaia.token.teachers']")
+
+
+async def first_message(socket, topic, **fields):
+    name = f"{topic} {fields}"
+    await socket.send(type="subscribe", id=name, topic=topic, **fields)
+    return await socket.receive("snapshot", "error", name=name)

@@ -1,0 +1,104 @@
+"""Whom a provider's claims let in, and what a failed request says."""
+
+from __future__ import annotations
+
+import asyncio
+import ssl
+from datetime import UTC, datetime
+from functools import partialmethod
+from types import SimpleNamespace
+
+import pytest
+
+from gaia_grpc.errors import NotFoundError
+from gaia_grpc.testing import free_ports
+from gaia_grpc.tls.certificates import make_ca, make_key, make_peer_certificate
+from gaia_grpc.web.signin import oidc
+from gaia_grpc.web.signin.config import load_doors
+from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.signin.pages import RefusalError
+from gaia_grpc.web.signin.provider import Remote
+
+FILE = """public_url = "https://gaia.example"
+names = "names.csv"
+[signin]
+issuer = "https://id.example"
+client_id = "gaia"
+client_secret_file = "doors.toml"
+"""
+KIM = {"email": "kim@oak.example", "email_verified": True}
+DISTRICT = 'require = { district = "d1" }'
+
+
+@pytest.mark.parametrize(
+    ("line", "claims", "outcome"),
+    [
+        ("", KIM, "t-1"),
+        ("", KIM | {"email_verified": False}, "unverified"),
+        ("", {"email": "kim@oak.example"}, "unverified"),
+        ("trust_addresses = true", KIM | {"email_verified": False}, "t-1"),
+        ('claim = "preferred_username"', {"preferred_username": "Kim.O"}, "t-1"),
+        ('claim = "sub"', {"sub": "kim.o"}, "stranger"),
+        ('claim = "sub"', {"sub": "registered:7"}, "stranger"),
+        (DISTRICT, KIM | {"district": "d1"}, "t-1"),
+        (DISTRICT, KIM | {"district": "d2"}, "other_domain"),
+        (DISTRICT, KIM, "other_domain"),
+    ],
+)
+async def test_who_gets_in(tmp_path, monkeypatch, line, claims, outcome):
+    async def sign_in(door, teacher_id, request_id):
+        if teacher_id not in ("t-1", "registered:7"):
+            raise NotFoundError("on no roster")
+        return teacher_id
+
+    async def current():
+        return ["registered"]
+
+    monkeypatch.setattr(oidc, "sign_in", sign_in)
+    (tmp_path / "names.csv").write_text("id,name,email,username\nt-1,Kim,kim@oak.example,kim.o\n")
+    (tmp_path / "doors.toml").write_text(FILE + line)
+    config = load_doors(tmp_path / "doors.toml")
+    parts = (None, Names(config.name_files), None, "secret", SimpleNamespace(current=current))
+    flow = oidc._Flow(config, config.provider, *parts)
+    try:
+        found = await flow._token(flow._identity(claims), "nonce")
+    except RefusalError as error:
+        found = error.why
+    assert found == outcome
+
+
+async def said(url):
+    remote = Remote()
+    try:
+        return (await remote.ask(url)).json
+    except RefusalError as error:
+        return error.detail
+    finally:
+        await remote.close()
+
+
+async def test_a_failed_request_names_its_cause_and_a_ca_of_the_machine_counts(
+    tmp_path, monkeypatch
+):
+    async def answer(reader, writer):
+        await reader.readuntil(b"\r\n\r\n")
+        writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")
+        writer.close()
+
+    for name in ("SSL_CERT_FILE", "SSL_CERT_DIR"):
+        monkeypatch.delenv(name, raising=False)
+    ca = make_ca(now := datetime.now(UTC))
+    pair = make_peer_certificate(ca, make_key(), "uuid", ["localhost"], now)
+    (file := tmp_path / "pair.pem").write_bytes(pair.certificate + pair.key)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(file)
+    [port] = free_ports(1)
+    url = f"https://localhost:{port}/keys?secret=1"
+    assert await said(url) == "localhost/keys: Connection refused"
+    async with await asyncio.start_server(answer, "127.0.0.1", port, ssl=context):
+        assert "localhost/keys: its certificate is not trusted (" in await said(url)
+        installed = partialmethod(
+            ssl.SSLContext.load_verify_locations, cadata=ca.certificate.decode()
+        )
+        monkeypatch.setattr(ssl.SSLContext, "set_default_verify_paths", installed)
+        assert await said(url) == {}
