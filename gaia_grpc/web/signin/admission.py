@@ -119,6 +119,8 @@ class Admission:
                 "endpoint": f"{self._public_url}/xapi/",
                 "auth": f"Basic {base64.b64encode(f':{given}'.encode()).decode()}",
                 "actor": json.dumps({"objectType": "Agent", "account": account}),
+                # Adapt ignores a launch without it.
+                **({} if "activity_id=" in activity.url else {"activity_id": activity.url}),
             },
         )
 

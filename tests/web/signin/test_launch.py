@@ -432,6 +432,7 @@ async def test_an_xapi_activity_gets_a_pass_for_its_own_metrics_only(school):
     answer = await launch(school.web, school.lms, "c7", "z", custom={"activity": "quiz"})
     given = dict(parse_qsl(urlsplit(answer.headers["Location"]).query))
     assert (given["a"], given["endpoint"]) == ("1", f"{school.web.origin}/xapi/")
+    assert given["activity_id"].endswith("?a=1")
     assert json.loads(given["actor"])["account"]["name"] == "lms:z"
     auth = {"Authorization": given["auth"]}
     sent = await fetch(school.web, PUBLISH, batch(), headers=auth)
