@@ -23,6 +23,8 @@ export interface Options {
   url: string;
   /** The student's pass. A function is called at the start, and again when the pass has ended. */
   pass: PassSource;
+  /** With `false` it asks for no marks: a hand-in ends as `waiting`, once the cluster has it. */
+  marks?: boolean;
 }
 
 export interface CloseOptions {
@@ -79,7 +81,7 @@ export function connect(options: Options): App {
 }
 
 /** Returns an app that takes the numbers of its batches from `source`. */
-export function open({ url, pass }: Options, source: Source): App {
+export function open({ url, pass, marks = true }: Options, source: Source): App {
   if (typeof url !== "string") throw new TypeError("GAIA: `url` must be the address of gaia web");
   const root = url.replace(/\/+$/, "");
   const outbox = new Outbox(
@@ -87,7 +89,7 @@ export function open({ url, pass }: Options, source: Source): App {
     (holder) => new BrowserStore(holder),
     pass,
   );
-  const written = new Written(root, outbox);
+  const written = new Written(root, outbox, marks);
   const buffer = new Buffer(outbox, source);
   const followed = new WeakSet<H5PDispatcher>();
   const record = (metricType: string, value: unknown = 1) => buffer.record(metricType, value);

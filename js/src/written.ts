@@ -85,6 +85,7 @@ export class Written {
   constructor(
     private readonly url: string,
     private readonly outbox: Outbox,
+    private readonly followsMarks: boolean,
   ) {
     outbox.onHolder((holder) => this.recover(holder));
   }
@@ -189,6 +190,7 @@ export class Written {
         this.sending = submitted.catch(() => {});
         await submitted;
       }
+      if (!this.followsMarks) return this.letGo(one);
       // The first read after a reload must not wait: the page knows no state yet.
       let mayWait = Boolean(one.resolve);
       do {
@@ -217,6 +219,14 @@ export class Written {
     for (const each of replaced) remove(each);
     this.followed = this.followed.filter((each) => !replaced.includes(each));
     this.tell(one, { state: "waiting", attemptsLeft });
+  }
+
+  /** Ends a hand-in that the cluster has. The same text is a new one from now on. */
+  private letGo(one: Followed): void {
+    remove(one);
+    this.followed = this.followed.filter((each) => each !== one);
+    if (this.asked.get(one.questionId)?.one === one) this.asked.delete(one.questionId);
+    one.resolve?.({ ...one.answer });
   }
 
   private async read(one: Followed, mayWait: boolean): Promise<void> {

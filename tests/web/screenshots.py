@@ -7,6 +7,7 @@ show. The students do not exist.
 from __future__ import annotations
 
 import asyncio
+import base64
 import tempfile
 from contextlib import suppress
 from dataclasses import dataclass
@@ -23,6 +24,7 @@ from gaia_grpc.testing import Cluster
 from gaia_grpc.testing._past import write_past
 from tests.support.doors import fetch
 from tests.web.browser import open_browser, visit
+from tests.web.join.room import ON, open_room, pick
 from tests.web.sets.ice import SETTINGS, begin_ice, go_on
 from tests.web.stage import set_stage, stage_pause, stage_quiz
 from tests.web.support import WebProcess, web_processes
@@ -69,6 +71,7 @@ async def take_all() -> None:
                 async with embedded_grader(client), open_browser() as browser:
                     for picture in PICTURES[:-1]:
                         await take(browser, web, picture)
+                    await take_join(browser, web, client)
                     await fetch(web, "/xapi/statements", [], "a-token-with-a-typing-error")
                     await take(browser, web, Picture("apps", "/cluster/apps", height=420))
                     await take(browser, web, Picture("visit", BOARD, height=620, key="g"))
@@ -134,6 +137,35 @@ async def take(browser: object, web: WebProcess, picture: Picture) -> None:
         await page.wait_for_timeout(DRAWN_MS)
         await page.screenshot(path=IMAGES / f"{picture.name}.png")
         print(f"{IMAGES}/{picture.name}.png")
+
+
+async def take_join(browser: object, web: WebProcess, client: Client) -> None:
+    """Saves three screens of the students' page side by side."""
+    await client.cluster.update_settings(ON)
+    names = ["Anna Berg", "Anna Braun", "Ben", "Carla", "Dario", "Elif", "Finn", "Greta"]
+    room = await open_room(client, names=names)
+    await client.joining.take(room.code, room.id, room.students["Carla"], "another-device-key")
+    link, size = f"{web.origin}/join#{room.code}", {"width": 340, "height": 620}
+    async with visit(browser, link, viewport=size) as visitor:
+        page, shots = visitor.page, []
+        await page.get_by_role("button", name="Ben").click()
+        shots.append(await page.screenshot())
+        await pick(page, "Ben")
+        await page.get_by_label("It floats higher").check()
+        shots.append(await page.screenshot())
+        await page.get_by_role("button", name="Hand in").click()
+        await page.get_by_role("button", name="Next question").click()
+        await page.get_by_role("textbox").fill("92")
+        await page.keyboard.press("Enter")
+        await page.get_by_text("Hint:").wait_for()
+        shots.append(await page.screenshot())
+    sheet = await browser.new_page(viewport={"width": 1_084, "height": 652})
+    images = [f'<img src="data:image/png;base64,{base64.b64encode(at).decode()}">' for at in shots]
+    style = "display: flex; gap: 16px; margin: 16px; background: #d3dae1"
+    await sheet.set_content(f'<body style="{style}">{"".join(images)}')
+    await sheet.screenshot(path=IMAGES / "join.png")
+    await client.own_classes.delete(room.id)
+    print(f"{IMAGES}/join.png")
 
 
 if __name__ == "__main__":

@@ -70,6 +70,8 @@ async def test_a_lesson_from_the_code_to_the_marks(school):
     wicked = answer_pb2.Question(text=WICKED, references=["No"], hint=WICKED)
     room = await open_room(school.client, [NUMBER, wicked], ["Ben", f"<b>{WICKED[:30]}"])
     async with phone(school) as page:
+        asked = []
+        page.on("request", lambda request: asked.append(request.url.rpartition("/")[2]))
         outcome, refusal = page.locator(".outcome"), page.locator(".refusal")
         for typed, told in (("BKT", "has 8 letters"), ("BBBBBBBB", "does not work")):
             await hand_in(page, typed)
@@ -102,6 +104,12 @@ async def test_a_lesson_from_the_code_to_the_marks(school):
         await expect(outcome).to_contain_text(f"{WICKED}Hint: {WICKED}Marked by your teacher.")
         assert await page.locator("img").count() == 0
 
+        await school.client.sets.remove_answers(room.id, room.set.set_id, room.students["Ben"])
+        await expect(outcome).to_be_empty()
+        await hand_in(page, WICKED)  # after "Start again" the same text is a new answer
+        await expect(outcome).to_contain_text("Handed in")
+        await press(page, "Change my answer")
+
         await press(page, "I need help")
         await expect(page.locator("footer")).to_contain_text("You asked for help.")
         [alert] = [each async for each in school.client.alerts.list(classroom_id=room.id)]
@@ -112,6 +120,8 @@ async def test_a_lesson_from_the_code_to_the_marks(school):
         await expect(refusal).to_contain_text("You were signed out")
         await expect(page.get_by_role("heading")).to_have_text("Who are you?")
         assert not re.search("thought|gaiap|gaia.answer", await stored(page))
+        assert "GetMark" not in asked
+        assert asked.count("GetWork") < 30
 
 
 async def test_without_a_network_no_text_and_no_try_is_lost(school):

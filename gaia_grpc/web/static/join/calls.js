@@ -63,7 +63,7 @@ export async function post(path, request, { pass, waitS = 0, abort = new AbortCo
 /** @param {string} pass @returns {Link} */
 export function linkTo(pass) {
   return {
-    app: connect({ url: location.origin + ROOT, pass }),
+    app: connect({ url: location.origin + ROOT, pass, marks: false }),
     getWork(knownVersion, abort) {
       const waitS = knownVersion ? WAIT_S : 0;
       const request = knownVersion ? { knownVersion, wait: `${waitS}s` } : {};

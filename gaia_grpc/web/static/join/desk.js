@@ -14,6 +14,7 @@ import { draw } from "./view.js";
  */
 
 const ENDS = ["NAME_FREED", "PASS_EXPIRED", "PASS_INVALID", "UNAUTHENTICATED"];
+const WAKING = ["online", "offline", "visibilitychange"];
 const MAX_CHARACTERS = 2_000;
 const FIRST_PAUSE_MS = 500;
 const MAX_PAUSE_MS = 8_000;
@@ -38,7 +39,7 @@ export class Desk {
     this.work = undefined;
     /** Why the work may be outdated. */
     this.problem = "";
-    /** @type {Map<string, import("../../../../js/src/index.js").WrittenAnswer>} Not yet in the work. */
+    /** @type {Map<string, { text: string, hasArrived?: boolean, problem?: string }>} Not yet in the work. */
     this.sending = new Map();
     /** @type {Map<string, string>} The reasons, by question. */
     this.refused = new Map();
@@ -54,8 +55,7 @@ export class Desk {
   /** Follows the work. Returns why the pass has ended; nothing after `close`. */
   async follow() {
     this.link.app.onAnswer((answer) => this.hear(answer));
-    addEventListener("online", this.wake);
-    document.addEventListener("visibilitychange", this.wake);
+    for (const name of WAKING) addEventListener(name, this.wake);
     void this.followHelp();
     for (let failures = 0, version = ""; !this.isClosed; ) {
       this.abort = new AbortController();
@@ -66,7 +66,7 @@ export class Desk {
         version = "";
         continue;
       }
-      const arrived = [...this.sending.values()].filter((each) => each.state !== "sending");
+      const arrived = [...this.sending].filter(([, each]) => each.hasArrived);
       const call = new AbortController();
       signal.addEventListener("abort", () => call.abort());
       const { answer, reason, isPassing } = await this.link.getWork(
@@ -77,7 +77,7 @@ export class Desk {
       if (signal.aborted) continue;
       if (ENDS.includes(reason)) return reason;
       if (answer) {
-        for (const each of arrived) this.sending.delete(each.questionId);
+        for (const [questionId] of arrived) this.sending.delete(questionId);
         this.take(answer);
       }
       // If too many calls wait, the page only learns of changes a moment later.
@@ -150,26 +150,20 @@ export class Desk {
     else if (answers?.some((each) => each.text === text)) this.refused.set(questionId, "SAME");
     else {
       this.drafts.set(questionId, typed);
-      this.sending.set(questionId, {
-        questionId,
-        state: "sending",
-        hint: "",
-        problem: "",
-        message: "",
-      });
+      this.sending.set(questionId, { text });
       void this.link.app.handIn(questionId, text);
     }
     draw();
   }
 
   /** @param {import("../../../../js/src/index.js").WrittenAnswer} answer */
-  hear(answer) {
-    const { questionId, state, problem } = answer;
+  hear({ questionId, state, problem }) {
+    const text = this.sending.get(questionId)?.text ?? this.drafts.get(questionId) ?? "";
     if (state === "refused") {
       this.sending.delete(questionId);
       this.refused.set(questionId, problem);
-    } else this.sending.set(questionId, answer);
-    if (state !== "sending" && state !== "refused") this.drafts.set(questionId, undefined);
+    } else this.sending.set(questionId, { text, hasArrived: state !== "sending", problem });
+    if (state === "waiting") this.drafts.set(questionId, undefined);
     if (state !== "sending") this.wake();
     draw();
   }
@@ -191,7 +185,7 @@ export class Desk {
     draw();
     // After a reload the SDK first has to find a request that it could not send.
     await pause(FIRST_PAUSE_MS / 2);
-    while (!this.isClosed && !(await this.link.app.flush())) this.notes.set("helpMs", Date.now());
+    while (!(await this.link.app.flush()) && !this.isClosed) this.notes.set("helpMs", Date.now());
     this.isHelpSent = true;
     draw();
     setTimeout(draw, this.notes.get("helpMs") + HELP_MS - Date.now() + FIRST_PAUSE_MS);
@@ -224,8 +218,7 @@ export class Desk {
   async close(forget = false) {
     if (this.isClosed) return;
     this.isClosed = true;
-    removeEventListener("online", this.wake);
-    document.removeEventListener("visibilitychange", this.wake);
+    for (const name of WAKING) removeEventListener(name, this.wake);
     this.wake();
     await this.link.app.close({ forget, timeoutMs: forget ? 0 : LEAVE_MS });
   }

@@ -35,14 +35,17 @@ export class Entry {
   async begin(scanned) {
     if (scanned) inTab.set("scan", scanned);
     if (inTab.get("taking")) await this.take(inTab.get("taking"));
-    if (scanned) this.typed = scanned.replace(/\..*/, "");
-    for (let isFirst = true; !this.isClosed; isFirst = false) {
-      const scan = inTab.get("scan");
-      // Others take names, and the teacher frees them.
-      if (scan && !this.isBusy && (isFirst || !document.hidden)) {
-        await this.lookUp(scan, Boolean(scanned || this.offer));
-      }
+    if (inTab.get("scan") && !this.isClosed) {
+      this.change({ typed: scanned?.replace(/\..*/, "") ?? "", isBusy: true });
+      await this.lookUp(inTab.get("scan"), Boolean(scanned));
+      this.change({ isBusy: false });
+    }
+    // Others take names, and the teacher frees them.
+    while (!this.isClosed) {
       await pause(REFRESH_MS);
+      const scan = inTab.get("scan");
+      if (!scan || this.isBusy || this.isClosed || document.hidden) continue;
+      await this.lookUp(scan, Boolean(scanned || this.offer));
     }
   }
 

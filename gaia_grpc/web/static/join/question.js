@@ -65,11 +65,11 @@ function Outcome({ desk, question }) {
   const outcome = outcomeOf(desk, question);
   const { text, mark = {} } = answerOf(question) ?? {};
   if (outcome === "sending") {
-    const isStuck = desk.sending.get(question.questionId)?.problem;
+    const sent = desk.sending.get(question.questionId);
     return html`<div class="card">
       <strong>${sign(outcome)} ${words.outcomes.sending}</strong>
-      <p class="written" dir="auto">${desk.drafts.get(question.questionId)}</p>
-      ${isStuck && html`<p>${words.keptHere}</p>`}
+      <p class="written" dir="auto">${sent?.text}</p>
+      ${sent?.problem && html`<p>${words.keptHere}</p>`}
     </div>`;
   }
   if (!outcome) return null;

@@ -7,7 +7,7 @@ const words = {
   /** @param {string} title */
   backTo: (title) => `Back to ${title}`,
   codeEnded: "This code has ended. Ask your teacher for a new one.",
-  signedOut: "You were signed out on this device. What you handed in is safe.",
+  signedOut: "You were signed out on this device. To go on, join again.",
   openAgain: "Open this page again from your course.",
   stillTrying: "No connection yet. This page keeps trying.",
 
