@@ -45,11 +45,12 @@ async def _update(cluster: Sequence[str], changes: dict[str, str]) -> None:
     async with Client.connect(cluster, timeout=SETTINGS_TIMEOUT_S) as client:
         # The data of an older version gets its new feature level a moment after the start.
         for _ in range(round(SETTINGS_TIMEOUT_S / POLL_INTERVAL_S)):
-            with suppress(FailedPreconditionError):
+            known = (await client.cluster.settings()).settings.settings
+            if changes.keys() <= {each.name for each in known}:
                 await client.cluster.update_settings(changes)
                 return
             await asyncio.sleep(POLL_INTERVAL_S)
-        await client.cluster.update_settings(changes)
+    raise FailedPreconditionError("the cluster's feature level is too low")
 
 
 def room_host(given: str) -> str:

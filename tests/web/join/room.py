@@ -107,4 +107,4 @@ async def join_in(page, code, name):
 async def pick(page, name):
     await page.get_by_role("button", name=name, exact=True).click()
     await page.locator("footer .main").click()
-    await page.locator(".set, select, .idle p").wait_for()
+    await page.locator("#question, .idle p").wait_for()

@@ -92,6 +92,9 @@ async def test_a_lesson_from_the_code_to_the_marks(school):
         await hand_in(page, "92")
         await expect(refusal).to_contain_text("handed in this answer already")
         await expect(page.locator("form")).to_contain_text("4 tries left")
+        await page.get_by_label("Question 2").click()  # a refusal that was seen does not follow
+        await expect(page.locator(".lost")).to_be_empty()
+        await page.get_by_label("Question 1").click()
         await hand_in(page, "0,92")
         await expect(outcome).to_contain_text("Right")
 

@@ -129,6 +129,8 @@ export class Desk {
 
   /** @param {Question | undefined} question */
   goTo(question) {
+    const seen = this.place()?.question.questionId;
+    if (seen) this.refused.delete(seen);
     this.notes.set("at", question?.questionId);
     draw();
   }

@@ -163,9 +163,9 @@ function Names({ entry, offer }) {
     </header>
     <main>
       <h1 tabindex="-1">${words.whoAreYou}</h1>
-      <p class="soft">${offer.names.length > 0 ? words.nameMissing : words.noNames}</p>
+      <p class="soft note">${words.whoReads}</p>
       <div class="names">${offer.names.map(button)}</div>
-      <p class="soft"><small>${words.whoReads}</small></p>
+      <p>${offer.names.length > 0 ? words.nameMissing : words.noNames}</p>
     </main>
     <footer>
       <p class="refusal" role="alert">${entry.notice}</p>

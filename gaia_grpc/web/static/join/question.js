@@ -123,8 +123,10 @@ function Form({ desk, set, question }) {
       ${input}
       <p id="rule" class="soft">${reason === "OTHER_FORM" ? "" : rule}</p>
       <p id="refusal" class="refusal" role="alert">${reason && refusalOf(reason, set, question)}</p>
-      <button class="main">${last?.mark?.verdict ? words.tryAgain : words.handIn}</button>
-      <p class="soft">${isAnswered(question) ? words.triesLeft(attemptsLeft) : words.tries(attemptsLeft)}</p>
+      <div class="hand-in">
+        <button class="main">${last?.mark?.verdict ? words.tryAgain : words.handIn}</button>
+        <p class="soft">${isAnswered(question) ? words.triesLeft(attemptsLeft) : words.tries(attemptsLeft)}</p>
+      </div>
     </form>`;
 }
 

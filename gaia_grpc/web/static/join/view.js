@@ -25,7 +25,7 @@ document.documentElement.lang = language;
 const SIGNS = {
   right: "M5 13l4 4L19 7",
   wrong: "M6 6l12 12M18 6L6 18",
-  handedIn: "M12 9a3 3 0 1 0 0 6a3 3 0 1 0 0-6M12 11.5v1",
+  handedIn: "M21 3L3 10.5l7.5 3 3 7.5L21 3L10.5 13.5",
   sending: "M12 4a8 8 0 1 0 0 16a8 8 0 1 0 0-16M12 8v4l3 2",
   hand: "M8 12V5a1.5 1.5 0 0 1 3 0v5-7a1.5 1.5 0 0 1 3 0v7-5a1.5 1.5 0 0 1 3 0v9a7 7 0 0 1-7 7c-3 0-4.5-1.5-6-4l-2-3.5a1.5 1.5 0 0 1 2.5-1.5L8 14",
 };

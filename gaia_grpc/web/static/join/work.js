@@ -39,7 +39,8 @@ export function WorkScreen({ desk, seat, leave, other, isExample }) {
       ${
         other &&
         html`<p class="class soft">
-          <bdi>${title}</bdi><button class="bare" onClick=${other}>${words.otherClass}</button>
+          <span><bdi>${title}</bdi>${place?.sets.length === 1 && html` · <bdi>${place.set.title}</bdi>`}</span>
+          <button class="bare" onClick=${other}>${words.otherClass}</button>
         </p>`
       }
     </main>
@@ -62,11 +63,10 @@ function Steps({ desk, sets, set, question }) {
   };
   return html`
     ${
-      sets.length > 1
-        ? html`<select aria-label=${words.sets} value=${set.setId} onChange=${choose}>
+      sets.length > 1 &&
+      html`<select aria-label=${words.sets} value=${set.setId} onChange=${choose}>
             ${sets.map((each) => html`<option value=${each.setId}>${each.title}</option>`)}
           </select>`
-        : html`<p class="set soft" dir="auto">${set.title}</p>`
     }
     ${set.questions?.length !== 1 && html`<nav class="steps" aria-label=${words.questions}>${set.questions?.map(step)}</nav>`}`;
 }
@@ -80,7 +80,7 @@ function Lost({ desk }) {
     const text = desk.drafts.get(id);
     if (!desk.work || !text || id === place?.question.questionId) return null;
     return html`<div class="card">
-      <p><b>${words.notHandedIn}</b> ${question ? "" : sentence(reason)}</p>
+      <p><b>${words.notHandedIn}</b> ${!question && sentence(reason === "NOT_FOUND" ? reason : "SET_CLOSED")}</p>
       <p class="written" dir="auto">${text}</p>
       ${question && html`<button onClick=${() => desk.goTo(question)}>${words.toQuestion}</button>`}
     </div>`;

@@ -35,7 +35,7 @@ const words = {
   question: (number) => `Frage ${number}`,
   yourAnswer: "Deine Antwort:",
   handIn: "Abgeben",
-  tryAgain: "Noch einmal versuchen",
+  tryAgain: "Neuer Versuch",
   change: "Meine Antwort ändern",
   next: "Nächste Frage",
   allDone: "Du hast alle Fragen beantwortet.",

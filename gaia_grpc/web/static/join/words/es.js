@@ -33,7 +33,7 @@ const words = {
   question: (number) => `Pregunta ${number}`,
   yourAnswer: "Tu respuesta:",
   handIn: "Entregar",
-  tryAgain: "Intentarlo de nuevo",
+  tryAgain: "Reintentar",
   change: "Cambiar mi respuesta",
   next: "Siguiente pregunta",
   allDone: "Has respondido a todas las preguntas.",
