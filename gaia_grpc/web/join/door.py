@@ -11,7 +11,6 @@ import json
 import math
 import re
 import time
-from collections.abc import Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 import structlog
@@ -27,7 +26,6 @@ from gaia_grpc.web.doors.passes import OWN_APP, Pass, cipher_for, lock, unlock
 from gaia_grpc.web.doors.refusals import HttpError
 from gaia_grpc.web.doors.routes import PRIVATE
 from gaia_grpc.web.join.codes import Guesses, read_code, tag_of
-from gaia_grpc.web.signin.names import Names, make_name, short_names
 from gaia_grpc.web.site import Site
 
 JOIN_HEADERS: Final = (*PRIVATE, ("Cache-Control", "no-store"))
@@ -97,14 +95,15 @@ class JoinDoor:
             silent = [each for each in found if not isinstance(each, errors.DomainError)]
             raise self._refusal([*silent, *filter(_is_wrong, found), *found][0])
         cell, classroom = found
-        names = await _short_names(site.names, classroom.members)
+        members = {each.student_id: each for each in classroom.members}
+        typed = {student_id: each.name for student_id, each in members.items() if each.name}
         offered: list[dict[str, str]] = []
-        for member in sorted(classroom.members, key=lambda each: names.get(each.student_id, "")):
-            if member.student_id in names:
-                offered.append({"name": names[member.student_id]})
-                if not member.HasField("hold"):
-                    ids = classroom.school_id, classroom.classroom_id, member.student_id
-                    offered[-1]["ticket"] = lock(self._tickets, Ticket(code, cell, *ids))
+        for student_id, name in (await site.names.of((), members, typed)).items():
+            offered.append({"name": name["short"]})
+            if not members[student_id].HasField("hold"):
+                ids = classroom.school_id, classroom.classroom_id, student_id
+                offered[-1]["ticket"] = lock(self._tickets, Ticket(code, cell, *ids))
+        offered.sort(key=lambda each: each["name"])  # or their order would tell of the ids
         return {
             "title": classroom.name,
             "scan": f"{code}.{tag_of(site.config.pass_key, code)}",
@@ -188,16 +187,6 @@ class JoinDoor:
 
 def _is_wrong(error: errors.GaiaError) -> bool:
     return isinstance(error, errors.NotFoundError | errors.InvalidArgumentError)
-
-
-async def _short_names(known: Names, members: Sequence[join_pb2.Member]) -> Mapping[str, str]:
-    """Returns the short name of each student who has a name; a typed one comes first."""
-    typed = {each.student_id: each.name for each in members if each.name}
-    served = await known.of((), [each.student_id for each in members if not each.name])
-    if not typed:
-        return {student_id: each["short"] for student_id, each in served.items()}
-    whole = {student_id: each["name"] for student_id, each in served.items()} | typed
-    return short_names({key: name for key in whole if (name := make_name("", "", whole[key]))})
 
 
 async def _read(exchange: Exchange, *fields: str) -> list[str]:
