@@ -9,21 +9,18 @@ import shlex
 import socket
 import subprocess
 import sys
-import time
-from contextlib import aclosing, contextmanager
+from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 
-from gaia.answer.v1 import answer_pb2
 from playwright.async_api import async_playwright, expect
 
-from gaia_grpc.client import Client
-from tests.cli.test_up import READY, gaia, up
+from tests.cli.test_up import READY, up
 from tests.support.patience import PATIENCE_S
 from tests.web.browser import QUIET, find_chromium
 from tests.web.join.room import join_in
 
 TEACHER, TABLET = "192.168.77.1", "192.168.77.2"
-PEER = "127.0.0.1:50051"
 OPEN_PORTS = f"""
 import socket
 ports = [*range(8_000, 8_100), *range(9_000, 9_010), *range(50_000, 50_300)]
@@ -63,6 +60,12 @@ def tablet():
         yield there
 
 
+async def press(page, *names):
+    for name in names:
+        either = page.get_by_role("button", name=name).or_(page.get_by_role("link", name=name))
+        await either.first.click()
+
+
 async def hold_lesson(folder, there, printed):
     [(origin, teacher)] = re.findall(r"^teachers  (\S+)/#(\S+)$", printed, re.M)
     [operator] = re.findall(r"^operators  http://127.0.0.1:8080/cluster#(\S+)$", printed, re.M)
@@ -73,43 +76,42 @@ async def hold_lesson(folder, there, printed):
     browser_there = folder / "chromium"
     browser_there.write_text(f'#!/bin/sh\nexec {shlex.join([*there, find_chromium()])} "$@"\n')
     browser_there.chmod(0o700)
-    (folder / "sums.csv").write_text("question,kind,right\nWhat is 7 times 8?,number,56\n")
 
-    async with Client.connect(PEER) as client, async_playwright() as playwright:
-        names = [f"Child{number}" for number in range(25)]
-        room = await client.own_classes.create("6a", names, teacher_id="kim")
-        gaia(PEER, "sets", "import", room, str(folder / "sums.csv"))
-        [draft] = [each async for each in client.sets.list(room)]
-        await client.sets.set_state(room, draft.set_id, answer_pb2.SET_STATE_OPEN)
-        browser = await playwright.chromium.launch(executable_path=browser_there, args=list(QUIET))
-        page = await browser.new_page()
-        page.set_default_timeout(PATIENCE_S * 1000)
+    async with async_playwright() as playwright:
+        launch = partial(playwright.chromium.launch, args=list(QUIET))
+        kim = await (await launch(executable_path=find_chromium())).new_page()
+        page = await (await launch(executable_path=browser_there)).new_page()
+        for each in (kim, page):
+            each.set_default_timeout(PATIENCE_S * 1000)
+        await kim.goto(f"{origin}/#{teacher}")
+        await kim.get_by_role("textbox").fill("kim")
+        await kim.keyboard.press("Enter")
+        await press(kim, "New class")
+        await kim.get_by_label("Name of the class").fill("6a")
+        await kim.get_by_label("Students").fill("\n".join(f"Child{at}" for at in range(25)))
+        await press(kim, "Make the class", "New set", "Paste or import")
+        await kim.locator("[name=pasted]").fill("What is 7 times 8? {#56}")
+        await press(kim, "Add the questions", "Open for students", "Let students join")
+        code = await kim.locator(".code").inner_text()
+        await expect(kim.locator(".address")).to_contain_text(f"{TEACHER}:8080/join")
+        await press(kim, "Answers by name")
+
         await page.goto(f"{origin}/join")
         assert not await page.evaluate("isSecureContext")
-        await join_in(page, (await client.joining.open(room)).code, "Child7")
+        await join_in(page, code, "Child7")
         await page.get_by_role("textbox").fill("56")
-        async with aclosing(client.sets.watch(room, draft.set_id)) as grid:
-            await anext(grid)
-            await page.keyboard.press("Enter")
-            pressed_s = time.monotonic()
-            while not (await anext(grid)).answers:
-                pass
-            assert time.monotonic() - pressed_s < 2
+        await page.keyboard.press("Enter")
+        await expect(kim.locator("tbody tr", has_text="Child7")).to_contain_text(
+            "56", timeout=2_000
+        )
         await expect(page.locator(".outcome")).to_contain_text("Right")
 
         tried = [await page.evaluate(TRY_TOKEN, each) for each in (teacher, operator, app)]
         assert tried == [["ONLY_ON_THIS_MACHINE", each] for each in ("teacher", 4401, 4401)], tried
-        await browser.close()
-
-        browser = await playwright.chromium.launch(
-            executable_path=find_chromium(), args=list(QUIET)
-        )
-        page = await browser.new_page()
         for here in (origin, "http://127.0.0.1:8080"):
-            await page.goto(f"{here}/join")
-            tried = await page.evaluate(TRY_TOKEN, operator)
+            await kim.goto(f"{here}/join")
+            tried = await kim.evaluate(TRY_TOKEN, operator)
             assert (tried[0], tried[-1]) == (None, "operator"), tried
-        await browser.close()
 
 
 def main(folder):

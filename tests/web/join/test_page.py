@@ -21,6 +21,7 @@ from gaia_grpc.testing._principals import keep_principal
 from gaia_grpc.web.access import load_tokens
 from gaia_grpc.web.doors.passes import Pass, Seal
 from gaia_grpc.web.join.codes import scan_path
+from tests.support.ports import free_port
 from tests.support.quick_run import few
 from tests.web.browser import AXE, open_browser, visit
 from tests.web.join.room import FREE, NUMBER, ON, TEXT, WICKED, join_in, open_room, pick
@@ -29,6 +30,15 @@ from tests.web.lesson import app_site, until
 pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
 
 PHONE = {"width": 320, "height": 568}
+DOORS = """public_url = "http://127.0.0.1:{port}"
+[lti.lms]
+issuer = "http://localhost:{lms}"
+client_id = "gaia"
+deployments = ["1"]
+auth_url = "http://127.0.0.1:{lms}/auth"
+token_url = "http://127.0.0.1:{lms}/token"
+keys_url = "http://127.0.0.1:{lms}/keys"
+"""
 REFUSALS = re.compile(r"Failed to load resource|^GAIA: ")
 
 
@@ -38,12 +48,15 @@ async def school(tmp_path_factory):
     async with open_browser() as browser, Cluster(1, secure=True, settings=ON) as cluster:
         door = access_pb2.PutPrincipalRequest(principal_id="door", role=access_pb2.ROLE_DOOR)
         await keep_principal(Path(cluster.credentials), door, file)
-        with WebProcess(cluster.addresses, credentials=file) as web:
-            async with cluster.client() as client:
-                key = load_tokens(web.secret_file).pass_key
-                yield SimpleNamespace(
-                    browser=browser, cluster=cluster, client=client, origin=web.origin, key=key
-                )
+        port, doors = free_port(), file.with_name("doors.toml")
+        with app_site() as (lms, pages):
+            doors.write_text(DOORS.format(port=port, lms=lms.rpartition(":")[2]))
+            with WebProcess(cluster.addresses, port=port, credentials=file, doors=doors) as web:
+                async with cluster.client() as client:
+                    found = SimpleNamespace(browser=browser, cluster=cluster, client=client)
+                    found.origin, found.key = web.origin, load_tokens(web.secret_file).pass_key
+                    found.lms, found.lms_pages = lms, pages
+                    yield found
 
 
 @asynccontextmanager
@@ -198,18 +211,10 @@ async def test_a_student_from_an_lms_answers_in_a_frame_also_after_a_reload(scho
     seal, ids = Seal(school.key), (room.students["Carla"], room.id, "gaia")
     given = seal.close(Pass(seal.holder("", *ids), "", *ids, "", int(time.time()) + 600))
     context = await school.browser.new_context()
-
-    async def allow_framing(route):  # as `gaia web` does for an LMS that it knows
-        response = await route.fetch()
-        policy = response.headers["content-security-policy"].partition("; frame-ancestors")[0]
-        headers = {**response.headers, "content-security-policy": policy}
-        await route.fulfill(response=response, headers=headers)
-
-    await context.route("**/join", allow_framing)
-    with app_site() as (origin, files):
-        files["/"] = "text/html", f'<iframe src="{school.origin}/join#gaia_pass={given}"></iframe>'
-        page = await context.new_page()
-        await page.goto(origin.replace("localhost", host))
+    course = f'<iframe src="{school.origin}/join#gaia_pass={given}"></iframe>'
+    school.lms_pages["/"] = "text/html", course
+    page = await context.new_page()
+    await page.goto(school.lms.replace("localhost", host))
     frame = page.frames[1]
     await hand_in(frame, "92")
     await expect(frame.locator(".outcome")).to_contain_text("Not yet")

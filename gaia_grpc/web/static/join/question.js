@@ -50,7 +50,7 @@ export function QuestionPart(props) {
         reason &&
         html`<p class="refusal" role="alert">${sentence(reason)}</p><p class="written" dir="auto">${draft}</p>`
       }
-      ${outcome && next && html`<button class=${hasForm ? "" : "main"} onClick=${() => desk.goTo(next)}>${words.next}</button>`}
+      ${outcome && next && html`<button class=${hasForm ? "bare" : "main"} onClick=${() => desk.goTo(next)}>${words.next}</button>`}
       ${outcome && outcome !== "sending" && !next && !hasForm && html`<p><b>${words.allDone}</b></p>`}
       ${
         mayAnswer &&
@@ -69,7 +69,7 @@ function Outcome({ desk, question }) {
     return html`<div class="card">
       <strong>${sign(outcome)} ${words.outcomes.sending}</strong>
       <p class="written" dir="auto">${sent?.text}</p>
-      ${sent?.problem && html`<p>${words.keptHere}</p>`}
+      ${sent?.problem && html`<p class="soft note">${words.keptHere}</p>`}
     </div>`;
   }
   if (!outcome) return null;
@@ -82,9 +82,9 @@ function Outcome({ desk, question }) {
       : (notes.get(mark.marker ?? "") ?? notes.get(mark.state ?? ""));
   return html`<div class="card ${outcome}">
     <strong>${sign(outcome)} ${title}</strong>
-    ${text && html`<p class="written"><span class="soft">${words.yourAnswer} </span><bdi>${text}</bdi></p>`}
+    ${text && html`<p class="written"><span class="soft">${words.yourAnswer}: </span><bdi>${text}</bdi></p>`}
     ${mark.hint && html`<p class="written"><b>${words.hint} </b><bdi>${mark.hint}</bdi></p>`}
-    ${note && html`<p class="soft"><small>${note}</small></p>`}
+    ${note && html`<p class="soft note">${note}</p>`}
   </div>`;
 }
 
@@ -100,6 +100,7 @@ function Form({ desk, set, question }) {
     value,
     onInput: type,
     "aria-label": words.yourAnswer,
+    placeholder: words.yourAnswer,
     "aria-describedby": "unit rule refusal",
     autocomplete: "off",
   };

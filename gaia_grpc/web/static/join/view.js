@@ -43,6 +43,7 @@ export function sentence(reason) {
 let screen = () => null;
 /** @type {Element | null} */
 let heading = null;
+let refusal = "";
 
 /** @param {() => Shown} next */
 export function show(next) {
@@ -63,6 +64,10 @@ export function draw() {
   } else if (focused && !focused.isConnected) {
     /** @type {HTMLElement | null} */ (document.querySelector(".outcome"))?.focus();
   }
+  const told = document.getElementById("refusal")?.textContent ?? "";
+  if (told && told !== refusal)
+    document.querySelector(".hand-in")?.scrollIntoView({ block: "nearest" });
+  refusal = told;
   if (heading === before) return;
   const step = /** @type {HTMLElement | null} */ (document.querySelector(".steps [aria-current]"));
   const row = step?.parentElement;

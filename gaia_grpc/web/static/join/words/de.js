@@ -33,7 +33,7 @@ const words = {
   sets: "Offene Fragensets",
   questions: "Fragen",
   question: (number) => `Frage ${number}`,
-  yourAnswer: "Deine Antwort:",
+  yourAnswer: "Deine Antwort",
   handIn: "Abgeben",
   tryAgain: "Neuer Versuch",
   change: "Meine Antwort ändern",
@@ -50,7 +50,8 @@ const words = {
   notYet: "Noch nicht",
   hint: "Tipp:",
   earlier: "Unter deinem Namen wurde schon eine Antwort abgegeben, bevor du hier dabei warst.",
-  keptHere: "Deine Antwort ist auf diesem Gerät gespeichert. Sie wird gesendet, sobald es geht.",
+  keptHere:
+    "Deine Antwort ist auf diesem Gerät gespeichert. Lass die Seite offen, damit sie gesendet wird.",
   notHandedIn: "Diese Antwort wurde nicht abgegeben.",
   toQuestion: "Zur Frage",
   marks: {

@@ -35,7 +35,7 @@ const words = {
   questions: "Questions",
   /** @param {number} number */
   question: (number) => `Question ${number}`,
-  yourAnswer: "Your answer:",
+  yourAnswer: "Your answer",
   handIn: "Hand in",
   tryAgain: "Try again",
   change: "Change my answer",
@@ -49,7 +49,7 @@ const words = {
   notYet: "Not yet",
   hint: "Hint:",
   earlier: "An answer was handed in under your name before you joined here.",
-  keptHere: "Your answer is saved on this device. It is sent as soon as that works.",
+  keptHere: "Your answer is saved on this device. Keep this page open, so that it can be sent.",
   notHandedIn: "This answer was not handed in.",
   toQuestion: "Go to the question",
   marks: {

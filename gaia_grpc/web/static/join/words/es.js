@@ -31,7 +31,7 @@ const words = {
   sets: "Series de preguntas abiertas",
   questions: "Preguntas",
   question: (number) => `Pregunta ${number}`,
-  yourAnswer: "Tu respuesta:",
+  yourAnswer: "Tu respuesta",
   handIn: "Entregar",
   tryAgain: "Reintentar",
   change: "Cambiar mi respuesta",
@@ -48,7 +48,8 @@ const words = {
   notYet: "Todavía no",
   hint: "Pista:",
   earlier: "Ya se entregó una respuesta con tu nombre antes de que entraras aquí.",
-  keptHere: "Tu respuesta está guardada en este dispositivo. Se enviará en cuanto se pueda.",
+  keptHere:
+    "Tu respuesta está guardada en este dispositivo. Deja la página abierta para que se envíe.",
   notHandedIn: "Esta respuesta no se ha entregado.",
   toQuestion: "Ir a la pregunta",
   marks: {
