@@ -37,6 +37,7 @@ NAMES = [
     "access",
     "alerts",
     "audit",
+    "lms",
     "lessons",
     "sets",
     "questions",

@@ -84,7 +84,8 @@ def school_log(seed, steps):
         quiz.do(put_school={"school_id": name})
         quiz.do(put_classroom={"classroom_id": name, "student_ids": [student]})
         quiz.do(put_principal={"principal_id": name, "role": TEACHER})
-        quiz.issue(name, name, lifetime_ms=400 * DAY)
+        # Long enough that the next token shortens it also if a wrong skip falls between the two.
+        quiz.issue(name, name, lifetime_ms=500 * DAY)
         quiz.issue(name, f"{name}-2", retire_others_ms=300 * DAY)
         quiz.do(put_limit={"name": name, "requests_per_minute": 5})
         quiz.do(put_budget={"account": name, "cap_micros": 5})
