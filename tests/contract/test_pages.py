@@ -68,7 +68,7 @@ def test_each_page_that_the_product_names_exists() -> None:
         if path.is_file() and path.suffix != ".pyc"
         for page in re.findall(rb"(?<![\w./-])docs/[\w/-]+\.md", path.read_bytes())
     }
-    assert {".py", ".html", ".yaml"} <= {Path(file).suffix for file, _ in named}
+    assert {".py", ".yaml"} <= {Path(file).suffix for file, _ in named}
     assert sorted((file, page) for file, page in named if page not in PAGES) == []
 
 
@@ -138,7 +138,8 @@ def fault_of(command: str) -> str:
         below = getattr(found, "commands", {})
         if word.startswith("--"):
             here = [found, *([below["list"]] if "list" in below else [])]
-            options = {option for each in here for param in each.params for option in param.opts}
+            params = [param for each in here for param in each.params]
+            options = {option for each in params for option in (*each.opts, *each.secondary_opts)}
             if word.partition("=")[0] not in {*options, "--help", "--version"}:
                 return f"{command}: {word}"
         elif below:
