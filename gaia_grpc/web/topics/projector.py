@@ -97,7 +97,9 @@ class ProjectorFeed(SetWatch):
     def _count(
         self, question: answer_pb2.Question, answers: Sequence[answer_pb2.Answer]
     ) -> dict[str, Any]:
-        last = {each.student_id: each for each in answers}.values()
+        # A right try counts, or else the last.
+        ranked = sorted(answers, key=lambda each: outcome_of(each) == "correct")
+        last = {each.student_id: each for each in ranked}.values()
         texts = Counter(each.text for each in last)
         right, unit = next(iter(question.references), ""), question.number.unit
         return {

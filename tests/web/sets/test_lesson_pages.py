@@ -93,7 +93,8 @@ async def phone(school, code, name):
 
 
 async def test_a_first_lesson_needs_only_the_pages(school):
-    async with school.teach("/", "first") as kim:
+    """It needs a cluster without classes, so it is the first test."""
+    async with school.teach("/", "") as kim:
         page = kim.page
         await page.get_by_text("There are no classes yet").wait_for()
         await press(page, "New class")
@@ -192,6 +193,7 @@ async def test_a_hard_question_is_one_entry_and_the_projector_gets_no_student(sc
     assert [each for each in private if each in sent] == []
 
 
+@pytest.mark.long
 async def test_the_editor_loses_no_text_to_a_refusal_a_reload_or_another_teacher(school):
     client = school.client
     room = await make_room(client, "edit", ["Ana"], QUESTIONS[:1])
@@ -235,7 +237,22 @@ async def test_the_editor_loses_no_text_to_a_refusal_a_reload_or_another_teacher
         [copy] = [each async for each in client.sets.list(other)]
         assert (copy.title, len(copy.question_ids)) == ("Mine", 2)
 
-        # That set is longer than a message of the socket.
+        # Ana answers while the question is reworded.
+        opened = await make_room(client, "edit", ["Ana"], QUESTIONS[:1])
+        await page.evaluate(GO, f"/edit/{opened.classroom_id}/{opened.set_id}")
+        await page.get_by_text("Open.").wait_for()
+        await page.locator("[name=text]").fill("Which is heavier?")
+        await opened.hand_in("Ana", 1, "Ice")
+        await save.click()
+        await press(page, "add mine as a new question")
+        await save.click()
+        await expect(page.get_by_role("status")).to_have_text("Saved")
+        now = await client.sets.get(opened.classroom_id, opened.set_id)
+        assert [each.text for each in now.questions] == [QUESTIONS[0].text, "Which is heavier?"]
+        await client.sets.delete(opened.classroom_id, opened.set_id)
+        await page.get_by_text("This set is gone").wait_for()
+
+        # The other teacher's set is longer than a message of the socket.
         await page.goto(f"{school.web.origin}/edit/{room.classroom_id}/{room.set_id}")
         await page.locator("[name=title]").fill("Long")
         await save.click()
@@ -246,6 +263,7 @@ async def test_the_editor_loses_no_text_to_a_refusal_a_reload_or_another_teacher
         await expect(page.locator(".rows li")).to_have_text([re.compile("Mine")])
 
 
+@pytest.mark.long
 async def test_an_import_names_the_lines_left_out_and_its_table_gives_the_same_set(school):
     room = await make_room(school.client, "import", ["Ana"], QUESTIONS[:1])
     gift = "Eis schwimmt. {T}\n\nPaare {=a -> b =c -> d =e -> f}\n\n7 mal 8? {#56:1}\n\nUnd? {}"
@@ -281,6 +299,7 @@ async def test_an_import_names_the_lines_left_out_and_its_table_gives_the_same_s
     assert tables[0] == tables[1] == saved
 
 
+@pytest.mark.long
 async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her_class(school):
     client = school.client
     room = await make_room(client, "names", ["Ana", "Ben", "Cem"], QUESTIONS[2:])
@@ -330,6 +349,7 @@ async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her
             await client.classrooms.get(room.classroom_id)
 
 
+@pytest.mark.long
 async def test_the_board_offers_once_to_store_the_names_of_a_browser(school):
     await school.client.classrooms.put("5b", teacher_ids=["move"], student_ids=["s-1", "s-2"])
     async with school.teach("/sets/5b", "move") as kim:
@@ -377,19 +397,15 @@ def addresses_of(room):
 
 
 @pytest.mark.parametrize(
-    ("locale", "width", "scheme", "half"),
-    [
-        ("en", 1440, "light", slice(3)),
-        ("de", 320, "dark", slice(6)),
-        ("es", 820, "light", slice(3, 6)),
-    ],
+    ("locale", "width", "scheme", "first"),
+    [("en", 1440, "light", 0), ("de", 320, "dark", 1), ("es", 820, "light", 2)],
 )
-async def test_everybody_can_use_the_pages(school, ice, locale, width, scheme, half):
+async def test_everybody_can_use_the_pages(school, ice, locale, width, scheme, first):
     look = {"locale": locale, "color_scheme": scheme, "viewport": {"width": width, "height": 800}}
     async with school.teach("/names", "ice", **look) as kim:
         page = kim.page
         await page.evaluate(AXE)
-        for address in addresses_of(ice)[half]:
+        for address in addresses_of(ice)[first::3]:
             await page.evaluate(GO, address)
             await page.locator(".sets main h1:not(.old)").wait_for(state="attached")
             assert await page.evaluate(FAULTS) == [], address
@@ -408,6 +424,7 @@ async def test_everybody_can_use_each_page_in_each_language(school, locale):
             await check_access(kim.page)
 
 
+@pytest.mark.long
 async def test_with_the_settings_off_the_pages_say_why(school, ice):
     await school.client.cluster.update_settings(dict.fromkeys(SETTINGS, "off"))
     try:

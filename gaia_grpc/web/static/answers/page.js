@@ -34,7 +34,8 @@ export function Page({ parts: [classroomId, questionId], socket, state, go }) {
   const question = found?.questions?.get(questionId);
   const work = useSet(socket, classroomId);
   const set = work?.sets?.get(question?.setId);
-  const all = found?.questions && work ? listed(found.questions, work.sets) : [];
+  const isKnown = found?.questions && (work || ![...found.questions.values()].some((each) => each.setId));
+  const all = isKnown ? listed(found.questions, work?.sets) : [];
   useCover(socket);
   useEffect(() => void (document.title = `${className} · ${words.title}`), [className]);
   useLayoutEffect(() => {
@@ -43,7 +44,7 @@ export function Page({ parts: [classroomId, questionId], socket, state, go }) {
     inRoom.value = found?.classroom?.studentIds ?? [];
   }, [found?.names, found?.classroom]);
   useLayoutEffect(() => {
-    if (!isCurrent || !work || form) return;
+    if (!isCurrent || !isKnown || form) return;
     if (question) return setAwaited("");
     // This address was that student's first.
     if (questionId === undefined && hasNamesake(found.classroom)) return go(studentAddress(classroomId, "answers"), { replace: true });
@@ -55,7 +56,7 @@ export function Page({ parts: [classroomId, questionId], socket, state, go }) {
   if (found?.refusal?.code === "NOT_FOUND") {
     return html`<${Plain} title=${board.notYours} text=${html`${board.notYoursHelp} <a href="/">${common.toClasses}</a>`} />`;
   }
-  if (!found || found.refusal || !work) return html`<${Waiting} state=${state} refusal=${found?.refusal?.message} />`;
+  if (!found || found.refusal || !(isKnown || question)) return html`<${Waiting} state=${state} refusal=${found?.refusal?.message} />`;
   const done = (id) => {
     setForm("");
     setAwaited(id);
@@ -79,7 +80,7 @@ export function Page({ parts: [classroomId, questionId], socket, state, go }) {
       ${!isFirst && html`<${Questions} questions=${set ? [...listed(found.questions, work.sets, set.setId), ...all.filter((each) => each.setId !== set.setId)] : all}
         current=${form === "new" ? "" : questionId} addressOf=${addressOf} onPick=${() => done("")} onNew=${() => setForm("new")} />`}
       <div class="sheet">
-        ${(form === "new" || isFirst) && work.sets && html`<p>${sets.forApps} <a href=${pageAddress("sets", classroomId)}>${sets.listTitle}</a></p>`}
+        ${(form === "new" || isFirst) && work?.sets && html`<p>${sets.forApps} <a href=${pageAddress("sets", classroomId)}>${sets.listTitle}</a></p>`}
         ${form === "new" || isFirst
           ? html`<${QuestionForm} key="new" ...${shared} />`
           : !question || !isCurrent

@@ -24,7 +24,7 @@ export function useCover(socket) {
   useEffect(() => {
     const timer = setInterval(() => moveTime(socket), 1000);
     const press = ({ key, target, ctrlKey, metaKey, altKey }) => {
-      if (!options.value.keys || ctrlKey || metaKey || altKey || target.closest("input, textarea")) return;
+      if (!options.value.keys || ctrlKey || metaKey || altKey || target.closest("input, textarea, select, dialog")) return;
       if (/^p$/i.test(key)) setCovered(!covered.value);
     };
     addEventListener("keydown", press);

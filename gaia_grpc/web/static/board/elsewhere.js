@@ -5,6 +5,7 @@ import { useEffect } from "preact/hooks";
 import { cell, classAddress } from "../cell.js";
 import { ROOT } from "../root.js";
 import { GaiaSocket, merge } from "../socket.js";
+import { byName } from "../words.js";
 import { changed, me, withAlerts } from "./data.js";
 import { hear } from "./tell.js";
 
@@ -54,5 +55,7 @@ export function withElsewhere(here) {
     const where = isSpread && (each.schoolId || each.cell);
     each.label = where ? `${name} · ${where}` : name;
   }
-  return all.sort((a, b) => a.cell.localeCompare(b.cell));
+  // The ids of own classes are random. Those classes come last, by name.
+  const ownName = (each) => (each.classroomId.startsWith("own:") ? each.label : "");
+  return all.sort((a, b) => a.cell.localeCompare(b.cell) || byName(ownName(a), ownName(b)));
 }

@@ -16,6 +16,7 @@ import { Unsent, VisitOf } from "./visit.js";
 
 const MOST_SETTLED = 50;
 const settled = stored(inCell("gaia.settled"), []); // hard questions that the teacher has dealt with
+const keyOf = ({ questionId }) => `${room.value.classroomId} ${questionId}`;
 
 // Calls `onShown` with the rows, so that keys can mean the first one.
 export function Next({ socket, students, ended, stillAt, rowOf, hard, onShown }) {
@@ -28,7 +29,7 @@ export function Next({ socket, students, ended, stillAt, rowOf, hard, onShown })
   const isOver = Boolean(ended || stillAt);
   const alone = ended ? students.filter((each) => worksAfter(each, ended) && isWorking(each, time.value)) : [];
   // One entry stands for all who are at a hard question, unless they asked.
-  const question = ended ? null : hard.find((each) => !settled.value.includes(each.questionId));
+  const question = ended ? null : hard.find((each) => !settled.value.includes(keyOf(each)));
   const isAtIt = (each) => NEEDS.includes(each.state) && each.place?.questionId === question.questionId && !each.alerts.some((alert) => asksForHelp(alert, time.value));
   const atQuestion = question ? students.filter(isAtIt) : [];
   const together = !isOver && !question && isTogether(students);
@@ -126,7 +127,7 @@ function Class({ socket, open, students, onSplit }) {
 }
 
 function Hard({ socket, question, students }) {
-  const settle = () => (settled.value = [...settled.value, question.questionId].slice(-MOST_SETTLED));
+  const settle = () => (settled.value = [...settled.value, keyOf(question)].slice(-MOST_SETTLED));
   return html`<div class="first hard">
     <h2 class="said"><a href=${pageAddress("sets", room.value.classroomId, question.setId)}><mark>${sets.hard(question.number, question.wrong, question.all)}</mark></a></h2>
     <p class="why">${sets.hardHelp(question.usual)}</p>

@@ -1,5 +1,6 @@
 // What the pages of sets know, and how they act.
 import { useEffect, useState } from "preact/hooks";
+import { inCell } from "../cell.js";
 import { merge } from "../socket.js";
 import { stored } from "../stored.js";
 import { sets as words } from "../words.js";
@@ -8,10 +9,14 @@ export const [DRAFT, OPEN, CLOSED] = ["SET_STATE_DRAFT", "SET_STATE_OPEN", "SET_
 export const [CHOICE, NUMBER, TEXT, FREE] = ["CHOICE", "NUMBER", "TEXT", "FREE"].map((each) => `QUESTION_KIND_${each}`);
 const MOST_SHOWN = 40;
 
-// The ids of the answers whose texts the projector may show. Its window hears of a change at once.
-export const shownIds = stored("gaia.projected", []);
-export const setShown = (id, isShown) =>
-  (shownIds.value = [...shownIds.value.filter((each) => each !== id), ...(isShown ? [id] : [])].slice(-MOST_SHOWN));
+// The answers of one class whose texts the projector may show. Its window hears of a change at once.
+const projected = stored(inCell("gaia.projected"), {});
+export const shownIds = (classroomId) => (projected.value.classroomId === classroomId ? projected.value.ids : []);
+
+export function setShown({ classroomId, answerId }, isShown) {
+  const others = shownIds(classroomId).filter((each) => each !== answerId);
+  projected.value = { classroomId, ids: (isShown ? [...others, answerId] : others).slice(-MOST_SHOWN) };
+}
 
 // Follows one set of a class, or its open ones. Returns { classroom, names, join, sets, questions,
 // answers } or { refusal }; null until they have come.

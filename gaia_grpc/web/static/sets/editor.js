@@ -30,6 +30,7 @@ function Editor(props) {
     drop();
     setAwaited(0);
   }, [awaited, set?.version]);
+  useLayoutEffect(() => void (action.refusal?.question && choose(action.refusal.question - 1)), [action.refusal]);
   if (setId && !set && !isChanged) return html`<${Gone} ...${props} />`;
 
   const { questions } = draft;
@@ -46,8 +47,8 @@ function Editor(props) {
   const save = async (fields = {}) => {
     const kept = questions.filter((each) => !isBlank(each));
     const place = kept.findIndex(missing);
-    if (kept.length && kept.length < questions.length) setQuestions(kept, at);
-    if (place >= 0) return choose(place), action.refuse({ reason: missing(kept[place]), question: place + 1 });
+    if (kept.length && kept.length < questions.length) setQuestions(kept, at); // so that places are those of the cluster
+    if (place >= 0) return action.refuse({ reason: missing(kept[place]), question: place + 1 });
     if (kept.length > MOST_QUESTIONS) return action.refuse({ reason: "SET_TOO_LONG" });
     const request = {
       set_id: set?.setId ?? "", version: version ?? 0, state, title: draft.title.trim() || words.untitled(dateOf(Date.now())),
@@ -67,6 +68,13 @@ function Editor(props) {
   const remove = () => {
     if (!isBlank(questions[at]) && !confirm(words.reallyDeleteQuestion(countOf(questions[at])))) return;
     setQuestions(questions.filter((_, place) => place !== at), at);
+  };
+  // Somebody has answered while the teacher was rewording.
+  const split = () => {
+    const place = action.refusal.question - 1;
+    const { questionId, ...own } = questions[place];
+    setQuestions(questions.flatMap((each, other) => (other === place ? [toEdit(found.questions.get(questionId)), own] : [each])), place + 1);
+    action.refuse(null);
   };
   const take = (read) => {
     const kept = questions.filter((each) => !isBlank(each));
@@ -112,8 +120,8 @@ function Editor(props) {
             <button class="main" onClick=${() => save({ set_id: "", version: 0, state: DRAFT })}>${words.saveAsNew}</button>
             <button onClick=${() => save({ version: set.version })}>${words.saveOver}</button>
           </p>`}
+          ${action.refusal?.reason === "QUESTION_HAS_ANSWERS" && html`<p><button class="main" onClick=${split}>${words.keepBoth}</button></p>`}
         <//>
-        <${Chooses} refusal=${action.refusal} choose=${choose} />
         ${imported && html`<${Imported} read=${imported} />`}
         <form class="box fields" ref=${form} onSubmit=${(event) => event.preventDefault()}>
           <header class="do links">
@@ -122,7 +130,7 @@ function Editor(props) {
             <button type="button" class="bare" disabled=${at === questions.length - 1} onClick=${() => move(1)}>${words.moveDown}</button>
             <button type="button" class="bare" onClick=${remove}>${answers.delete}</button>
           </header>
-          <${QuestionFields} question=${questions[at]} isFixed=${countOf(questions[at]) > 0 && action.refusal?.reason !== "QUESTION_HAS_ANSWERS"}
+          <${QuestionFields} question=${questions[at]} isFixed=${countOf(questions[at]) > 0}
             change=${(fields) => setQuestions(questions.map((each, place) => (place === at ? { ...each, ...fields } : each)), at)} />
         </form>
         <p class="do links">
@@ -138,16 +146,15 @@ function Editor(props) {
     ${dialog === "copy" && html`<${Copy} ...${props} onClose=${() => setDialog("")} />`}`;
 }
 
-// Shows the question at fault.
-function Chooses({ refusal, choose }) {
-  useLayoutEffect(() => void (refusal?.question && choose(refusal.question - 1)), [refusal]);
-  return null;
-}
-
 function Entry({ question, place, isChosen, onChoose }) {
   const { kind, text, references = [], number } = toSave(question);
   const right = [references[0], references[0] && number?.unit].filter(Boolean).join(" ");
-  return html`<li><button aria-current=${isChosen} onClick=${() => onChoose(place)}>
+  const item = useRef();
+  useEffect(() => {
+    const { offsetTop, offsetHeight, parentElement: list } = item.current;
+    if (isChosen) list.scrollTop = Math.min(Math.max(list.scrollTop, offsetTop + offsetHeight - list.clientHeight), offsetTop);
+  }, [isChosen]);
+  return html`<li ref=${item}><button aria-current=${isChosen} onClick=${() => onChoose(place)}>
     <span>${place + 1}</span><span dir="auto">${text || answers.newQuestion}</span><small>${words.kinds[kind]}${right && ` · ${right}`}</small>
   </button></li>`;
 }

@@ -75,7 +75,7 @@ function Grid(props) {
             <th scope="col">${words.columns.name}</th>
             ${questions.map(({ questionId, text }, at) => html`<th key=${questionId} scope="col">
               <a href=${answersAddress(classroomId, questionId)} title=${text} dir="auto">${at + 1}. ${text}</a>
-              <small>${words.answered(tries(questionId).size, ids.length)}</small>
+              ${!set.answersExpired && html`<small>${words.answered(tries(questionId).size, ids.length)}</small>`}
             </th>`)}
           </tr></thead>
           <tbody>${ids.map((id) => html`<tr key=${id} class=${isOpen && !present.has(id) ? "out" : null} aria-current=${id === openId}>
@@ -90,8 +90,9 @@ function Grid(props) {
 
 function Cell({ tries, isExpired }) {
   if (!tries) return html`<td>${isExpired ? words.outcomes.deleted : html`<span aria-hidden="true">–</span><span class="unseen">${words.noAnswer}</span>`}</td>`;
-  const last = tries.at(-1);
+  // The teacher may have found an earlier try right.
+  const last = tries.find((each) => outcomeOf(each) === "correct") ?? tries.at(-1);
   return html`<td class=${outcomeOf(last)} title=${shown(last.text)}><div>
-    <${Sign} answer=${last} /> <span class="wrote" dir="auto">${shown(last.text)}</span>${tries.length > 1 && html` <small>${words.attempt(tries.length)}</small>`}
+    <${Sign} answer=${last} /> <span class="wrote" dir="auto">${shown(last.text)}</span>${last !== tries[0] && html` <small>${words.attempt(tries.indexOf(last) + 1)}</small>`}
   </div></td>`;
 }

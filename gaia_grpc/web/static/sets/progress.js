@@ -1,5 +1,6 @@
 // How far a class is in its sets, from the answers. Nothing here draws or stores.
 const LEAST_WRONG = 5;
+const LONGEST_USUAL = 80; // characters of a wrong answer that a sentence can quote
 
 const isWrong = (answer) => answer.mark.verdict === "VERDICT_WRONG";
 const inOrder = (answers) => [...answers.values()].sort((a, b) => (a.answerId < b.answerId ? -1 : 1));
@@ -41,7 +42,7 @@ export function hardQuestions(found) {
     for (const { text } of wrong) counts.set(text.trim(), (counts.get(text.trim()) ?? 0) + 1);
     const [text, count] = [...counts].sort((a, b) => b[1] - a[1])[0];
     return {
-      ...place, wrong: wrong.length, all: marked.length, usual: count > 1 ? { text, count } : null,
+      ...place, wrong: wrong.length, all: marked.length, usual: count > 1 && text.length <= LONGEST_USUAL ? { text, count } : null,
       at: Math.max(...wrong.map((each) => Number(each.submitMs))),
     };
   });

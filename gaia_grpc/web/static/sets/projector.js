@@ -17,9 +17,9 @@ export function Page({ parts: [classroomId, setId = ""], socket, state }) {
   const [revealed, reveal] = useState(""); // the question whose answers are shown
   const action = useAct(socket, classroomId);
   useEffect(() => {
-    const request = { topic: "projector", classroom_id: classroomId, set_id: setId, answer_ids: shownIds.value, address: location.origin + ROOT };
+    const request = { topic: "projector", classroom_id: classroomId, set_id: setId, answer_ids: shownIds(classroomId), address: location.origin + ROOT };
     return socket.subscribe(request, (message) => setFound((known) => (message.type === "error" ? { refusal: message } : { ...known, ...message })));
-  }, [classroomId, setId, shownIds.value]);
+  }, [classroomId, setId, shownIds(classroomId).join()]);
   useEffect(() => void (document.title = words.projector), []);
   if (!found || found.refusal) return html`<${NotYet} state=${state} refusal=${found?.refusal} />`;
 

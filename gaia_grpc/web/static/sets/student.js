@@ -47,13 +47,13 @@ export function Student({ id, found, set, classroomId, questions, tries, isAskin
 
 function Try({ answer, mayShow, action }) {
   const { answerId: id } = answer;
-  const isShown = shownIds.value.includes(id);
+  const isShown = shownIds(answer.classroomId).includes(id);
   const button = (verdict) => html`<button aria-describedby=${id}
     onClick=${() => action.act("mark_answers", { answer_ids: [id], verdict, teacher_id: me.value })}>${icon(SIGNS[verdict])} ${answers.verdicts[verdict]}</button>`;
   return html`<div class="try">
     <p id=${id} dir="auto"><${Sign} answer=${answer} /> ${shown(answer.text)}</p>
     ${mayShow && html`<button class="bare" aria-pressed=${isShown} title=${words.project} aria-label=${words.project} aria-describedby=${id}
-      onClick=${() => setShown(id, !isShown)}>${icon("screen")}</button>`}
+      onClick=${() => setShown(answer, !isShown)}>${icon("screen")}</button>`}
     ${outcomeOf(answer) === "open" && html`<p class="do">${button("correct")}${button("wrong")}</p>`}
   </div>`;
 }
