@@ -237,21 +237,6 @@ async def test_the_editor_loses_no_text_to_a_refusal_a_reload_or_another_teacher
         [copy] = [each async for each in client.sets.list(other)]
         assert (copy.title, len(copy.question_ids)) == ("Mine", 2)
 
-        # Ana answers while the question is reworded.
-        opened = await make_room(client, "edit", ["Ana"], QUESTIONS[:1])
-        await page.evaluate(GO, f"/edit/{opened.classroom_id}/{opened.set_id}")
-        await page.get_by_text("Open.").wait_for()
-        await page.locator("[name=text]").fill("Which is heavier?")
-        await opened.hand_in("Ana", 1, "Ice")
-        await save.click()
-        await press(page, "add mine as a new question")
-        await save.click()
-        await expect(page.get_by_role("status")).to_have_text("Saved")
-        now = await client.sets.get(opened.classroom_id, opened.set_id)
-        assert [each.text for each in now.questions] == [QUESTIONS[0].text, "Which is heavier?"]
-        await client.sets.delete(opened.classroom_id, opened.set_id)
-        await page.get_by_text("This set is gone").wait_for()
-
         # The other teacher's set is longer than a message of the socket.
         await page.goto(f"{school.web.origin}/edit/{room.classroom_id}/{room.set_id}")
         await page.locator("[name=title]").fill("Long")
@@ -261,6 +246,25 @@ async def test_the_editor_loses_no_text_to_a_refusal_a_reload_or_another_teacher
         assert [each.text for each in now.questions] == [each.text for each in long]
         await press(page, "Delete the set")
         await expect(page.locator(".rows li")).to_have_text([re.compile("Mine")])
+
+
+@pytest.mark.long
+async def test_new_words_for_a_question_that_was_answered_meanwhile_become_another(school):
+    client = school.client
+    room = await make_room(client, "reword", ["Ana"], QUESTIONS[:1])
+    async with school.teach(f"/edit/{room.classroom_id}/{room.set_id}", "reword") as kim:
+        page = kim.page
+        save = page.get_by_role("button", name="Save", exact=True)
+        await page.locator("[name=text]").fill("Which is heavier?")
+        await room.hand_in("Ana", 1, "Ice")
+        await save.click()
+        await press(page, "add mine as a new question")
+        await save.click()
+        await expect(page.get_by_role("status")).to_have_text("Saved")
+        now = await client.sets.get(room.classroom_id, room.set_id)
+        assert [each.text for each in now.questions] == [QUESTIONS[0].text, "Which is heavier?"]
+        await client.sets.delete(room.classroom_id, room.set_id)
+        await page.get_by_text("This set is gone").wait_for()
 
 
 @pytest.mark.long
