@@ -127,6 +127,7 @@ async def test_a_sign_in_with_another_nonce_or_from_another_browser_is_refused(s
     assert b"wrong nonce" in answer.body
 
 
+@pytest.mark.long
 async def test_the_tile_of_a_portal_signs_in_one_whose_flag_only_userinfo_has(school):
     tile = "/signin/done?code=of-the-portal"
     async with new_browser(school, school.web.origin + tile) as page:
