@@ -7,7 +7,8 @@ by GetStatus, which never waits. If another peer accepts writes and this one doe
 repeated there. That is safe, as every retry is (see `retry`), even if the peer was only slow.
 
 The checks must not make a slow peer slower. So calls share them, and a call waits twice as long
-after each peer that it has left.
+after each peer that it has left. Reads that wait for a change may be thousands, one for each
+student, so they also share one timer.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from __future__ import annotations
 import asyncio
 from types import TracebackType
 from typing import Self
+from weakref import WeakKeyDictionary
 
 import grpc
 from google.protobuf.message import Message
@@ -69,7 +71,11 @@ class SilenceWatch:
             self._done.set_result(answered)
 
     async def __aenter__(self) -> Self:
-        if len(self._peers.addresses) > 1:
+        if len(self._peers.addresses) < 2:
+            return self
+        if getattr(self._request, "known_version", ""):
+            _WAITING.setdefault(self._peer, _WaitingReads()).add(self)
+        else:
             self._handle = asyncio.get_running_loop().call_later(self._first_s, self._start_checks)
         return self
 
@@ -81,6 +87,8 @@ class SilenceWatch:
     ) -> None:
         if self._handle is not None:
             self._handle.cancel()
+        if reads := _WAITING.get(self._peer):
+            reads.discard(self)
         if self._task is not None:
             self._task.cancel()
             await asyncio.wait([self._task])
@@ -99,6 +107,34 @@ class SilenceWatch:
 
     async def _is_silent(self) -> bool:
         return await is_silent(self._peers, self._peer)
+
+
+class _WaitingReads:
+    """The reads that wait for a change at one peer. One task checks for all of them."""
+
+    def __init__(self) -> None:
+        self._watches: set[SilenceWatch] = set()
+        self._task: asyncio.Task[None] | None = None
+
+    def add(self, watch: SilenceWatch) -> None:
+        self._watches.add(watch)
+        self._task = self._task or asyncio.ensure_future(self._check(watch))
+
+    def discard(self, watch: SilenceWatch) -> None:
+        self._watches.discard(watch)
+        if not self._watches and self._task is not None:
+            self._task.cancel()
+            self._task = None
+
+    async def _check(self, first: SilenceWatch) -> None:
+        while True:
+            await asyncio.sleep(LONGEST_PAUSE_S / 2)
+            if await first._is_silent():
+                for watch in self._watches:
+                    watch._end(answered=False)
+
+
+_WAITING: WeakKeyDictionary[Peer, _WaitingReads] = WeakKeyDictionary()
 
 
 async def is_silent(peers: PeerSet, peer: Peer) -> bool:

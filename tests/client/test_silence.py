@@ -7,6 +7,7 @@ from contextlib import suppress
 
 import grpc
 import pytest
+from gaia.answer.v1.answer_pb2 import GetWorkRequest
 from gaia.cluster.v1 import cluster_pb2
 from gaia.task.v1 import task_pb2
 
@@ -209,3 +210,34 @@ async def test_a_call_stays_longer_at_each_further_peer(peers, connect, monkeypa
     with pytest.raises(OutcomeUnknownError):
         await client.tasks.enqueue("grade", timeout=2.9)  # 0.2 + 0.4 + 0.8 + 1.6 is more
     assert sum(len(peer.of("EnqueueTask")) for peer in peers) <= 4
+
+
+async def test_reads_that_wait_share_one_check_and_all_leave_a_silent_peer(
+    peers, connect, monkeypatch
+):
+    stopped, other = peers
+    monkeypatch.setattr(silence, "LONGEST_PAUSE_S", 0.02)
+    client = await connect(stopped, other, attempt_timeout=300.0)
+    checks, is_silent = [], asyncio.Event()
+
+    async def check(*_):
+        checks.append(asyncio.current_task())
+        return is_silent.is_set()
+
+    class Attempt:
+        def add_done_callback(self, callback):
+            pass
+
+    async def wait():
+        request = GetWorkRequest(known_version="1")
+        peer_set = client.connection.peers
+        async with silence.SilenceWatch(peer_set, client.peer(), Attempt(), request) as watch:
+            return await watch.answered()
+
+    monkeypatch.setattr(silence, "is_silent", check)
+    waits = asyncio.gather(*(wait() for _ in range(50)))
+    await eventually(lambda: len(checks) > 2)
+    is_silent.set()
+    assert await asyncio.wait_for(waits, PATIENCE_S) == [False] * 50
+    [task] = set(checks)
+    await eventually(task.done)
