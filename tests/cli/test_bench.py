@@ -193,3 +193,10 @@ def test_ten_expensive_passes_cost_no_request_for_help_no_leader_and_no_past_les
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     assert [figure["samples"] for figure in figures] == [12, 24, 24]
     assert "times 200" in figures[1]["how"]
+
+
+@pytest.mark.benchmark
+def test_every_answer_of_a_class_that_has_joined_reaches_the_grid(tmp_path):
+    assert main(["bench", "--quick", "--only", "grid", "--out", str(tmp_path)]) == 0
+    figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
+    assert [figure["samples"] for figure in figures] == [10, 5, 10, 10]

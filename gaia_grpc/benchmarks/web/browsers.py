@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gzip
 import json
 import re
 import secrets
@@ -52,8 +53,15 @@ METRIC = '{"metricType":"%s","value":1,"eventTimeMs":%d}'
 WORK = ("keypress",) * 2
 STUCK = ("error",) * 5
 SEND_AGAIN = b""
+LAST_CHUNK = b"\r\n0\r\n\r\n"
 RETRY_S = 1.0
 _LENGTH = re.compile(rb"content-length: (\d+)", re.IGNORECASE)
+
+
+def _join_chunks(body: bytes) -> bytes:
+    size, _, rest = body.partition(b"\r\n")
+    length = int(size, 16)
+    return rest[:length] + _join_chunks(rest[length + 2 :]) if length else b""
 
 
 class Browser(asyncio.Protocol):
@@ -80,8 +88,11 @@ class Browser(asyncio.Protocol):
         if not ended or self._answer is None or self._answer.done():
             return
         length = _LENGTH.search(head)
-        if length is None or len(body) >= int(length[1]):
+        is_chunked = length is None and b"chunked" in head
+        if body.endswith(LAST_CHUNK) if is_chunked else not length or len(body) >= int(length[1]):
             self._received = b""
+            body = _join_chunks(body) if is_chunked else body
+            body = gzip.decompress(body) if b"content-encoding: gzip" in head else body
             if head.startswith(b"HTTP/1.1 200"):
                 self._answer.set_result(body)
             elif head.startswith((b"HTTP/1.1 429", b"HTTP/1.1 503")):

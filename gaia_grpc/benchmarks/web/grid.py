@@ -1,0 +1,186 @@
+"""A lesson on GAIA's own pages: students join by a code and answer, and teachers watch the grid."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import random
+import secrets
+import tempfile
+import time
+from collections.abc import Sequence
+from contextlib import AsyncExitStack
+from pathlib import Path
+
+from gaia.answer.v1 import answer_pb2
+
+from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.figures import Figure, quantile
+from gaia_grpc.benchmarks.web.browsers import CLASS_SIZE, TEACHER, Browser, found_school, stopwatch
+from gaia_grpc.benchmarks.web.pages import open_board
+from gaia_grpc.common.open_files import raise_limit
+from gaia_grpc.testing.web_process import WebProcess
+
+CLASSES = 20
+RUSH = 30
+"""Students who join in the same moment."""
+QUESTIONS = 10
+ANSWERS = 4
+"""Of each student."""
+ANSWER_EVERY_S = 15.0
+WAIT_S = 60.0
+API = "/api/gaia.answer.v1.AnswerService/"
+SWITCHES = {"classroom.join_codes": "on", "classroom.own_classes": "on"}
+
+Cell = tuple[str, str]
+"""Classroom, and the text of an answer."""
+
+
+class Lesson:
+    """The pages of one web process."""
+
+    def __init__(self, bed: Bed, stack: AsyncExitStack, web: WebProcess, teacher: str) -> None:
+        self._bed, self._stack, self._web, self._teacher = bed, stack, web, teacher
+        self._pressed_s: dict[Cell, float] = {}
+        self.delays_s: asyncio.Queue[float] = asyncio.Queue()
+
+    async def open_class(self, size: int) -> tuple[answer_pb2.QuestionSet, str]:
+        """Makes a class with an open set, its board and its grid; returns the set and the code."""
+        client = self._bed.client
+        room = self._bed.name("grid")
+        names = {f"{room}.{number}": f"Student{number}" for number in range(size)}
+        await client.classrooms.put(room, teacher_ids=[TEACHER], student_ids=list(names))
+        await client.own_classes.change(room, names=names)
+        question = answer_pb2.Question(
+            kind=answer_pb2.QUESTION_KIND_NUMBER, text="How many?", references=["0"]
+        )
+        question.number.tolerance = "1"
+        made = await client.sets.put(
+            room, "Bench", [question] * QUESTIONS, state=answer_pb2.SET_STATE_OPEN
+        )
+        address = f"ws://{self._web.address}/ws"
+        await open_board(self._stack, address, self._teacher, room, asyncio.Queue())
+        await self._open_grid(address, made)
+        return made, (await client.joining.open(room)).code
+
+    async def _open_grid(self, address: str, made: answer_pb2.QuestionSet) -> None:
+        from websockets import Subprotocol
+        from websockets.asyncio.client import connect
+
+        page = await self._stack.enter_async_context(
+            connect(address, subprotocols=[Subprotocol("gaia.v1")], proxy=None)
+        )
+        await page.send(json.dumps({"type": "hello", "token": self._teacher}))
+        about = {"type": "subscribe", "topic": "set", "classroom_id": made.classroom_id}
+        await page.send(json.dumps({**about, "id": "board"}))
+        await page.send(json.dumps({**about, "id": "grid", "set_id": made.set_id}))
+
+        async def read() -> None:
+            async for text in page:
+                message = json.loads(text)
+                for each in message.get("answers", ()) if message.get("id") == "grid" else ():
+                    if pressed_s := self._pressed_s.pop((made.classroom_id, each["text"]), 0):
+                        self.delays_s.put_nowait(time.perf_counter() - pressed_s)
+
+        self._stack.callback(asyncio.create_task(read()).cancel)
+
+    async def _connect(self) -> Browser:
+        host, _, port = self._web.address.partition(":")
+        loop = asyncio.get_running_loop()
+        transport, browser = await loop.create_connection(Browser, host, int(port))
+        self._stack.callback(transport.close)
+        return browser
+
+    async def join(self, code: str, number: int) -> str:
+        """Joins as the page does, up to its questions, and keeps waiting. Returns the pass."""
+        browser = await self._connect()
+        offered = json.loads(await browser.post("/join/names", json.dumps({"code": code})))
+        [ticket] = [at["ticket"] for at in offered["names"] if at["name"] == f"Student{number}"]
+        taken = json.dumps({"ticket": ticket, "key": secrets.token_hex()})
+        browser.token = json.loads(await browser.post("/join/take", taken))["pass"]
+
+        async def follow(work: bytes) -> None:
+            while True:
+                asked = {"knownVersion": json.loads(work)["version"], "wait": "25s"}
+                work = await browser.post(f"{API}GetWork", json.dumps(asked))
+
+        first = await browser.post(f"{API}GetWork", "{}")
+        self._stack.callback(asyncio.create_task(follow(first)).cancel)
+        return browser.token
+
+    async def work(self, made: answer_pb2.QuestionSet, token: str, number: int, count: int) -> None:
+        """Answers at random moments, one in five wrongly."""
+        draw = random.Random(f"{made.set_id}/{number}")
+        for place in range(count):
+            pause_s = self._bed.seconds(ANSWER_EVERY_S)
+            await asyncio.sleep(draw.uniform(0, 2 * pause_s if place else pause_s))
+            text = f"{7 * (draw.random() < 0.2)}.{place}{number:02d}1"
+            self._pressed_s[made.classroom_id, text] = time.perf_counter()
+            browser = await self._connect()
+            browser.token = token
+            body = {"questionId": made.question_ids[place], "answerKey": text, "text": text}
+            await browser.post(f"{API}SubmitAnswer", json.dumps(body))
+            browser.transport.close()
+
+
+async def grid(bed: Bed) -> list[Figure]:
+    """Measures the time from a student's press to the grid, and a class that joins at once."""
+    raise_limit()
+    classes, size, answers = (1, 5, 2) if bed.quick else (CLASSES, CLASS_SIZE, ANSWERS)
+    async with AsyncExitStack() as stack:
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gaia-bench-")))
+        await bed.client.cluster.update_settings(SWITCHES)
+        _, teacher = await found_school(bed, folder, [])
+        door = folder / "door.json"
+        web = await asyncio.to_thread(WebProcess, bed.cluster.addresses, credentials=door)
+        lesson = Lesson(bed, stack, stack.enter_context(web), teacher)
+        students = []
+        for _ in range(classes):
+            made, code = await lesson.open_class(size)
+            passes = await asyncio.gather(*(lesson.join(code, each) for each in range(size)))
+            students += [(made, token, number) for number, token in enumerate(passes)]
+        used = stopwatch([web.process.pid, *bed.pids])
+        working = asyncio.gather(*(lesson.work(*each, answers) for each in students))
+        stack.callback(working.cancel)
+        rush = size if bed.quick else RUSH
+        _, code = await lesson.open_class(rush)
+        await asyncio.sleep(bed.seconds(ANSWER_EVERY_S))
+        begin_s = time.perf_counter()
+        await asyncio.gather(*(lesson.join(code, each) for each in range(rush)))
+        joined_s = time.perf_counter() - begin_s
+        await working
+        async with asyncio.timeout(WAIT_S):
+            delays_s = [await lesson.delays_s.get() for _ in range(len(students) * answers)]
+        web_s, *peers_s, _ = used()
+    how = (
+        f"3 secure peers, fsync, 1 web process, {classes} classes of {size} with board and grid, "
+        f"an answer every {ANSWER_EVERY_S:.0f} s"
+    )
+    costs = [
+        Figure(f"CPU of {who} for an answer", cpu_s / count * 1e3, "ms", how, samples=count)
+        for who, cpu_s in (("the web process", web_s), ("all peers", sum(peers_s)))
+        for count in [len(delays_s)]
+    ]
+    return [*_figures(delays_s, joined_s, rush, how), *costs]
+
+
+def _figures(delays_s: Sequence[float], joined_s: float, rush: int, how: str) -> list[Figure]:
+    return [
+        Figure(
+            "from a student's press to the grid, p99",
+            quantile(delays_s, 99) * 1e3,
+            "ms",
+            how,
+            first=500.0,
+            samples=len(delays_s),
+            p50=quantile(delays_s, 50) * 1e3,
+        ),
+        Figure(
+            "a class joins at once meanwhile, the last student",
+            joined_s * 1e3,
+            "ms",
+            f"{how}; {rush} join",
+            first=3_000.0,
+            samples=rush,
+        ),
+    ]
