@@ -6,6 +6,7 @@ import pytest
 from gaia.answer.v1 import answer_pb2
 from gaia.answer.v1.answer_pb2 import Question
 
+from gaia_grpc.cli.upkeep.people import takes_codes
 from gaia_grpc.client import Client
 from gaia_grpc.errors import FailedPreconditionError, InvalidArgumentError, NotFoundError
 from tests.services.test_answers import until_waiting
@@ -88,6 +89,7 @@ async def test_a_watch_follows_the_open_sets(client):
 
 
 async def test_a_teacher_sees_who_joins(client):
+    assert await takes_codes(client)
     room = await client.own_classes.create("6a", ["Ana Berg"], teacher_id="kim")
     watch = client.joining.watch(room)
     [member] = (await anext(watch)).members

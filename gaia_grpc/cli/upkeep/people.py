@@ -19,26 +19,28 @@ if TYPE_CHECKING:
     from gaia.access.v1.access_pb2 import Principal
     from gaia.classroom.v1.classroom_pb2 import Classroom
 
+    from gaia_grpc.client import Client
+
 
 def check_people(
     addresses: Sequence[str], timeout_s: float, *, has_provider: bool
 ) -> Iterator[Finding]:
     """Says nothing to a caller who may not read all rosters and principals."""
     try:
-        rooms, principals = run_async(_read(addresses, timeout_s))
+        rooms, principals, has_codes = run_async(_read(addresses, timeout_s))
     except PermissionDeniedError:
         return
     except GaiaError as error:
         yield Finding("schools", True, f"not checked: {error.message}", warning=True)
         return
     yield from _check_schools(rooms)
-    if not has_provider:
+    if not has_provider and not has_codes:
         yield from _check_doors(principals)
 
 
 async def _read(
     addresses: Sequence[str], timeout_s: float
-) -> tuple[list[Classroom], list[Principal]]:
+) -> tuple[list[Classroom], list[Principal], bool]:
     from gaia_grpc.cli.connect import connect
     from gaia_grpc.rosters.writer import list_principals
 
@@ -46,7 +48,14 @@ async def _read(
     async with connect(addresses, timeout=timeout_s) as client:
         with suppress(FailedPreconditionError):  # an open cluster has none
             principals = await list_principals(client)
-        return [each async for each in client.classrooms.list()], principals
+        rooms = [each async for each in client.classrooms.list()]
+        return rooms, principals, await takes_codes(client)
+
+
+async def takes_codes(client: Client) -> bool:
+    """Returns whether students may join by a code, for which the pages need a door's whole role."""
+    settings = (await client.cluster.settings()).settings.settings
+    return any((each.name, each.value) == ("classroom.join_codes", "on") for each in settings)
 
 
 def _check_schools(rooms: Sequence[Classroom]) -> Iterator[Finding]:
