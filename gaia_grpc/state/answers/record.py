@@ -130,10 +130,10 @@ class Question:
         old = self.text, self.form.kind, sorted(self.form.choices)
         return old != (content.text, form.kind, sorted(form.choices))
 
-    def attempts_left(self, student_id: str, most: int, first: int = 0) -> int:
-        """In a set a right answer leaves none; the marks below the number `first` stay hidden."""
+    def attempts_left(self, student_id: str, most: int) -> int:
+        """In a set a right answer leaves none."""
         answers = self.by_student.get(student_id, ())
-        if self.form.set_id and any(at.verdict == CORRECT for at in answers if at.number >= first):
+        if self.form.set_id and any(at.verdict == CORRECT for at in answers):
             return 0
         return max((1 if self.form.kind in (CHOICE, FREE) else most) - len(answers), 0)
 

@@ -42,7 +42,7 @@ FEATURE_LEVEL = 23
    20  bounds on what one caller can cost the others, and schools whose people stay apart
    21  records that follow hand-ins and marks, and budgets that tell reserved from spent money
    22  sets of questions, codes and holds of students who join, and classes that a teacher makes
-   23  an LMS that registers itself, teachers of some groups, and answers that are reported together
+   23  an LMS that registers itself, and teachers of some groups
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -104,7 +104,7 @@ MONEY_LEVEL: Final = 21
 SETS_LEVEL: Final = 22
 """Questions come in sets, students join by a code, and teachers make classes."""
 LMS_LEVEL: Final = 23
-"""The cluster keeps what an LMS says of itself, and answers of one report are no burst."""
+"""The cluster keeps the registration of an LMS, and a teacher may see only some groups."""
 
 # A command gets the next level when it is first implemented. Below that level, apply must answer as
 # older versions did: UNIMPLEMENTED if the contract had the command at level 1 already.

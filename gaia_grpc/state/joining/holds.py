@@ -83,11 +83,12 @@ class HoldTable:
             self._change(classroom_id, None, self._rooms[classroom_id].holds)
 
     def end_lesson(self, classroom_id: str) -> None:
-        """Ends the holds that were for one lesson."""
+        """Ends the code and the holds that were for one lesson."""
         room = self._room(classroom_id)
         short = [at for at, each in room.holds.items() if each.hold.stay == join_pb2.STAY_LESSON]
-        if short:
-            self._change(classroom_id, room.code, short)
+        lasts = room.code is not None and room.code.stay == join_pb2.STAY_WEEK
+        if classroom_id in self._rooms:
+            self._change(classroom_id, room.code if lasts else None, short)
 
     def _follow_roster(self, classroom_id: str, left: Collection[str], is_deleted: bool) -> None:
         if room := self._rooms.get(classroom_id):

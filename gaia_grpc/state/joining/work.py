@@ -76,5 +76,6 @@ class StudentWork:
                 for each in own
             ],
             earlier_answers=len(answers) - len(own),
-            attempts_left=question.attempts_left(student_id, most, first),
+            # Their number would tell whether an earlier answer was right.
+            attempts_left=question.attempts_left(student_id, most) * (len(own) == len(answers)),
         )

@@ -70,7 +70,9 @@ def test_what_ends_a_hold(room, end):
     as_operator(room, **ENDS[end](room))
     assert room.work(key="key") == "NAME_FREED"
     assert digest("key") not in room.snapshot()
-    assert (room.take("Ben") == "NO_SUCH_CODE") == (end in ("deletion", "setting", "restore"))
+    assert (room.take("Ben") == "NO_SUCH_CODE") == (
+        end in ("deletion", "setting", "restore", "end of the lesson")
+    )
 
 
 def test_a_hold_for_a_week_outlasts_lessons(room):
@@ -85,11 +87,11 @@ def test_a_hold_for_a_week_outlasts_lessons(room):
 
 def test_the_next_holder_reads_no_earlier_text_or_mark(room):
     room.take()
-    room.hand_in("3/4")
+    room.hand_in("3/5")
     room.do(free_names={**room.room, "everybody": True})
     room.take(key="next")
     shown = room.work(key="next").sets[0].questions[0]
-    assert (list(shown.answers), shown.earlier_answers, shown.attempts_left) == ([], 1, 4)
+    assert (list(shown.answers), shown.earlier_answers, shown.attempts_left) == ([], 1, 0)
 
 
 def test_a_teacher_needs_the_settings_except_to_delete(room):
@@ -140,6 +142,14 @@ def test_the_export_has_name_and_hold_and_a_removed_student_leaves_no_trace(room
     assert not [each for each in ("Ana Berg", room.ids["Ana"], "4711") if each.encode() in left]
     assert b"Ben Cole" in left
     assert room.machine.deletion_index == room.machine.applied_index
+
+
+def test_a_slow_hand_in_brings_no_removed_student_back(room):
+    room.do(put_own_class={**room.room, "remove_student_ids": [room.ids["Ana"]]})
+    body = {"app_name": "gaia", "answer_key": "k", "question_id": room.set.question_ids[0]}
+    with room.caller("pat"):  # as in an open cluster, no rule of access holds an operator back
+        refusal = room.refuse(submit_answer={**room.student("Ana"), **body, "text": "1"})
+    assert refusal.reason == "NOT_YOUR_CLASS"
 
 
 def test_deleting_the_class_forgets_its_students_but_not_those_of_the_school(room):

@@ -174,6 +174,16 @@ def test_a_set_closes_when_an_answer_expires(room):
     assert (found.state, found.answers_expired) == (CLOSED, True)
 
 
+def test_a_set_that_is_opened_again_a_week_later_stays_open(room):
+    room.hand_in("1/3", 1)
+    room.do(put_set=room.revised(state=CLOSED))
+    room.advance(7 * DAY_MS - 300_000)
+    room.do(put_set=room.revised(state=OPEN))
+    room.advance(1_200_000)
+    room.do(advance_time={})
+    assert room.hand_in("1/2", 1) == 0
+
+
 def test_a_student_works_through_many_texts_without_a_worker():
     room = OwnClass(questions=[TEXT] * 12)
     assert [room.hand_in("so", place) for place in range(12)] == [4] * 12

@@ -178,7 +178,9 @@ class _SetStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_SetState.Val
     SET_STATE_OPEN: _SetState.ValueType  # 2
     """Students see it and hand in."""
     SET_STATE_CLOSED: _SetState.ValueType  # 3
-    """Students hand in no more. A set closes by itself when one of its answers expires."""
+    """Students hand in no more. A set closes by itself when an answer expires that was handed in
+    since it was opened last.
+    """
 
 class SetState(_SetState, metaclass=_SetStateEnumTypeWrapper):
     """SetState says what students see of a set."""
@@ -190,7 +192,9 @@ SET_STATE_DRAFT: SetState.ValueType  # 1
 SET_STATE_OPEN: SetState.ValueType  # 2
 """Students see it and hand in."""
 SET_STATE_CLOSED: SetState.ValueType  # 3
-"""Students hand in no more. A set closes by itself when one of its answers expires."""
+"""Students hand in no more. A set closes by itself when an answer expires that was handed in
+since it was opened last.
+"""
 Global___SetState: _TypeAlias = SetState  # noqa: Y015
 
 @_typing.final
@@ -2037,7 +2041,9 @@ class WorkQuestion(_message.Message):
     earlier_answers: _builtins.int
     """Number of further answers from before the hold."""
     attempts_left: _builtins.int
-    """How many more answers the student may hand in. A right one leaves none."""
+    """How many more answers the student may hand in. A right one leaves none; with earlier_answers
+    it is 0.
+    """
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The choices."""

@@ -104,7 +104,8 @@ class JoinServiceServicer(object):
     """
 
     def OpenJoin(self, request, context):
-        """OpenJoin draws a code for a classroom. It ends after 15 minutes, or with the next one.
+        """OpenJoin draws a code for a classroom. It ends after 15 minutes, with the next one, or, for
+        STAY_LESSON, when a teacher ends the lesson.
         FAILED_PRECONDITION with the reason JOIN_CODES_OFF means that classroom.join_codes is off.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)

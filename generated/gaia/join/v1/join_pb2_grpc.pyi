@@ -41,7 +41,8 @@ class JoinServiceStub:
     @_typing.overload
     def __new__(cls, channel: _aio.Channel) -> JoinServiceAsyncStub: ...
     OpenJoin: _grpc.UnaryUnaryMultiCallable[_join_pb2.OpenJoinRequest, _join_pb2.OpenJoinResponse]
-    """OpenJoin draws a code for a classroom. It ends after 15 minutes, or with the next one.
+    """OpenJoin draws a code for a classroom. It ends after 15 minutes, with the next one, or, for
+    STAY_LESSON, when a teacher ends the lesson.
     FAILED_PRECONDITION with the reason JOIN_CODES_OFF means that classroom.join_codes is off.
     """
     CloseJoin: _grpc.UnaryUnaryMultiCallable[_join_pb2.CloseJoinRequest, _join_pb2.CloseJoinResponse]
@@ -83,7 +84,8 @@ class JoinServiceAsyncStub(JoinServiceStub):
 
     def __init__(self, channel: _aio.Channel) -> None: ...
     OpenJoin: _aio.UnaryUnaryMultiCallable[_join_pb2.OpenJoinRequest, _join_pb2.OpenJoinResponse]  # type: ignore[assignment]
-    """OpenJoin draws a code for a classroom. It ends after 15 minutes, or with the next one.
+    """OpenJoin draws a code for a classroom. It ends after 15 minutes, with the next one, or, for
+    STAY_LESSON, when a teacher ends the lesson.
     FAILED_PRECONDITION with the reason JOIN_CODES_OFF means that classroom.join_codes is off.
     """
     CloseJoin: _aio.UnaryUnaryMultiCallable[_join_pb2.CloseJoinRequest, _join_pb2.CloseJoinResponse]  # type: ignore[assignment]
@@ -127,7 +129,8 @@ class JoinServiceServicer:
         request: _join_pb2.OpenJoinRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_join_pb2.OpenJoinResponse, _abc.Awaitable[_join_pb2.OpenJoinResponse]]:
-        """OpenJoin draws a code for a classroom. It ends after 15 minutes, or with the next one.
+        """OpenJoin draws a code for a classroom. It ends after 15 minutes, with the next one, or, for
+        STAY_LESSON, when a teacher ends the lesson.
         FAILED_PRECONDITION with the reason JOIN_CODES_OFF means that classroom.join_codes is off.
         """
 
