@@ -103,10 +103,11 @@ class LocalPages:
             return [f"no web pages: {self.trouble}"]
         own = find_credentials(None)  # of the operator, if the cluster is secure
         tokens = Tokens(OWN_TOKEN, own.token) if own else load_tokens(self._secret_file)
-        lines = link_lines(f"{HOST}:{self._port}", tokens)
         # Only the teachers' link works on other machines.
-        lines[0] = lines[0].replace(f"http://{HOST}:{self._port}", self._base)
-        return lines
+        return [
+            each.replace(f"http://{HOST}:{self._port}", self._base) if "teacher" in each else each
+            for each in link_lines(f"{HOST}:{self._port}", tokens)
+        ]
 
     def student_lines(self) -> list[str]:
         """Returns the links to the students' page and its example, if there are pages."""

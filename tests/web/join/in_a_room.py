@@ -84,8 +84,6 @@ async def hold_lesson(folder, there, printed):
         for each in (kim, page):
             each.set_default_timeout(PATIENCE_S * 1000)
         await kim.goto(f"{origin}/#{teacher}")
-        await kim.get_by_role("textbox").fill("kim")
-        await kim.keyboard.press("Enter")
         await press(kim, "New class")
         await kim.get_by_label("Name of the class").fill("6a")
         await kim.get_by_label("Students").fill("\n".join(f"Child{at}" for at in range(25)))
