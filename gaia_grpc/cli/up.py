@@ -5,7 +5,6 @@ from __future__ import annotations
 import signal
 import threading
 from pathlib import Path
-from types import FrameType
 from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
@@ -46,6 +45,12 @@ DataDir = Annotated[
         "--data-dir", metavar="DIR", help="Data of the peers; the next run uses it again."
     ),
 ]
+BasePort = Annotated[
+    int, typer.Option("--base-port", help="First client port; peer ports are 100 higher.")
+]
+WebPort = Annotated[
+    int, typer.Option("--web-port", help="Port of the web pages, or the next free one.")
+]
 Room = Annotated[
     bool, typer.Option("--room", help="Let the tablets of the room reach the pages, without TLS.")
 ]
@@ -62,13 +67,9 @@ def up(
     context: typer.Context,
     peers: Peers = 3,
     data_dir: DataDir = Path(".gaia"),
-    base_port: Annotated[
-        int, typer.Option("--base-port", help="First client port; peer ports are 100 higher.")
-    ] = 50_051,
+    base_port: BasePort = 50_051,
     no_web: Annotated[bool, typer.Option("--no-web", help="Serve no web pages.")] = False,
-    web_port: Annotated[
-        int, typer.Option("--web-port", help="Port of the web pages, or the next free one.")
-    ] = 8_080,
+    web_port: WebPort = 8_080,
     room: Room = False,
     room_address: RoomAddress = "",
     no_grader: NoGrader = False,
@@ -97,11 +98,8 @@ def up(
     pages = None if no_web else LocalPages(data_dir, cluster.addresses, web_port, None, host)
     grader = None if no_grader else LocalGrader(data_dir, cluster.addresses)
     stopping = threading.Event()
-
-    def stop(signal_number: int, frame: FrameType | None) -> None:
-        stopping.set()
-
-    before = {number: signal.signal(number, stop) for number in (signal.SIGINT, signal.SIGTERM)}
+    numbers = signal.SIGINT, signal.SIGTERM
+    before = {each: signal.signal(each, lambda *_: stopping.set()) for each in numbers}
     code = 0
     try:
         cluster.claim()

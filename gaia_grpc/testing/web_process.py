@@ -89,7 +89,7 @@ class WebProcess:
         GUARD.watch(self.process.pid)
         self.output = ""
         """All that it has printed until it was ready, and after its end the rest too."""
-        while "ready" not in self._read_log():
+        while "ready;" not in self._read_log():  # "Address already in use" has the word too
             if self.process.poll() is not None:
                 self._clean_up()
                 raise StartupError(f"gaia web has ended: {self.output}")
