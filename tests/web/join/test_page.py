@@ -22,7 +22,6 @@ from gaia_grpc.web.access import load_tokens
 from gaia_grpc.web.doors.passes import Pass, Seal
 from gaia_grpc.web.join.codes import scan_path
 from tests.support.ports import free_port
-from tests.support.quick_run import few
 from tests.web.browser import AXE, open_browser, visit
 from tests.web.join.room import FREE, NUMBER, ON, TEXT, WICKED, join_in, open_room, pick
 from tests.web.lesson import app_site, until
@@ -140,6 +139,7 @@ async def test_a_lesson_from_the_code_to_the_marks(school):
         assert asked.count("GetWork") < 30
 
 
+@pytest.mark.long
 async def test_without_a_network_no_text_and_no_try_is_lost(school):
     room = await open_room(school.client, [FREE, TEXT])
     async with phone(school, scan_path(school.key, room.code)) as page:
@@ -202,9 +202,8 @@ async def test_a_shared_tablet_keeps_one_lesson_and_each_class_of_a_week(school)
         await expect(tab.locator("header")).to_contain_text("Not Carla?")
 
 
-@pytest.mark.parametrize(
-    "host", few(["localhost", "127.0.0.1"], 1), ids=["other site", "same site"]
-)
+@pytest.mark.long
+@pytest.mark.parametrize("host", ["localhost", "127.0.0.1"], ids=["other site", "same site"])
 async def test_a_student_from_an_lms_answers_in_a_frame_also_after_a_reload(school, host):
     """This browser refuses all storage to a frame of another site."""
     room = await open_room(school.client, [NUMBER])
@@ -229,6 +228,7 @@ async def test_a_student_from_an_lms_answers_in_a_frame_also_after_a_reload(scho
     await context.close()
 
 
+@pytest.mark.long
 async def test_the_preview_and_the_old_practice_link_send_and_keep_nothing(school):
     async with phone(school, "/practice#old.tokens") as page:
         calls = []
@@ -244,7 +244,8 @@ async def test_the_preview_and_the_old_practice_link_send_and_keep_nothing(schoo
         assert (calls, await stored(page)) == ([], "[{},{}]")
 
 
-@pytest.mark.parametrize("language", few(["de", "en", "es"], 1))
+@pytest.mark.long
+@pytest.mark.parametrize("language", ["de", "en", "es"])
 async def test_everybody_can_use_each_screen_at_320_px(school, language):
     room = await open_room(school.client, names=["Ben", "Carla", "W" * 60])
     await school.client.joining.take(room.code, room.id, room.students["Carla"], "k" * 16)
