@@ -34,15 +34,16 @@ const current = signal(null); // { Page, parts }
 const NoPage = () => html`<${Plain} title=${words.noPage} text=${html`<a href="/">${words.toClasses}</a>`} />`;
 
 async function show() {
-  const page = find(pathOf(location));
+  const path = pathOf(location);
+  const page = find(path);
   let parts;
   try {
-    parts = page.address.exec(pathOf(location)).slice(1).map((part) => part && idIn(part));
+    parts = page.address.exec(path).slice(1).map((part) => part && idIn(part));
   } catch {
     return void (current.value = { Page: NoPage }); // too many segments, or a broken escape
   }
   const { Page } = await import(page.module);
-  current.value = { Page, parts };
+  if (pathOf(location) === path) current.value = { Page, parts }; // a later address may have loaded sooner
 }
 
 // Opens an address of the same people without a reload, so that the socket stays.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import csv
 import io
 import json
@@ -392,6 +393,22 @@ async def test_parts_without_an_end_close_the_socket(school):
         assert await socket.closed_with() == 1009
 
 
+@pytest.mark.long
+async def test_a_page_that_loads_slowly_does_not_replace_a_later_one(school, ice):
+    async with school.teach("/names", "ice") as kim:
+        page, held = kim.page, asyncio.Queue()
+        await page.route("**/sets/list.js", lambda route: held.put_nowait(route))
+        await page.locator(".sets main h1").wait_for()
+        await page.evaluate(GO, f"/sets/{ice.classroom_id}")
+        slow = await held.get()
+        await page.evaluate(GO, f"/projector/{ice.classroom_id}")
+        await page.locator(".wall").wait_for()
+        await slow.continue_()
+        await page.evaluate("import('/static/sets/list.js').then(() => 0)")
+        await page.evaluate("new Promise(requestAnimationFrame)")
+        assert await page.locator(".wall").count() == 1
+
+
 def addresses_of(room):
     both = f"{room.classroom_id}/{room.set_id}"
     return (
@@ -408,6 +425,7 @@ async def test_everybody_can_use_the_pages(school, ice, locale, width, scheme, f
     look = {"locale": locale, "color_scheme": scheme, "viewport": {"width": width, "height": 800}}
     async with school.teach("/names", "ice", **look) as kim:
         page = kim.page
+        await page.locator(".sets main h1").wait_for()
         await page.evaluate(AXE)
         for address in addresses_of(ice)[first::3]:
             await page.evaluate(GO, address)
