@@ -280,3 +280,36 @@ async def test_a_page_that_is_refused_behind_a_proxy_says_so(page):
         await visitor.page.goto(page.url.replace("/about", "/#any token/of+a=link"))
         await expect(visitor.page.locator("h1")).to_have_text("GAIA refused this page")
         assert "#" not in visitor.page.url
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Lena Müller\nBo Chen\n",
+        "Nr.\tNachname\tVorname\tKlasse\n1\tMüller\tLena\t5b\n2\tChen\tBo\t5b",
+        "Name\tVorname\r\nMüller\tLena\r\nChen\tBo\r\n",
+        "Name\n1. Lena Müller\n2. Bo Chen",
+        '"Lena Müller" <l.m@school.example>; Bo Chen <bo@school.example>',
+        "Lena Müller, Bo Chen, ",
+    ],
+)
+async def test_pasted_names_are_read_as_meant(page, text):
+    assert await call(page, "../sets/names", "pastedNames", text) == ["Lena Müller", "Bo Chen"]
+
+
+async def test_a_student_is_at_her_wrong_question_or_else_at_the_next(page):
+    script = """async (given) => {
+        const { placesOf } = await import("/static/sets/progress.js");
+        const ids = ["q1", "q2", "q3", "q4"];
+        const answers = given.map(([studentId, questionId, verdict], at) =>
+            [`w${at}`, { answerId: `w${at}`, studentId, questionId, mark: { verdict } }]);
+        const places = placesOf({
+            sets: new Map([["s", { setId: "s", questionIds: ids }]]),
+            questions: new Map(ids.map((id) => [id, { setId: "s" }])),
+            answers: new Map(answers),
+        });
+        return [...places].map(([id, place]) => [id, place.number]);
+    }"""
+    right, wrong = "VERDICT_CORRECT", "VERDICT_WRONG"
+    given = [["ana", "q1", right], ["ben", "q2", wrong], ["ben", "q3", ""], ["cem", "q4", right]]
+    assert dict(await page.evaluate(script, given)) == {"ana": 2, "ben": 2, "cem": 4}

@@ -91,7 +91,9 @@ class ProjectorFeed(SetWatch):
         for each in view.answers:
             answers[each.question_id].append(each)
         by_id = {each.question_id: each for each in view.questions}
-        questions = [self._count(by_id[each], answers[each]) for each in found.question_ids]
+        # A watch reads sets and questions one after the other, so one may be gone already.
+        ids = [each for each in found.question_ids if each in by_id]
+        questions = [self._count(by_id[each], answers[each]) for each in ids]
         self.put("set", {"": {"title": found.title, "questions": questions}})
 
     def _count(

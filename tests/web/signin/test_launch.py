@@ -15,10 +15,12 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 import pytest
 import pytest_asyncio
 from gaia.access.v1 import access_pb2
+from gaia.answer.v1.answer_pb2 import Question
 from joserfc.jwk import RSAKey
 from playwright.async_api import expect
 
 from gaia_grpc.testing import free_ports
+from tests.state.answers.sets import NUMBER, OPEN
 from tests.support.doors import PUBLISH, batch, fetch
 from tests.support.patience import PATIENCE_S
 from tests.web.browser import check_access
@@ -179,13 +181,19 @@ async def test_from_one_address_to_a_board_with_exactly_the_two_students(school)
         preview = frame.get_by_role("link", name="Preview as a student")
         await expect(preview).to_have_attribute("href", "/join#gaia_preview")
         assert await visit("t", "switch role") == await visit("test") == "/join#gaia_preview"
+        made = await school.doors.client.sets.put(
+            "moodle:5b", "Lengths", [Question(**NUMBER)], state=OPEN
+        )
         for user_id in ("z", "y"):
             assert (await visit(user_id)).startswith("/join#gaia_pass=gaiap.")
+            await expect(frame.get_by_text("How long?")).to_be_visible()
             await expect(frame.get_by_text("Fractions <b>5b</b>")).to_be_visible()
 
         assert await members_of(school, "moodle:5b") == ("aide t", "y z")
         for board in boards:
             await expect(board.locator(".seat a")).to_have_text(["Yolanda", "Zacharias"])
+        await boards[0].goto(f"{school.web.origin}/sets/moodle:5b/{made.set_id}")
+        await expect(boards[0].locator("tbody th")).to_have_text(["Yolanda", "Zacharias"])
 
 
 async def test_an_activity_in_a_frame_without_cookie_and_storage_alerts_the_board(school):

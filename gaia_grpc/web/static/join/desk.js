@@ -170,6 +170,14 @@ export class Desk {
     draw();
   }
 
+  /** Returns the texts that were handed in, and that the cluster does not have. */
+  unsent() {
+    const waiting = [...this.sending.values()].filter((each) => !each.hasArrived);
+    const ended = [...this.refused].filter(([, reason]) => ENDS.includes(reason));
+    const texts = [...waiting.map((each) => each.text), ...ended.map(([id]) => this.drafts.get(id))];
+    return texts.filter(Boolean);
+  }
+
   get hasAskedForHelp() {
     return Date.now() - this.notes.get("helpMs") < HELP_MS;
   }

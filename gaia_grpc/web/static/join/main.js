@@ -97,7 +97,13 @@ function sit(seat) {
     enter("");
   };
   show(() => html`<${WorkScreen} desk=${own} seat=${seat} leave=${leave} other=${other} />`);
-  void own.follow().then((reason) => reason && end(own.isLeaving ? "" : words.signedOut));
+  void own.follow().then((reason) => reason && end(own.isLeaving ? "" : signedOut(own)));
+}
+
+/** The device forgets all, so an unsent answer is shown one last time. @param {Desk} left */
+function signedOut(left) {
+  const texts = left.unsent().map((each) => `“${each}”`);
+  return [words.signedOut, ...(texts.length ? [words.notArrived, ...texts] : [])].join(" ");
 }
 
 /** @param {string} pass */

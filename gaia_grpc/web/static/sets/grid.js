@@ -79,8 +79,8 @@ function Grid(props) {
             </th>`)}
           </tr></thead>
           <tbody>${ids.map((id) => html`<tr key=${id} class=${isOpen && !present.has(id) ? "out" : null} aria-current=${id === openId}>
-            <th scope="row"><a href=${pageAddress("sets", classroomId, setId, id === openId ? "" : id)} dir="auto">${nameOf(id)}</a>
-              ${asking.has(id) && html` <mark>${icon("hand")} ${words.help}</mark>`}</th>
+            <th scope="row"><div><a href=${pageAddress("sets", classroomId, setId, id === openId ? "" : id)} dir="auto">${nameOf(id)}</a>
+              ${asking.has(id) && html` <mark>${icon("hand")} ${words.help}</mark>`}</div></th>
             ${cells(id)}
           </tr>`)}</tbody>
         </table></div>

@@ -17,11 +17,21 @@ const FIRST_TEACHER = "teacher"; // where all have one link, and nobody has said
 export const Page = ({ parts: [classroomId], ...others }) =>
   classroomId ? html`<${Frame} Body=${Change} classroomId=${classroomId} ...${others} />` : html`<${Create} ...${others} />`;
 
-// Reads a name a line, also from a numbered list or two columns of a spreadsheet. One line may list all.
+const FAMILY = /^(last ?name|family ?name|surname|nachname|familienname|apellidos?)$/i;
+const GIVEN = /^(first ?name|given ?name|vorname|rufname|nombre)$/i;
+const NAME = /^(names?|students?|schüler(in|innen)?|alumn[oa]s?|estudiantes?)$/i;
+
+// Reads a name a line, also from a numbered list, the columns of a spreadsheet or a list of mail addresses.
+// One line may list all.
 export function pastedNames(text) {
-  const isOneLine = !text.trim().includes("\n") && /,.*,|;/.test(text);
-  const lines = text.split(isOneLine ? /[,;]/ : "\n");
-  return lines.map((each) => each.replace(/^\s*(\d+[.)\t]|[-•*]\s)/, "").replace(/\s+/g, " ").trim()).filter(Boolean);
+  const plain = text.replace(/\S*@[^\s;,]*/g, "").replaceAll('"', "");
+  const isOneLine = !plain.trim().includes("\n") && /,.*,/.test(plain) && !plain.includes(";");
+  let rows = plain.split(isOneLine ? "," : /[\n;]/).filter((each) => each.trim()).map((each) => each.split("\t").map((cell) => cell.trim()));
+  const [given, family, name] = [GIVEN, FAMILY, NAME].map((head) => rows[0]?.findIndex((each) => head.test(each)) ?? -1);
+  const columns = [given, family < 0 ? name : family, given < 0 && family >= 0 ? name : -1].filter((at) => at >= 0);
+  if (columns.length) rows = rows.slice(1).map((row) => (given < 0 ? [...columns].reverse() : columns).map((at) => row[at] ?? ""));
+  const lines = rows.map((row) => row.join("\t").replace(/^\s*(\d+[.)\t]|[-•*]\s)/, ""));
+  return lines.map((each) => each.replace(/\s+/g, " ").trim()).filter(Boolean);
 }
 
 function fault(names, count) {
@@ -33,7 +43,15 @@ const Title = ({ value }) => html`<label><b>${words.className}</b>
   <input name="title" required maxlength="100" autocomplete="off" dir="auto" placeholder=${words.classExample} defaultValue=${value} /></label>`;
 
 const Pasted = ({ title, text, onInput, rows, required }) => html`<label><b>${title}</b><small>${words.pasteHelp}</small>
-  <textarea name="names" rows=${rows} required=${required} spellcheck=${false} dir="auto" value=${text} onInput=${(event) => onInput(event.target.value)}></textarea></label>`;
+  <textarea name="names" rows=${rows} required=${required} spellcheck=${false} dir="auto" value=${text} onInput=${(event) => onInput(event.target.value)}></textarea></label>
+  <${Read} text=${text} />`;
+
+// Shows the names as they will be stored, if that is not just what the lines say.
+function Read({ text }) {
+  const names = pastedNames(text);
+  const isPlain = names.join("\n") === text.trim() && !text.includes(",");
+  return !isPlain && names.length > 0 && html`<p class="soft" dir="auto">${words.readAs} ${names.join(" · ")}</p>`;
+}
 
 function Create({ socket, state, go }) {
   const action = useAct(socket, "");

@@ -22,10 +22,18 @@ function placeOf({ sets, questions }, questionId) {
   return number ? { setId: set.setId, questionId, number } : null;
 }
 
-// Returns student -> { setId, questionId, number, at } of the last hand-in.
+// Returns student -> { setId, questionId, number, at }: the question of her last mark if that is "wrong",
+// or else the first one after her last hand-in that she has not tried. `at` is the time of that hand-in.
 export function placesOf(found) {
-  const last = new Map(inOrder(found.answers).map((each) => [each.studentId, each]));
-  const places = [...last].map(([id, answer]) => [id, { ...placeOf(found, answer.questionId), at: Number(answer.submitMs) }]);
+  const answers = inOrder(found.answers);
+  const tries = triesOf(found.answers);
+  const marked = new Map(answers.filter((each) => each.mark.verdict).map((each) => [each.studentId, each]));
+  const places = [...new Map(answers.map((each) => [each.studentId, each]))].map(([id, last]) => {
+    const { setId, number } = placeOf(found, last.questionId) ?? {};
+    const next = found.sets.get(setId)?.questionIds.slice(number).find((each) => !tries(each).has(id));
+    const questionId = marked.has(id) && isWrong(marked.get(id)) ? marked.get(id).questionId : (next ?? last.questionId);
+    return [id, { ...placeOf(found, questionId), at: Number(last.submitMs) }];
+  });
   return new Map(places.filter(([, place]) => place.number));
 }
 

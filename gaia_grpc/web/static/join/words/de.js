@@ -7,6 +7,7 @@ const words = {
   oneMoment: "Einen Moment …",
   backTo: (title) => `Zurück zu ${title}`,
   codeEnded: "Dieser Code ist abgelaufen. Frag deine Lehrkraft nach einem neuen.",
+  notArrived: "Das ist bei deiner Lehrkraft nicht angekommen:",
   signedOut: "Du wurdest auf diesem Gerät abgemeldet. Melde dich neu an, um weiterzumachen.",
   openAgain: "Öffne diese Seite noch einmal aus deinem Kurs.",
   stillTrying: "Noch keine Verbindung. Die Seite versucht es weiter.",

@@ -7,6 +7,7 @@ const words = {
   /** @param {string} title */
   backTo: (title) => `Back to ${title}`,
   codeEnded: "This code has ended. Ask your teacher for a new one.",
+  notArrived: "This did not reach your teacher:",
   signedOut: "You were signed out on this device. To go on, join again.",
   openAgain: "Open this page again from your course.",
   stillTrying: "No connection yet. This page keeps trying.",

@@ -7,6 +7,7 @@ const words = {
   oneMoment: "Un momento…",
   backTo: (title) => `Volver a ${title}`,
   codeEnded: "Este código ha caducado. Pide otro a tu profe.",
+  notArrived: "Esto no le llegó a tu docente:",
   signedOut: "Se ha cerrado tu sesión en este dispositivo. Para seguir, vuelve a entrar.",
   openAgain: "Abre esta página de nuevo desde tu curso.",
   stillTrying: "Aún no hay conexión. La página lo sigue intentando.",
