@@ -170,6 +170,14 @@ async def test_without_a_network_no_text_and_no_try_is_lost(school):
         await expect(page.locator(".lost")).to_have_text(re.compile("has closed.*It is cold"))
         assert [each.text for each in await room.answers()] == ["That it floats"]
 
+        await school.client.sets.set_state(room.id, room.set.set_id, answer_pb2.SET_STATE_OPEN)
+        await page.route("**/SubmitAnswer", lambda route: route.abort())
+        await hand_in(page, "It has air")
+        await school.client.joining.free(room.id, everybody=True)
+        await expect(page.locator(".refusal")).to_contain_text(
+            "did not reach your teacher: “It has air”"
+        )
+
 
 @pytest.mark.long
 async def test_a_shared_tablet_keeps_one_lesson_and_each_class_of_a_week(school):

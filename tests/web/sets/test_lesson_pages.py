@@ -156,8 +156,9 @@ async def test_grid_record_and_student_follow_a_new_right_answer_and_own_marks_s
 
 
 async def test_a_hard_question_is_one_entry_and_the_projector_gets_no_student(school, ice):
-    await ice.record("Dario", *["error"] * 6)
-    await ice.record("Kofi", *["error"] * 6)  # he is still at question 1
+    await ice.record("Finn", *["error"] * 6)
+    await ice.hand_in("Kofi", 3, "92")
+    await ice.record("Kofi", *["error"] * 6)
     for name in ("Ida", "Omar"):
         await ice.record(name, *["error"] * 6, "help_request")
     await ice.hand_in("Carla", 5, "Ben Özdemir talked all the time")
@@ -167,11 +168,11 @@ async def test_a_hard_question_is_one_entry_and_the_projector_gets_no_student(sc
         await expect(page.locator(".next .hard h2")).to_have_text(["Question 2: 14 of 21 wrong"])
         await expect(page.locator(".next .hard")).to_contain_text("11 answered “It sinks”")
         rows = page.locator(".next li")
-        for name, number in (("Ida", 2), ("Omar", 2), ("Kofi", 1)):
+        for name, number in (("Ida", 2), ("Omar", 2), ("Kofi", 3)):
             await expect(rows.filter(has_text=name)).to_contain_text(f"at question {number}")
-        await expect(rows.filter(has_text="Dario")).to_have_count(0)
+        await expect(rows.filter(has_text="Finn")).to_have_count(0)
         await press(page, "One by one")
-        await expect(rows.filter(has_text="Dario")).to_have_count(1)
+        await expect(rows.filter(has_text="Finn")).to_have_count(1)
         await page.locator(".seat", has_text="Elif").get_by_role("link").click()
         await press(page, "What Elif wrote")
 
