@@ -33,7 +33,7 @@ class Students(NamedTuple):
 class SetWatch(Feed):
     """Follows the students of a class and one of its sets, or the open ones."""
 
-    pause_s = 0.2
+    pause_s = 0.1
 
     def __init__(self, client: Client, classroom_id: str, set_id: str) -> None:
         super().__init__()
