@@ -174,7 +174,10 @@ export class Desk {
   unsent() {
     const waiting = [...this.sending.values()].filter((each) => !each.hasArrived);
     const ended = [...this.refused].filter(([, reason]) => ENDS.includes(reason));
-    const texts = [...waiting.map((each) => each.text), ...ended.map(([id]) => this.drafts.get(id))];
+    const texts = [
+      ...waiting.map((each) => each.text),
+      ...ended.map(([id]) => this.drafts.get(id)),
+    ];
     return texts.filter(Boolean);
   }
 

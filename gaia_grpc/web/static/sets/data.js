@@ -5,52 +5,118 @@ import { merge } from "../socket.js";
 import { stored } from "../stored.js";
 import { sets as words } from "../words.js";
 
-export const [DRAFT, OPEN, CLOSED] = ["SET_STATE_DRAFT", "SET_STATE_OPEN", "SET_STATE_CLOSED"];
-export const [CHOICE, NUMBER, TEXT, FREE] = ["CHOICE", "NUMBER", "TEXT", "FREE"].map((each) => `QUESTION_KIND_${each}`);
+/** @import { Action, Answer, Found, Question, QuestionSet, Refused, Socket } from "./types.js" */
+
+export const DRAFT = "SET_STATE_DRAFT";
+export const OPEN = "SET_STATE_OPEN";
+export const CLOSED = "SET_STATE_CLOSED";
+export const CHOICE = "QUESTION_KIND_CHOICE";
+export const NUMBER = "QUESTION_KIND_NUMBER";
+export const TEXT = "QUESTION_KIND_TEXT";
+export const FREE = "QUESTION_KIND_FREE";
 const MOST_SHOWN = 40;
 
 // The answers of one class whose texts the projector may show. Its window hears of a change at once.
 const projected = stored(inCell("gaia.projected"), {});
-export const shownIds = (classroomId) => (projected.value.classroomId === classroomId ? projected.value.ids : []);
+/**
+ * @param {string} classroomId
+ * @returns {string[]}
+ */
+export const shownIds = (classroomId) =>
+  projected.value.classroomId === classroomId ? projected.value.ids : [];
 
+/**
+ * @param {Answer} answer
+ * @param {boolean} isShown
+ */
 export function setShown({ classroomId, answerId }, isShown) {
   const others = shownIds(classroomId).filter((each) => each !== answerId);
-  projected.value = { classroomId, ids: (isShown ? [...others, answerId] : others).slice(-MOST_SHOWN) };
+  projected.value = {
+    classroomId,
+    ids: (isShown ? [...others, answerId] : others).slice(-MOST_SHOWN),
+  };
 }
 
-// Follows one set of a class, or its open ones. Returns { classroom, names, join, sets, questions,
-// answers } or { refusal }; null until they have come.
+/** @typedef {Found | (Partial<Omit<Found, "refusal">> & { refusal: Refused })} Followed */
+
+/**
+ * Follows one set of a class, or its open ones. Returns null until they have come.
+ * @param {Socket} socket
+ * @param {string} classroomId
+ */
 export function useSet(socket, classroomId, setId = "") {
   const key = JSON.stringify([classroomId, setId]);
-  const [found, setFound] = useState(null);
+  const [found, setFound] = useState(/** @type {Followed | null} */ (null));
   useEffect(() => {
-    let known = {};
-    return socket.subscribe({ topic: "set", classroom_id: classroomId, set_id: setId }, (message) => {
-      if (message.type === "error") return setFound({ key, refusal: message });
-      known = {
-        ...known, ...message, key,
-        names: message.type === "snapshot" ? message.names : message.names ? { ...known.names, ...message.names } : known.names,
-        sets: merge(known.sets, message, message.sets, (each) => each.setId),
-        questions: merge(known.questions, message, message.questions, (each) => each.questionId),
-        answers: merge(known.answers, message, message.answers, (each) => each.answerId),
-      };
-      setFound(known);
-    });
+    let known = /** @type {Found} */ ({});
+    return socket.subscribe(
+      { topic: "set", classroom_id: classroomId, set_id: setId },
+      (/** @type {any} */ message) => {
+        if (message.type === "error") return setFound({ key, refusal: message });
+        known = {
+          ...known,
+          ...message,
+          key,
+          names:
+            message.type === "snapshot"
+              ? message.names
+              : message.names
+                ? { ...known.names, ...message.names }
+                : known.names,
+          sets: merge(
+            known.sets,
+            message,
+            message.sets,
+            (/** @type {QuestionSet} */ each) => each.setId,
+          ),
+          questions: merge(
+            known.questions,
+            message,
+            message.questions,
+            (/** @type {Question} */ each) => each.questionId,
+          ),
+          answers: merge(
+            known.answers,
+            message,
+            message.answers,
+            (/** @type {Answer} */ each) => each.answerId,
+          ),
+        };
+        setFound(known);
+      },
+    );
   }, [key]);
   return found?.key === key ? found : null;
 }
 
-export const questionsOf = (found, set) => (set.questionIds ?? []).map((id) => found.questions.get(id)).filter(Boolean);
+/**
+ * @param {Found} found
+ * @param {QuestionSet} set
+ */
+export const questionsOf = (found, set) =>
+  (set.questionIds ?? []).map((id) => found.questions.get(id)).filter((each) => each !== undefined);
 
-// Returns a refusal as a sentence. The cluster's own message is English, and names fields.
-export function explain({ code, reason, question, message }) {
-  const text = words.refusals[code === "UNIMPLEMENTED" ? "FEATURE_LEVEL" : reason] ?? words.refusals[code] ?? words.refused(message);
+/**
+ * Returns a refusal as a sentence. The cluster's own message is English, and names fields.
+ * @param {Refused} refusal
+ * @returns {string}
+ */
+export function explain({ code = "", reason = "", question, message }) {
+  const text =
+    words.refusals[code === "UNIMPLEMENTED" ? "FEATURE_LEVEL" : reason] ??
+    words.refusals[code] ??
+    words.refused(message);
   return question ? words.inQuestion(question, text) : text;
 }
 
-// Returns { act, isBusy, refusal, refuse }. `act` resolves with the answer, or with nothing after a refusal.
+/**
+ * @param {Socket} socket
+ * @param {string} classroomId
+ * @returns {Action}
+ */
 export function useAct(socket, classroomId) {
-  const [step, setStep] = useState({});
+  const [step, setStep] = useState(/** @type {Pick<Action, "isBusy" | "refusal">} */ ({}));
+  /** @type {Action["act"]} */
   const act = async (name, fields) => {
     setStep({ isBusy: true });
     try {
@@ -58,7 +124,7 @@ export function useAct(socket, classroomId) {
       setStep({});
       return done;
     } catch (refusal) {
-      setStep({ refusal });
+      setStep({ refusal: /** @type {Refused} */ (refusal) });
     }
   };
   return { act, ...step, refuse: (refusal) => setStep({ refusal }) };

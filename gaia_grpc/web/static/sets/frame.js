@@ -7,24 +7,32 @@ import { inRoom, served } from "../board/names.js";
 import { classAddress, pageAddress } from "../cell.js";
 import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
-import { board, common, exactTimeOf, sets as words, term } from "../words.js";
+import { board, common, exactTimeOf, term, sets as words } from "../words.js";
 import { explain, useSet } from "./data.js";
+
+/** @import { Action, BodyProps, Children, Found, Refused, Shell } from "./types.js" */
 
 const LOST_MS = 10000; // shorter breaks are no news
 
-// Draws `Body` once the class has come. It gets `found`, `set`, `classroomId`, `className` and the others.
+/**
+ * Draws `Body` once the class has come. It gets `found`, `set`, `classroomId`, `className` and the others.
+ * @param {Shell & { Body: (props: BodyProps) => Children, classroomId: string, setId?: string }} props
+ */
 export function Frame({ Body, classroomId, setId, ...others }) {
   const found = useSet(others.socket, classroomId, setId);
   const className = found?.classroom?.name || classroomId;
-  const set = found?.sets?.get(setId);
+  const set = found?.sets?.get(setId ?? "");
   useCover(others.socket);
-  useEffect(() => void (document.title = `${className} · ${set?.title ?? words.title}`), [className, set?.title]);
+  useEffect(() => {
+    document.title = `${className} · ${set?.title ?? words.title}`;
+  }, [className, set?.title]);
   useLayoutEffect(() => {
     room.value = null; // the cover would show the sum of the class that was open before
     served.value = found?.names ?? {};
-    inRoom.value = found?.classroom?.studentIds ?? [];
+    /** @type {{ value: string[] }} */ (inRoom).value = found?.classroom?.studentIds ?? [];
   }, [found?.names, found?.classroom]);
-  if (!found || found.refusal) return html`<${NotYet} state=${others.state} refusal=${found?.refusal} />`;
+  if (!found || found.refusal)
+    return html`<${NotYet} state=${others.state} refusal=${found?.refusal} />`;
   // The page stays under the cover, so that it keeps what was typed.
   return html`${covered.value && html`<${Cover} className=${className} />`}
     <div class="sets" hidden=${covered.value}>
@@ -32,13 +40,18 @@ export function Frame({ Body, classroomId, setId, ...others }) {
     </div>`;
 }
 
+/** @param {{ state: Shell["state"], refusal?: Refused }} props */
 export function NotYet({ state, refusal }) {
   const home = html`<a href="/">${common.toClasses}</a>`;
-  if (refusal?.code === "NOT_FOUND") return html`<${Plain} title=${board.notYours} text=${html`${board.notYoursHelp} ${home}`} />`;
+  if (refusal?.code === "NOT_FOUND")
+    return html`<${Plain} title=${board.notYours} text=${html`${board.notYoursHelp} ${home}`} />`;
   return html`<${Waiting} state=${state} refusal=${refusal && html`${explain(refusal)} ${home}`} />`;
 }
 
-// `here` is the title of a page below the list of sets; `children` are its buttons.
+/**
+ * `here` is the title of a page below the list of sets; `children` are its buttons.
+ * @param {BodyProps & { here?: string, children?: Children }} props
+ */
 export function Bar({ classroomId, className, state, here, children }) {
   const { live, liveAt, writableAt } = state.value;
   return html`<header class="bar">
@@ -51,46 +64,71 @@ export function Bar({ classroomId, className, state, here, children }) {
       ${children}
       <button onClick=${() => setCovered(true)}>${icon("cover")} <span>${board.cover}</span><kbd>P</kbd></button>
     </header>
-    ${clock.value - writableAt > LOST_MS &&
-    html`<p class="notice" role="alert"><strong>${live ? board.cantSave : board.notLive(exactTimeOf(liveAt))}</strong> ${board.cantSaveHelp}</p>`}`;
+    ${
+      clock.value - writableAt > LOST_MS &&
+      html`<p class="notice" role="alert"><strong>${live ? board.cantSave : board.notLive(exactTimeOf(liveAt))}</strong> ${board.cantSaveHelp}</p>`
+    }`;
 }
 
+/** @param {{ refusal?: Refused | null, children?: Children }} props */
 export function Refusal({ refusal, children }) {
-  const box = useRef();
+  const box = useRef(/** @type {HTMLElement | null} */ (null));
   useEffect(() => void box.current?.scrollIntoView({ block: "nearest" }), [refusal]);
-  return refusal && html`<div class="box refusal" role="alert" ref=${box}><p><strong>${explain(refusal)}</strong></p>${children}</div>`;
+  return (
+    refusal &&
+    html`<div class="box refusal" role="alert" ref=${box}><p><strong>${explain(refusal)}</strong></p>${children}</div>`
+  );
 }
 
-export const Gone = (props) => html`<${Bar} ...${props} here="…" /><${Plain} title=${words.gone} text=${words.goneHelp} />`;
+/** @param {BodyProps} props */
+export const Gone = (props) =>
+  html`<${Bar} ...${props} here="…" /><${Plain} title=${words.gone} text=${words.goneHelp} />`;
 
-// Opens the projector with a code. One that is open stays, since students may be typing it.
+/**
+ * Opens the projector with a code. One that is open stays, since students may be typing it.
+ * @param {BodyProps & { action: Action, isMain: boolean }} props
+ */
 export function LetJoin({ found, classroomId, setId, action, go, isMain }) {
   const start = async () => {
-    if (found.join.code || (await action.act("open_join"))) go(pageAddress("projector", classroomId, setId));
+    if (found.join.code || (await action.act("open_join")))
+      go(pageAddress("projector", classroomId, setId));
   };
   if (!found.join.joinCodes) return html`<p class="soft">${words.refusals.JOIN_CODES_OFF}</p>`;
   return html`<button class=${isMain ? "main" : null} disabled=${action.isBusy} onClick=${start}>${icon("code")} ${words.letJoin}</button>`;
 }
 
+/** @param {Found} found */
 export const membersOf = (found) => found.join.members ?? [];
+/** @param {Found} found */
 export const holdersOf = (found) => membersOf(found).filter((each) => each.hold);
 
-// Who has no name can't pick one.
+/**
+ * Who has no name can't pick one.
+ * @param {BodyProps} props
+ */
 export function Nameless({ found, classroomId }) {
-  const count = membersOf(found).filter((each) => !Object.hasOwn(found.names, each.studentId)).length;
-  return found.join.joinCodes && count > 0 && html`<p>${words.nameless(count)}
-    ${" "}${found.join.ownClasses ? html`<a href=${pageAddress("names", classroomId)}>${words.typeNames}</a>` : words.askForNames}</p>`;
+  const count = membersOf(found).filter(
+    (each) => !Object.hasOwn(found.names, each.studentId),
+  ).length;
+  return (
+    found.join.joinCodes &&
+    count > 0 &&
+    html`<p>${words.nameless(count)}
+    ${" "}${found.join.ownClasses ? html`<a href=${pageAddress("names", classroomId)}>${words.typeNames}</a>` : words.askForNames}</p>`
+  );
 }
 
+/** @param {{ found: Found, action: Action }} props */
 export const SignAllOut = ({ found, action }) =>
   holdersOf(found).length > 0 &&
   html`<button class="bare" onClick=${() => confirm(words.reallySignOut) && action.act("free_names", { everybody: true })}>${words.signAllOut}</button>`;
 
+/** @param {{ title: string, onClose: () => void, children: Children }} props */
 export function Dialog({ title, onClose, children }) {
-  const dialog = useRef();
-  useEffect(() => dialog.current.showModal(), []);
+  const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
+  useEffect(() => dialog.current?.showModal(), []);
   return html`<dialog ref=${dialog} onClose=${onClose} aria-label=${title}>
-    <header><h2>${title}</h2><button class="bare" onClick=${() => dialog.current.close()}>${common.close}</button></header>
+    <header><h2>${title}</h2><button class="bare" onClick=${() => dialog.current?.close()}>${common.close}</button></header>
     ${children}
   </dialog>`;
 }

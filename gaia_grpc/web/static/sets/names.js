@@ -10,49 +10,87 @@ import { answers, board, byName, common, sets as words } from "../words.js";
 import { useAct } from "./data.js";
 import { Bar, Frame, membersOf, NotYet, Refusal } from "./frame.js";
 
+/** @import { BodyProps, FieldEvent, FormEvent, Member, Shell } from "./types.js" */
+
 const MOST_STUDENTS = 60;
 const LONGEST_NAME = 60;
 const FIRST_TEACHER = "teacher"; // where all have one link, and nobody has said who they are
 
+/** @param {Shell & { parts: [classroomId?: string] }} props */
 export const Page = ({ parts: [classroomId], ...others }) =>
-  classroomId ? html`<${Frame} Body=${Change} classroomId=${classroomId} ...${others} />` : html`<${Create} ...${others} />`;
+  classroomId
+    ? html`<${Frame} Body=${Change} classroomId=${classroomId} ...${others} />`
+    : html`<${Create} ...${others} />`;
 
 const FAMILY = /^(last ?name|family ?name|surname|nachname|familienname|apellidos?)$/i;
 const GIVEN = /^(first ?name|given ?name|vorname|rufname|nombre)$/i;
 const NAME = /^(names?|students?|schüler(in|innen)?|alumn[oa]s?|estudiantes?)$/i;
 
-// Reads a name a line, also from a numbered list, the columns of a spreadsheet or a list of mail addresses.
-// One line may list all.
+/**
+ * Reads a name a line, also from a numbered list, the columns of a spreadsheet or a list of mail addresses.
+ * One line may list all.
+ * @param {string} text
+ */
 export function pastedNames(text) {
   const plain = text.replace(/\S*@[^\s;,]*/g, "").replaceAll('"', "");
   const isOneLine = !plain.trim().includes("\n") && /,.*,/.test(plain) && !plain.includes(";");
-  let rows = plain.split(isOneLine ? "," : /[\n;]/).filter((each) => each.trim()).map((each) => each.split("\t").map((cell) => cell.trim()));
-  const [given, family, name] = [GIVEN, FAMILY, NAME].map((head) => rows[0]?.findIndex((each) => head.test(each)) ?? -1);
-  const columns = [given, family < 0 ? name : family, given < 0 && family >= 0 ? name : -1].filter((at) => at >= 0);
-  if (columns.length) rows = rows.slice(1).map((row) => (given < 0 ? [...columns].reverse() : columns).map((at) => row[at] ?? ""));
+  let rows = plain
+    .split(isOneLine ? "," : /[\n;]/)
+    .filter((each) => each.trim())
+    .map((each) => each.split("\t").map((cell) => cell.trim()));
+  const [given = -1, family = -1, name = -1] = [GIVEN, FAMILY, NAME].map(
+    (head) => rows[0]?.findIndex((each) => head.test(each)) ?? -1,
+  );
+  const columns = [given, family < 0 ? name : family, given < 0 && family >= 0 ? name : -1].filter(
+    (at) => at >= 0,
+  );
+  if (columns.length)
+    rows = rows
+      .slice(1)
+      .map((row) => (given < 0 ? [...columns].reverse() : columns).map((at) => row[at] ?? ""));
   const lines = rows.map((row) => row.join("\t").replace(/^\s*(\d+[.)\t]|[-•*]\s)/, ""));
   return lines.map((each) => each.replace(/\s+/g, " ").trim()).filter(Boolean);
 }
 
+/**
+ * @param {string[]} names
+ * @param {number} count
+ */
 function fault(names, count) {
   if (count > MOST_STUDENTS) return { reason: "TOO_MANY_STUDENTS" };
   return names.some((each) => [...each].length > LONGEST_NAME) && { reason: "NAME_TOO_LONG" };
 }
 
+/** @param {{ value?: string }} props */
 const Title = ({ value }) => html`<label><b>${words.className}</b>
   <input name="title" required maxlength="100" autocomplete="off" dir="auto" placeholder=${words.classExample} defaultValue=${value} /></label>`;
 
-const Pasted = ({ title, text, onInput, rows, required }) => html`<label><b>${title}</b><small>${words.pasteHelp}</small>
-  <textarea name="names" rows=${rows} required=${required} spellcheck=${false} dir="auto" value=${text} onInput=${(event) => onInput(event.target.value)}></textarea></label>
+/** @param {{ title: string, text: string, onInput: (text: string) => void, rows: string, required?: boolean }} props */
+const Pasted = ({
+  title,
+  text,
+  onInput,
+  rows,
+  required,
+}) => html`<label><b>${title}</b><small>${words.pasteHelp}</small>
+  <textarea name="names" rows=${rows} required=${required} spellcheck=${false} dir="auto" value=${text} onInput=${(/** @type {FieldEvent} */ event) => onInput(event.target.value)}></textarea></label>
   <${Read} text=${text} />`;
 
-// Shows the names as they will be stored, if that is not just what the lines say.
+/**
+ * Shows the names as they will be stored, if that is not just what the lines say.
+ * @param {{ text: string }} props
+ */
 function Read({ text }) {
   const names = pastedNames(text);
   const isPlain = names.join("\n") === text.trim() && !text.includes(",");
-  return !isPlain && names.length > 0 && html`<p class="soft" dir="auto">${words.readAs} ${names.join(" · ")}</p>`;
+  return (
+    !isPlain &&
+    names.length > 0 &&
+    html`<p class="soft" dir="auto">${words.readAs} ${names.join(" · ")}</p>`
+  );
 }
 
+/** @param {Shell} props */
 function Create({ socket, state, go }) {
   const action = useAct(socket, "");
   const [text, setText] = useState("");
@@ -60,14 +98,22 @@ function Create({ socket, state, go }) {
     document.title = words.newClass;
     return followClasses(socket);
   }, []);
-  if (!allowed.value) return html`<${NotYet} state=${state} />`;
-  if (!allowed.value.own_classes) return html`<${NotYet} state=${state} refusal=${{ reason: allowed.value.sets ? "OWN_CLASSES_OFF" : "FEATURE_LEVEL" }} />`;
+  const may = /** @type {{ sets: boolean, own_classes: boolean } | null} */ (allowed.value);
+  if (!may) return html`<${NotYet} state=${state} />`;
+  if (!may.own_classes)
+    return html`<${NotYet} state=${state} refusal=${{ reason: may.sets ? "OWN_CLASSES_OFF" : "FEATURE_LEVEL" }} />`;
   const names = pastedNames(text);
+  /** @param {FormEvent<{ title: HTMLInputElement }>} event */
   const save = async (event) => {
     event.preventDefault();
-    if (fault(names, names.length)) return action.refuse(fault(names, names.length));
+    const wrong = fault(names, names.length);
+    if (wrong) return action.refuse(wrong);
     const teacherId = me.value || FIRST_TEACHER;
-    const done = await action.act("put_own_class", { name: event.target.elements.title.value.trim(), teacher_id: teacherId, add_names: names });
+    const done = await action.act("put_own_class", {
+      name: event.target.elements.title.value.trim(),
+      teacher_id: teacherId,
+      add_names: names,
+    });
     if (!done) return;
     if (!me.value) chosenId.value = teacherId;
     go(pageAddress("sets", done.classroom_id), { replace: true });
@@ -85,33 +131,53 @@ function Create({ socket, state, go }) {
   </div>`;
 }
 
+/** @param {BodyProps} props */
 function Change(props) {
   const { socket, found, classroomId, className, go } = props;
   const action = useAct(socket, classroomId);
   const [text, setText] = useState("");
-  const [typed, setTyped] = useState({});
-  const [leaving, setLeaving] = useState([]);
+  const [typed, setTyped] = useState(/** @type {Record<string, string>} */ ({}));
+  const [leaving, setLeaving] = useState(/** @type {string[]} */ ([]));
   const isOwn = classroomId.startsWith("own:");
-  const members = [...membersOf(found)].sort((a, b) => byName(fullNameOf(a.studentId), fullNameOf(b.studentId)));
+  const members = [...membersOf(found)].sort((a, b) =>
+    byName(fullNameOf(a.studentId), fullNameOf(b.studentId)),
+  );
+  /** @param {FormEvent<{ title?: HTMLInputElement }>} event */
   const save = async (event) => {
     event.preventDefault();
     const added = pastedNames(text);
     const wrong = isOwn && fault(added, members.length - leaving.length + added.length);
     if (wrong) return action.refuse(wrong);
     if (leaving.length && !confirm(words.reallyRemove(leaving.map(fullNameOf)))) return;
-    const names = Object.fromEntries(Object.entries(typed).filter(([id]) => !leaving.includes(id)).map(([id, name]) => [id, name.trim()]));
+    const names = Object.fromEntries(
+      Object.entries(typed)
+        .filter(([id]) => !leaving.includes(id))
+        .map(([id, name]) => [id, name.trim()]),
+    );
     const title = event.target.elements.title?.value.trim() ?? className;
-    const change = { name: title === className ? "" : title, names, add_names: added, remove_student_ids: leaving };
+    const change = {
+      name: title === className ? "" : title,
+      names,
+      add_names: added,
+      remove_student_ids: leaving,
+    };
     if (await action.act("put_own_class", change)) go(pageAddress("sets", classroomId));
   };
-  const remove = async () => confirm(words.reallyDeleteClass(className)) && (await action.act("delete_own_class")) && go(inCell("/"), { replace: true });
+  const remove = async () =>
+    confirm(words.reallyDeleteClass(className)) &&
+    (await action.act("delete_own_class")) &&
+    go(inCell("/"), { replace: true });
+  /** @param {Member} member */
   const row = ({ studentId: id, name = "" }) => {
     const isLeaving = leaving.includes(id);
     return html`<li key=${id} class="do">
       <input value=${entryOf(typed, id) ?? name} placeholder=${name ? "" : fullNameOf(id)} aria-label=${words.nameOf(fullNameOf(id))} maxlength=${LONGEST_NAME} required=${isOwn}
-        disabled=${isLeaving} autocomplete="off" dir="auto" onInput=${(event) => setTyped({ ...typed, [id]: event.target.value })} />
-      ${isOwn && html`<button type="button" class="bare" onClick=${() => setLeaving(isLeaving ? leaving.filter((each) => each !== id) : [...leaving, id])}>
-        ${isLeaving ? words.keep : words.remove}<span class="unseen"> ${fullNameOf(id)}</span></button>`}
+        disabled=${isLeaving} autocomplete="off" dir="auto" onInput=${(/** @type {FieldEvent} */ event) => setTyped({ ...typed, [id]: event.target.value })} />
+      ${
+        isOwn &&
+        html`<button type="button" class="bare" onClick=${() => setLeaving(isLeaving ? leaving.filter((each) => each !== id) : [...leaving, id])}>
+        ${isLeaving ? words.keep : words.remove}<span class="unseen"> ${fullNameOf(id)}</span></button>`
+      }
     </li>`;
   };
   return html`<${Bar} ...${props} here=${words.students} />

@@ -1,44 +1,75 @@
 // How far a class is in its sets, from the answers. Nothing here draws or stores.
+
+/** @import { Answer, Found, Tries, TriesOf } from "./types.js" */
+
 const LEAST_WRONG = 5;
 const LONGEST_USUAL = 80; // characters of a wrong answer that a sentence can quote
 
+/** @param {Answer} answer */
 const isWrong = (answer) => answer.mark.verdict === "VERDICT_WRONG";
-const inOrder = (answers) => [...answers.values()].sort((a, b) => (a.answerId < b.answerId ? -1 : 1));
+/** @param {Found["answers"]} answers */
+const inOrder = (answers) =>
+  [...answers.values()].sort((a, b) => (a.answerId < b.answerId ? -1 : 1));
 
-// Returns a function from a question's id to a Map: student -> tries, oldest first.
+/**
+ * Groups answers by question and student.
+ * @param {Found["answers"]} answers
+ * @returns {TriesOf}
+ */
 export function triesOf(answers) {
+  /** @type {Map<string, Map<string, Tries>>} */
   const found = new Map();
   for (const each of inOrder(answers)) {
-    if (!found.has(each.questionId)) found.set(each.questionId, new Map());
-    const students = found.get(each.questionId);
+    const students = found.get(each.questionId) ?? new Map();
+    found.set(each.questionId, students);
     students.set(each.studentId, [...(students.get(each.studentId) ?? []), each]);
   }
   return (questionId) => found.get(questionId) ?? new Map();
 }
 
+/**
+ * @param {Found} found
+ * @param {string} questionId
+ */
 function placeOf({ sets, questions }, questionId) {
-  const set = sets.get(questions.get(questionId)?.setId);
+  const set = sets.get(questions.get(questionId)?.setId ?? "");
   const number = (set?.questionIds?.indexOf(questionId) ?? -1) + 1;
-  return number ? { setId: set.setId, questionId, number } : null;
+  return set && number ? { setId: set.setId, questionId, number } : null;
 }
 
-// Returns student -> { setId, questionId, number, at }: the question of her last mark if that is "wrong",
-// or else the first one after her last hand-in that she has not tried. `at` is the time of that hand-in.
+/**
+ * Returns student -> { setId, questionId, number, at }: the question of her last mark if that is "wrong",
+ * or else the first one after her last hand-in that she has not tried. `at` is the time of that hand-in.
+ * @param {Found} found
+ */
 export function placesOf(found) {
   const answers = inOrder(found.answers);
   const tries = triesOf(found.answers);
-  const marked = new Map(answers.filter((each) => each.mark.verdict).map((each) => [each.studentId, each]));
+  const marked = new Map(
+    answers.filter((each) => each.mark.verdict).map((each) => [each.studentId, each]),
+  );
   const places = [...new Map(answers.map((each) => [each.studentId, each]))].map(([id, last]) => {
-    const { setId, number } = placeOf(found, last.questionId) ?? {};
-    const next = found.sets.get(setId)?.questionIds.slice(number).find((each) => !tries(each).has(id));
-    const questionId = marked.has(id) && isWrong(marked.get(id)) ? marked.get(id).questionId : (next ?? last.questionId);
-    return [id, { ...placeOf(found, questionId), at: Number(last.submitMs) }];
+    const { setId = "", number } = placeOf(found, last.questionId) ?? {};
+    const next = found.sets
+      .get(setId)
+      ?.questionIds?.slice(number)
+      .find((each) => !tries(each).has(id));
+    const lastMarked = marked.get(id);
+    const questionId =
+      lastMarked && isWrong(lastMarked) ? lastMarked.questionId : (next ?? last.questionId);
+    return /** @type {const} */ ([
+      id,
+      { ...placeOf(found, questionId), at: Number(last.submitMs) },
+    ]);
   });
   return new Map(places.filter(([, place]) => place.number));
 }
 
-// Returns the questions of which at least 5 and half of the marked first tries are wrong, the worst first.
-// `usual` is the most frequent wrong text, `at` the last wrong first try.
+/**
+ * Returns the questions of which at least 5 and half of the marked first tries are wrong, the worst first.
+ * `usual` is the most frequent wrong text, `at` the last wrong first try.
+ * @param {Found} found
+ */
 export function hardQuestions(found) {
   const tries = triesOf(found.answers);
   const hard = [...found.questions.keys()].map((questionId) => {
@@ -46,13 +77,19 @@ export function hardQuestions(found) {
     const wrong = marked.map(([first]) => first).filter(isWrong);
     const place = placeOf(found, questionId);
     if (!place || wrong.length < Math.max(LEAST_WRONG, marked.length / 2)) return null;
+    /** @type {Map<string, number>} */
     const counts = new Map();
     for (const { text } of wrong) counts.set(text.trim(), (counts.get(text.trim()) ?? 0) + 1);
-    const [text, count] = [...counts].sort((a, b) => b[1] - a[1])[0];
+    const [text, count] = /** @type {[string, number]} */ (
+      [...counts].sort((a, b) => b[1] - a[1])[0]
+    );
     return {
-      ...place, wrong: wrong.length, all: marked.length, usual: count > 1 && text.length <= LONGEST_USUAL ? { text, count } : null,
+      ...place,
+      wrong: wrong.length,
+      all: marked.length,
+      usual: count > 1 && text.length <= LONGEST_USUAL ? { text, count } : null,
       at: Math.max(...wrong.map((each) => Number(each.submitMs))),
     };
   });
-  return hard.filter(Boolean).sort((a, b) => b.wrong - a.wrong);
+  return hard.filter((each) => each !== null).sort((a, b) => b.wrong - a.wrong);
 }

@@ -11,33 +11,53 @@ import { answers, dayOf, sets as words } from "../words.js";
 import { CHOICE, setShown, shownIds } from "./data.js";
 import { membersOf } from "./frame.js";
 
+/** @import { Action, Answer, BodyProps, Question, QuestionSet, TriesOf } from "./types.js" */
+
+/** @type {Record<string, string>} */
 const SIGNS = { correct: "check", wrong: "cross", received: "written" };
 
-export const outcomeOf = ({ mark }) => verdictOf(mark) ?? (mark.state === "ANSWER_STATE_RECEIVED" ? "received" : "open");
+/**
+ * @param {Answer} answer
+ * @returns {"correct" | "wrong" | "received" | "open"}
+ */
+export const outcomeOf = ({ mark }) =>
+  verdictOf(mark) ?? (mark.state === "ANSWER_STATE_RECEIVED" ? "received" : "open");
 
+/** @param {{ answer: Answer }} props */
 export function Sign({ answer }) {
   const outcome = outcomeOf(answer);
-  return outcome === "open" ? html`<mark>${words.outcomes.open}</mark>` : html`${icon(SIGNS[outcome])}<span class="unseen">${words.outcomes[outcome]}:</span>`;
+  return outcome === "open"
+    ? html`<mark>${words.outcomes.open}</mark>`
+    : html`${icon(SIGNS[outcome])}<span class="unseen">${words.outcomes[outcome]}:</span>`;
 }
 
+/** @param {BodyProps & { id: string, set: QuestionSet, questions: Question[], tries: TriesOf, isAsking: boolean, action: Action }} props */
 export function Student({ id, found, set, classroomId, questions, tries, isAsking, action }) {
-  const panel = useRef();
-  useEffect(() => panel.current.scrollIntoView({ block: "nearest" }), []);
+  const panel = useRef(/** @type {HTMLElement | null} */ (null));
+  useEffect(() => panel.current?.scrollIntoView({ block: "nearest" }), []);
   const hold = membersOf(found).find((each) => each.studentId === id)?.hold;
-  const written = questions.map((question, at) => ({ question, at, all: tries(question.questionId).get(id) })).filter((each) => each.all);
-  const again = () => confirm(words.reallyAgain(fullNameOf(id))) && action.act("remove_answers", { set_id: set.setId, student_id: id });
+  const written = questions
+    .map((question, at) => ({ question, at, all: tries(question.questionId).get(id) }))
+    .filter((each) => each.all);
+  const again = () =>
+    confirm(words.reallyAgain(fullNameOf(id))) &&
+    action.act("remove_answers", { set_id: set.setId, student_id: id });
   return html`<section class="box stack student" aria-labelledby="student" ref=${panel}>
     <div>
       <h2 id="student" dir="auto">${fullNameOf(id)}</h2>
       ${hold && html`<small class="soft">${words.inSince(dayOf(Number(hold.startMs)))}</small>`}
       ${isAsking && html`<p>${icon("hand")} <a href=${studentAddress(classroomId, id)}>${words.asks}</a></p>`}
     </div>
-    ${written.length
-      ? html`<ol>${written.map(({ question, at, all }) => html`<li key=${question.questionId}>
+    ${
+      written.length
+        ? html`<ol>${written.map(
+            ({ question, at, all }) => html`<li key=${question.questionId}>
           <small class="soft" dir="auto">${at + 1}. ${question.text}</small>
-          ${all.map((each) => html`<${Try} key=${each.answerId} answer=${each} mayShow=${question.kind !== CHOICE} action=${action} />`)}
-        </li>`)}</ol>`
-      : html`<p class="soft">${set.answersExpired ? words.expired : words.nothingYet}</p>`}
+          ${all?.map((each) => html`<${Try} key=${each.answerId} answer=${each} mayShow=${question.kind !== CHOICE} action=${action} />`)}
+        </li>`,
+          )}</ol>`
+        : html`<p class="soft">${set.answersExpired ? words.expired : words.nothingYet}</p>`
+    }
     <p class="do">
       ${written.length > 0 && html`<button onClick=${again}>${words.startAgain}</button>`}
       ${hold && html`<button onClick=${() => action.act("free_names", { student_ids: [id] })}>${words.free}</button>`}
@@ -45,15 +65,20 @@ export function Student({ id, found, set, classroomId, questions, tries, isAskin
   </section>`;
 }
 
+/** @param {{ answer: Answer, mayShow: boolean, action: Action }} props */
 function Try({ answer, mayShow, action }) {
   const { answerId: id } = answer;
   const isShown = shownIds(answer.classroomId).includes(id);
+  /** @param {"correct" | "wrong"} verdict */
   const button = (verdict) => html`<button aria-describedby=${id}
     onClick=${() => action.act("mark_answers", { answer_ids: [id], verdict, teacher_id: me.value })}>${icon(SIGNS[verdict])} ${answers.verdicts[verdict]}</button>`;
   return html`<div class="try">
     <p id=${id} dir="auto"><${Sign} answer=${answer} /> ${shown(answer.text)}</p>
-    ${mayShow && html`<button class="bare" aria-pressed=${isShown} title=${words.project} aria-label=${words.project} aria-describedby=${id}
-      onClick=${() => setShown(answer, !isShown)}>${icon("screen")}</button>`}
+    ${
+      mayShow &&
+      html`<button class="bare" aria-pressed=${isShown} title=${words.project} aria-label=${words.project} aria-describedby=${id}
+      onClick=${() => setShown(answer, !isShown)}>${icon("screen")}</button>`
+    }
     ${outcomeOf(answer) === "open" && html`<p class="do">${button("correct")}${button("wrong")}</p>`}
   </div>`;
 }

@@ -1,0 +1,175 @@
+// The types of the pages of sets. No page loads this file.
+
+// Records in the JSON of protobuf: an empty field is left out, and an int64 is a string.
+/**
+ * @typedef {`SET_STATE_${"DRAFT" | "OPEN" | "CLOSED"}`} SetState
+ * @typedef {`QUESTION_KIND_${"CHOICE" | "NUMBER" | "TEXT" | "FREE"}`} Kind
+ * @typedef {{ tolerance?: string, unit?: string, form?: string }} NumberRule
+ */
+/**
+ * @typedef {object} QuestionSet
+ * @property {string} classroomId
+ * @property {string} setId
+ * @property {string} title
+ * @property {SetState} state
+ * @property {string} version
+ * @property {string} updateMs
+ * @property {string[]} [questionIds]
+ * @property {boolean} [decimalComma]
+ * @property {boolean} [answersExpired]
+ */
+/**
+ * @typedef {object} Question
+ * @property {string} classroomId
+ * @property {string} questionId
+ * @property {string} text
+ * @property {string} updateMs
+ * @property {string} [setId]
+ * @property {string} [appName]
+ * @property {Kind} [kind]
+ * @property {string[]} [choices]
+ * @property {string[]} [references]
+ * @property {string[]} [rubric]
+ * @property {NumberRule} [number]
+ * @property {string} [hint]
+ * @property {boolean} [spellingCounts]
+ * @property {boolean} [teacherMarksAll]
+ * @property {Record<string, number>} [counts]
+ */
+/**
+ * @typedef {object} Answer
+ * @property {string} classroomId
+ * @property {string} answerId
+ * @property {string} questionId
+ * @property {string} studentId
+ * @property {string} text
+ * @property {string} submitMs
+ * @property {{ state: string, verdict?: string }} mark
+ */
+/**
+ * @typedef {{ studentId: string, name?: string, hold?: { startMs: string } }} Member
+ * @typedef {{ classroomId: string, name?: string, studentIds?: string[] }} Classroom
+ * @typedef {{ code?: object, members?: Member[], joinCodes?: boolean, ownClasses?: boolean }} Join
+ */
+
+// What the socket sends.
+/**
+ * @typedef {object} Found What is known of one set of a class, or of its open ones.
+ * @property {string} key Differs for each class and set.
+ * @property {Classroom | null} [classroom]
+ * @property {Record<string, { name: string, short: string }>} names
+ * @property {Join} join
+ * @property {Map<string, QuestionSet>} sets
+ * @property {Map<string, Question>} questions
+ * @property {Map<string, Answer>} answers
+ * @property {undefined} [refusal]
+ */
+/**
+ * @typedef {object} Refused The cluster's refusal, or the page's own.
+ * @property {string} [code]
+ * @property {string} [reason]
+ * @property {string} [message]
+ * @property {number} [question] Its number in the set, from 1.
+ */
+/** @typedef {{ line: number, code: string, parameters: Record<string, string> }} Remark */
+/**
+ * @typedef {object} Table What was read from a file or from pasted text.
+ * @property {string} title
+ * @property {boolean} decimal_comma
+ * @property {Partial<Question>[]} questions
+ * @property {Remark[]} left_out
+ * @property {Remark[]} notes
+ */
+/**
+ * @typedef {object} Done The answer to each action.
+ * @property {{ set: QuestionSet }} put_set
+ * @property {{ set: QuestionSet }} copy_set
+ * @property {Table} read_set
+ * @property {{ csv: string }} write_set
+ * @property {{ csv: string }} export_set
+ * @property {{ classroom_id: string }} put_own_class
+ * @property {object} set_state
+ * @property {object} delete_set
+ * @property {object} delete_own_class
+ * @property {object} open_join
+ * @property {object} close_join
+ * @property {object} free_names
+ * @property {object} mark_answers
+ * @property {object} remove_answers
+ */
+/**
+ * @typedef {object} Entrance How to join, for the projector.
+ * @property {string} name
+ * @property {number} students
+ * @property {number} joined
+ * @property {boolean} may_join
+ * @property {string} code
+ * @property {number} end_ms
+ * @property {boolean} week
+ * @property {string} address
+ * @property {string[] | null} qr Its rows, with 1 for a dark module.
+ */
+/**
+ * @typedef {object} Tally A question with the counts of its answers, for the projector.
+ * @property {string} id
+ * @property {Kind} kind
+ * @property {string} text
+ * @property {string} right
+ * @property {number} answered
+ * @property {[string, number][]} choices
+ * @property {Record<string, number>} outcomes
+ * @property {string[]} texts
+ */
+
+// What the pages hold and hand on.
+/**
+ * @typedef {object} Edited A question in the editor.
+ * @property {string} [questionId]
+ * @property {Kind} kind
+ * @property {string} text
+ * @property {string} hint
+ * @property {string[]} choices
+ * @property {number} right The place of the right choice, or -1.
+ * @property {string[]} references
+ * @property {string[]} [rubric]
+ * @property {NumberRule} number
+ * @property {boolean} [spellingCounts]
+ * @property {boolean} [teacherMarksAll]
+ */
+/**
+ * @typedef {object} Action
+ * @property {<Name extends keyof Done>(name: Name, fields?: object) => Promise<Done[Name] | undefined>} act
+ *   Resolves with the answer, or with nothing after a refusal.
+ * @property {(refusal: Refused | null) => void} refuse
+ * @property {Refused | null} [refusal]
+ * @property {boolean} [isBusy]
+ */
+/**
+ * @typedef {object} Shell What main.js gives to every page.
+ * @property {Socket} socket
+ * @property {{ value: { live: boolean, liveAt: number, writableAt: number } }} state
+ * @property {(address: string, options?: { replace?: boolean }) => void} go
+ */
+/**
+ * @typedef {object} InClass What a frame adds.
+ * @property {Found} found
+ * @property {string} classroomId
+ * @property {string} className
+ * @property {string} [setId]
+ * @property {QuestionSet} [set]
+ */
+/**
+ * @typedef {Shell & { parts: [classroomId: string, setId?: string, studentId?: string] }} PageProps
+ * @typedef {Shell & InClass} BodyProps
+ * @typedef {import("../socket.js").GaiaSocket} Socket
+ * @typedef {import("preact").ComponentChildren} Children
+ * @typedef {(questionId: string) => Map<string, Tries>} TriesOf The keys are students.
+ * @typedef {[Answer, ...Answer[]]} Tries Those of one student at one question, oldest first.
+ * @typedef {Event & { target: HTMLInputElement }} FieldEvent
+ */
+/**
+ * @template Fields
+ * @typedef {Event & { target: { elements: Fields } }} FormEvent
+ */
+
+export {};
