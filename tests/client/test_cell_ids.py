@@ -12,7 +12,7 @@ from gaia_grpc.client.cells.ids import FIELDS
 
 CHOSEN_BY_USERS = {
     "classroom_id", "request_id", "school_id", "source_id", "student_id", "teacher_id",
-    "timeline_id", "event_id", "question_id", "sender_id",
+    "timeline_id", "event_id", "question_id", "sender_id", "member_id",
 }  # fmt: skip
 
 
