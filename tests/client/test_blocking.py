@@ -59,7 +59,7 @@ SAME: list[tuple[type, str]] = [
     (StateWatch, "Watch"),
     (Worker, "Worker"),
     *(
-        (type(api), name.capitalize())
+        (type(api), name.title().replace("_", ""))
         for name, api in vars(Client.connect("127.0.0.1:1")).items()
         if type(api).__name__.endswith("Api")
     ),

@@ -8,6 +8,7 @@ import ssl
 import struct
 from contextlib import asynccontextmanager
 from types import SimpleNamespace
+from urllib.parse import urlencode
 
 import httpx
 import pytest
@@ -24,7 +25,7 @@ from tests.support.doors import PUBLISH, batch, open_doors
 from tests.support.patience import PATIENCE_S
 from tests.support.ports import free_port
 from tests.web.browser import Visitor, open_browser
-from tests.web.signin.lms import member, running_lms
+from tests.web.signin.lms import Person, running_lms
 from tests.web.signin.provider import log_in, running_provider
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
@@ -62,12 +63,12 @@ async def site(request, school, tmp_path_factory):
     (folder / "names.csv").write_text(f"id,name,email\nt-{name},Kim,{name}@oak.example\n")
     with (
         running_provider(provider_port, f"{base}/signin/done"),
-        running_lms(free_port(), base) as lms,
+        running_lms(free_port(), "other") as lms,
     ):
         (folder / "doors.toml").write_text(
             f'public_url = "{base}"\nnames = "names.csv"\n[signin]\nclient_id = "gaia"\n'
             f'issuer = "http://localhost:{provider_port}"\nclient_secret_file = "secret"\n'
-            + lms.config()
+            + lms.enter_by_hand("lms", base)
         )
         web = await school.doors.start_web(doors=folder / "doors.toml")
         room, student = f"{name}/5b", f"{name}-ana"
@@ -147,8 +148,9 @@ async def test_the_link_of_an_operator_opens_the_operator_page(school, site):
 
 @pytest.mark.usefixtures("path_first")
 async def test_a_student_launches_from_an_lms_and_the_sdk_sends_a_metric(school, site):
-    site.lms.courses[site.name] = [member(site.name, "Zacharias Zorn")]
-    login = f"{site.base}/lti/login?{site.lms.login_query(site.name, site.name)}"
+    site.lms.courses[site.name] = {site.name: Person("Zacharias Zorn")}
+    site.lms.links[site.name] = {"custom": {"activity": "fractions"}}
+    login = f"{site.base}/lti/login?{urlencode(site.lms.login(site.name, site.name))}"
     async with new_visitor(school, login) as visitor:
         async with visitor.page.expect_response(
             lambda answer: answer.url == site.base + PUBLISH and answer.request.method == "POST"
