@@ -153,8 +153,8 @@ def test_a_slow_hand_in_brings_no_removed_student_back(room):
 
 
 def test_deleting_the_class_forgets_its_students_but_not_those_of_the_school(room):
-    as_operator(room, change_classroom={**room.room, "add_student_ids": ["eva"]})
-    room.ids["Eva"] = "eva"
+    as_operator(room, change_classroom={**room.room, "add_student_ids": ["pupil-17"]})
+    room.ids["Eva"] = "pupil-17"
     for name in room.ids:
         room.hand_in("1", name=name)
     room.do(delete_own_class=room.room)
