@@ -1,4 +1,4 @@
-"""What a lesson under `gaia up` needs: its two settings, and the address for `--room`."""
+"""Prepares `gaia up` for a lesson: turns its two settings on and finds the address for `--room`."""
 
 from __future__ import annotations
 

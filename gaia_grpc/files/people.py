@@ -26,7 +26,7 @@ _SPELLINGS: Final = {
         "Nom de famille",
     ),
 }  # fmt: skip
-"""Of a table. `whole` may also hold just the part that has no column of its own."""
+"""Columns of a table. `whole` may also hold just the part that has no column of its own."""
 _ANY_NAME: Final = (*(each for names in _SPELLINGS.values() for each in names), *_GIVEN, *_FAMILY)
 
 

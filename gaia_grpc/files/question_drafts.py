@@ -71,7 +71,7 @@ class Remark:
     """Why a line is left out, or a note. `code` is a key of `LEFT_OUT` or `NOTES`."""
 
     line: int
-    """From 1; 0 is the whole file."""
+    """Number of the line, from 1; 0 is the whole file."""
     code: str
     parameters: Mapping[str, str | int] = field(default_factory=dict)
     """For the gaps of the sentence. `value` and `text` may quote the file."""
@@ -106,7 +106,7 @@ class Draft:
     right: Sequence[str] = ()
     wrong: Sequence[str] = ()
     place: int = 0
-    """Of the right choice, from 1. Without it the choices are sorted."""
+    """Place of the right choice, from 1. Without it the choices are sorted."""
     tolerance: str = ""
     unit: str = ""
     form: str = ""

@@ -30,7 +30,7 @@ _SUFFIX: Final = re.compile(r"(\.(csv|tsv|txt|gift|xls[xmb]?|ods|gz))+$", re.IGN
 
 @dataclass(slots=True)
 class ImportedSet:
-    """What a file has. Without questions, `left_out` says why."""
+    """The set that a file holds. Without questions, `left_out` says why."""
 
     title: str
     decimal_comma: bool

@@ -26,7 +26,7 @@ RUSH = 30
 """Students who join in the same moment."""
 QUESTIONS = 10
 ANSWERS = 4
-"""Of each student."""
+"""Answers that each student hands in."""
 ANSWER_EVERY_S = 15.0
 WAIT_S = 60.0
 API = "/api/gaia.answer.v1.AnswerService/"

@@ -7,7 +7,7 @@ from collections import Counter, OrderedDict
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
 from gaia.answer.v1.answer_pb2 import SET_STATE_OPEN, QuestionSet
 from gaia.command.v1 import answer_record_pb2
@@ -119,12 +119,12 @@ class AnswerStore:
         self._insert_set(record)
         self._touch_set(record, known)
 
-    def revise_set(self, known: QuestionSet, **changes: object) -> None:
+    def revise_set(self, known: QuestionSet, **changes: Any) -> None:
         """Stores the next version of a set, with these fields changed."""
         fields = {each.name: value for each, value in known.ListFields()}
         version = self._context.calendar.next_number(known.version)
         changes = {**fields, **changes, "version": version, "update_ms": self._context.now_ms}
-        self.put_set(QuestionSet(**changes))  # type: ignore[arg-type]
+        self.put_set(QuestionSet(**changes))
 
     def remove_set(self, record: QuestionSet) -> None:
         """Removes a set whose questions are gone."""
