@@ -78,6 +78,7 @@ class SetTable:
             (left.pop(given.question_id, None), *kinds.parts_of(given, body.classroom_id, set_id))
             for given in body.questions
         ]
+        self._answers.check_removal(body.classroom_id, list(left.values()))
         growth = -sum([each.size_bytes for each in store.of_set(known)])
         for place, (question, content, form) in enumerate(planned, 1):
             self._check_question(place, question, content, form, body.decimal_comma)
@@ -154,7 +155,9 @@ class SetTable:
     def delete(self, body: answer_record_pb2.DeleteSet) -> command_pb2.CommandResult:
         """Removes a set; counts its answers. Their metrics stay."""
         record = self._existing(body.classroom_id, body.set_id)
-        answers = self._answers.remove_questions(body.classroom_id, self._store.of_set(record))
+        questions = self._store.of_set(record)
+        self._answers.check_removal(body.classroom_id, questions)
+        answers = self._answers.remove_questions(body.classroom_id, questions)
         self._store.remove_set(record)
         result = self._result(answers)
         sees = self._context.sees

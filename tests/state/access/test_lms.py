@@ -6,6 +6,7 @@ from gaia.access.v1.access_pb2 import ROLE_DOOR, ROLE_TEACHER
 from gaia_grpc.state.access.lms import MAX_LMS
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, LMS_LEVEL
 from tests.state.access.school import School, digest
+from tests.state.answers.sets import NUMBER, OPEN
 from tests.state.snapshot_checks import check_restored
 from tests.state.test_schools_apart import publish
 
@@ -135,6 +136,39 @@ def test_a_limited_teacher_reaches_only_the_students_of_her_groups():
         for name in ("put_seats", "open_join", "close_join", "free_names", "put_own_class"):
             assert log.refuse(**{name: room}).reason == "ROLE"
     check_restored(log.entries, len(log.entries) - 1)
+
+
+def answered_by(log, student_id):
+    """Makes a set, which the student answers. Returns the commands that would end that answer."""
+    room = {"classroom_id": "5b"}
+    made = log.do(put_set={**room, "state": OPEN, "questions": [NUMBER]}).question_set
+    question = {**room, "question_id": made.question_ids[0]}
+    answer = {"student_id": student_id, "app_name": "gaia", "answer_key": made.set_id}
+    log.do(submit_answer={**question, **answer, "text": "1"})
+    its_set = {**room, "set_id": made.set_id}
+    reworded = NUMBER | {"question_id": made.question_ids[0], "text": "How wide?"}
+    return [
+        {"delete_set": its_set},
+        {"put_set": its_set | {"version": made.version}},
+        {"delete_question": question},
+        {"put_set": its_set | {"version": made.version, "questions": [reworded]}},
+        {"put_question": question | {"text": "How wide?", "references": ["1"]}},
+    ]
+
+
+def test_a_limited_teacher_deletes_no_answer_of_another_group():
+    log = with_groups()
+    own, others = [answered_by(log, "ana")[way] for way in range(3)], answered_by(log, "cem")
+    with log.caller("aide"):
+        for command in own:
+            log.do(**command)
+        assert [log.refuse(**command).reason for command in others] == [
+            "ROLE", "ROLE", "ROLE", "QUESTION_HAS_ANSWERS", "FAILED_PRECONDITION",
+        ]  # fmt: skip
+    with log.caller("kim"):
+        [left] = log.ask(list_answers={"classroom_id": "5b"}).list_answers.answers
+        assert left.student_id == "cem"
+        assert log.do(**others[0]).changed_count == 1
 
 
 def test_groups_and_limits_change_and_end_with_the_membership():

@@ -855,6 +855,7 @@ export const sets = {
     TOO_MANY_OWN_CLASSES: "Sie können 20 eigene Klassen haben. Löschen Sie zuerst eine alte.",
     TOO_MANY_STUDENTS: "Eine Klasse kann 60 Lernende haben. Teilen Sie sie in zwei.",
     NAME_TOO_LONG: "Ein Name darf 60 Zeichen haben. Steht jeder in einer eigenen Zeile?",
+    ROLE: "Das darf nur eine Lehrkraft der ganzen Klasse. Sie haben einige ihrer Gruppen.",
     SET_CHANGED: "Jemand hat dieses Blatt inzwischen geändert. Ihr Text ist noch da.",
     SET_EMPTY: "Schreiben Sie zuerst eine Frage.",
     SET_TOO_LONG: "Ein Blatt kann 50 Fragen haben. Löschen Sie einige.",

@@ -870,6 +870,7 @@ export const sets = {
     TOO_MANY_OWN_CLASSES: "You may have 20 classes of your own. Delete an old one first.",
     TOO_MANY_STUDENTS: "A class may have 60 students. Make two classes of them.",
     NAME_TOO_LONG: "A name may have 60 characters. Is each on a line of its own?",
+    ROLE: "Only a teacher of the whole class may do this. You have some of its groups.",
     SET_CHANGED: "Somebody has changed this set meanwhile. Your text is still here.",
     SET_EMPTY: "Write a question first.",
     SET_TOO_LONG: "A set may have 50 questions. Delete some.",

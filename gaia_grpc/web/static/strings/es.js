@@ -856,6 +856,7 @@ export const sets = {
     TOO_MANY_OWN_CLASSES: "Puedes tener 20 clases propias. Elimina antes una antigua.",
     TOO_MANY_STUDENTS: "Una clase puede tener 60 estudiantes. Divídela en dos.",
     NAME_TOO_LONG: "Un nombre puede tener 60 caracteres. ¿Está cada uno en su línea?",
+    ROLE: "Solo puede hacerlo un docente de toda la clase. Tú tienes algunos de sus grupos.",
     SET_CHANGED: "Alguien ha cambiado esta actividad mientras tanto. Tu texto sigue aquí.",
     SET_EMPTY: "Escribe antes una pregunta.",
     SET_TOO_LONG: "Una actividad puede tener 50 preguntas. Elimina algunas.",
