@@ -194,6 +194,14 @@ def _targets(web: Web, url: str, tokens) -> dict[str, Target]:
         "statements with a pass": door("/xapi/statements", pass_, *statements),
         "lti login": door("/lti/login", "", login),
         "lti launch": door("/lti/launch", "", request(launch, form, "", *browser)),
+        "lti board": door("/lti/board", "", request(b"ticket=%b" % state.partition(b'"')[0], form)),
+        # No secret is right, so nothing is fetched from the address in an input.
+        "lti register": door(
+            "/lti/register/secret",
+            "",
+            request(b"", form, f"openid_configuration={url}&registration_token=1", *browser),
+            method="GET",
+        ),
         "sign-in": door(
             "/signin/done", "", request(b"", form, "code=1&state=2", *browser), method="GET"
         ),

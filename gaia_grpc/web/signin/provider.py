@@ -15,6 +15,7 @@ from typing import Any, Final, NamedTuple
 from urllib.parse import urlsplit
 
 import httpx
+import structlog
 from joserfc import jwk, jws, jwt
 from joserfc.errors import JoseError
 
@@ -32,6 +33,8 @@ _REGISTRY: Final = jws.JWSRegistry(algorithms=["RS256", "ES256"], strict_check_h
 _MALFORMED: Final = (JoseError, ValueError, TypeError, KeyError, RecursionError)
 
 Json = dict[str, Any]
+
+log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
 
 
 class Answer(NamedTuple):
@@ -168,6 +171,9 @@ class Issuer:
         for what, is_right in checks.items():
             if not is_right:
                 raise RefusalError("invalid", f"the ID token has a wrong {what}")
+        # No refusal: the nonce shows that the token is new. But GAIA's own may seem expired there.
+        if _seconds(claims.get("iat")) > now_s + CLOCK_LEEWAY_S:
+            log.warning("clocks_differ", detail=f"{self._issuer} is ahead of this machine")
         return claims
 
     async def _key(self, key_id: object, keys_url: str) -> jwk.Key:

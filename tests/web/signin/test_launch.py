@@ -19,6 +19,9 @@ from gaia.answer.v1.answer_pb2 import Question
 from joserfc.jwk import RSAKey
 from playwright.async_api import expect
 
+from gaia_grpc.rosters.plan import Policy
+from gaia_grpc.rosters.reader import read_export
+from gaia_grpc.rosters.writer import preview
 from gaia_grpc.testing import free_ports
 from tests.state.answers.sets import NUMBER, OPEN
 from tests.support.doors import PUBLISH, batch, fetch
@@ -178,8 +181,8 @@ async def test_from_one_address_to_a_board_with_exactly_the_two_students(school)
             await token_in(boards[-1])
         blocked = "() => (document.cookie = 'a=1; SameSite=None; Secure') && !document.cookie"
         assert await page.frames[1].evaluate(blocked)
-        preview = frame.get_by_role("link", name="Preview as a student")
-        await expect(preview).to_have_attribute("href", "/join#gaia_preview")
+        link = frame.get_by_role("link", name="Preview as a student")
+        await expect(link).to_have_attribute("href", "/join#gaia_preview")
         assert await visit("t", "switch role") == await visit("test") == "/join#gaia_preview"
         made = await school.doors.client.sets.put(
             "moodle:5b", "Lengths", [Question(**NUMBER)], state=OPEN
@@ -279,6 +282,13 @@ async def test_a_launch_with_a_wrong_claim_is_refused_and_changes_nothing(school
     assert "lms:c5" not in await rosters(school)
 
 
+async def test_a_launch_from_the_future_works_and_the_log_names_the_clocks(school):
+    add_course(school.lms, "c14")
+    assert "clocks_differ" not in school.web.log()
+    assert (await launch(school.web, school.lms, "c14", "z", iat=4e9, exp=4e9)).status == 303
+    assert f"{school.lms.issuer} is ahead" in school.web.log()
+
+
 # --- roles
 
 
@@ -293,8 +303,8 @@ async def test_the_roster_follows_the_course_and_stays_if_a_page_of_it_fails(sch
     del people["aide"], people["auth0|x"]
     lms.serves_pages = 1
     assert b"could not be read" in (await launch(web, lms, "c6", "t")).body
-    preview = await launch(web, lms, "c6", "t", "switch role")
-    assert preview.headers["Location"] == f"{lms.origin}/activity"
+    switched = await launch(web, lms, "c6", "t", "switch role")
+    assert switched.headers["Location"] == f"{lms.origin}/activity"
     assert (await rosters(school))["lms:c6"] == whole
     lms.serves_pages = 99
     in_tab = await launch(web, lms, "c6", "t", headers=IN_TAB)
@@ -421,6 +431,24 @@ async def test_the_command_gives_no_door_a_prefix_that_may_not_be_meant_for_it(s
     request = access_pb2.DeletePrincipalRequest(principal_id="narrow")
     gone = await school.doors.client.call(lambda peer: peer.access.DeletePrincipal, request)
     assert (gone.principal.id_prefixes, gone.principal.lms_only) == (["new:", "x:"], True)
+
+
+async def test_the_import_at_the_end_of_a_year_spares_the_courses(school, tmp_path):
+    add_course(school.lms, "c13")
+    await launch(school.web, school.lms, "c13", "t")
+    await school.doors.client.classrooms.put("old", teacher_ids=["kim"])
+
+    async def planned(classroom_id):
+        (tmp_path / "classes.csv").write_text(f"sourcedId,title\n{classroom_id},A")
+        enrolled = f"classSourcedId,userSourcedId,role\n{classroom_id},kim,teacher"
+        (tmp_path / "enrollments.csv").write_text(enrolled)
+        export = read_export(tmp_path, 0)
+        plan = await preview(school.doors.client, "", export, Policy(delete_missing=True))
+        deleted = {each.after.classroom_id for each in plan.changes if each.after.delete}
+        return deleted & {"old", "lms:c13"}, "courses of an LMS stay" in str(plan.notes)
+
+    assert await planned("6a") == ({"old"}, True)
+    assert (await planned("lms:6a"))[0] == {"old", "lms:c13"}  # these files know such ids
 
 
 # --- activities
