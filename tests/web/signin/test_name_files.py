@@ -33,11 +33,44 @@ def test_a_table_is_read_as_meant(tmp_path, text):
     assert (people.students, people.notes) == (BOTH, [])
 
 
+@pytest.mark.parametrize(
+    ("text", "names"),
+    [
+        (
+            "ID;Apellidos;Nombre\na;Martín;Martín Luis\nb;Alonso;Alonso\nc;Gil;Ana",
+            ["Martín Luis|Martín", "Alonso|Alonso", "Ana|Gil"],
+        ),
+        (
+            "ID;Name;Vorname\na;Ali Hassan;Ali\nb;Jansen Meyer;Jan\nc;Berg;Ana",
+            ["Ali|Ali Hassan", "Jan|Jansen Meyer", "Ana|Berg"],
+        ),
+        ("id,name,Rufname\na,Johannes Berg,Hannes\nb,Ben Roth,Ben", ["Hannes|Berg", "Ben|Roth"]),
+        ("id,name,surname,class\na,姚明,姚,5b", ["明|姚"]),
+        ("ID;Nombre;Primer apellido;Segundo apellido\na;Ana;Pérez;Gil", ["Ana|Pérez Gil"]),
+        ("ID;NOM;Prénom(s)\na;LE GALL;Marie", ["Marie|LE GALL"]),
+    ],
+)
+def test_most_rows_say_whether_a_column_has_whole_names(tmp_path, text, names):
+    people = read(tmp_path, text)
+    assert (["|".join(each) for each in people.students.values()], people.notes) == (names, [])
+
+
+def test_the_files_of_an_lms_are_read_by_the_column_that_ids_names(tmp_path):
+    canvas = 'Student,ID,SIS User ID\n"Berg, Ana",7,a\n"Roth, Ben",8,b'
+    people = read(tmp_path, canvas, "SIS User ID")
+    assert (people.students, people.notes) == (BOTH, [])
+    assert "name its column in ids" in read(tmp_path, canvas).notes[0]
+    assert "lacks the column SIS Usr ID" in read(tmp_path, canvas, "SIS Usr ID").notes[0]
+    moodle = "First name,Last name,ID number,Email address\nKim,Ott,k,kim@oak.example"
+    assert read(tmp_path, moodle, "ID number").by_email == {"kim@oak.example": "k"}
+
+
 def test_a_file_of_people_alone_has_the_ids_of_the_import(tmp_path):
     text = "sourcedId,username,givenName,familyName\n1,a,Ana,Berg\n2,b,Ben,Roth"
     assert read(tmp_path, text, "username").students == BOTH
-    [note] = read(tmp_path, text.replace("sourcedId", "id"), "username").notes
-    assert note.endswith("its column id is read, not username")
+    released = read(tmp_path, "id,username,name\na,1,Ana Berg\nb,2,Ben Roth", "username")
+    assert released.students == BOTH
+    assert released.notes[0].endswith("its column id is read; to read username, rename id")
 
 
 def test_all_sheets_are_read_and_a_teacher_on_each_signs_in(tmp_path):
@@ -62,7 +95,8 @@ def test_all_sheets_are_read_and_a_teacher_on_each_signs_in(tmp_path):
         (b"id,name\na,Ana Berg\nb,Ben Roth\na,Cem Berg", "b", ("another name", "line 4")),
         (b'id,name\n"Berg, Ana",a\nb,Ben Roth', "b", ("id malformed", "line 2")),
         (b"id,name\na,\nb,Ben Roth", "b", ("without a name", "line 2")),
-        (b"id,name,Imie\na,Berg,Ana", "a", ("each name is one word",)),
+        (b"id,name,Imie\na,von Berg,Ana\nb,Roth,Ben", "ab", ("names of one word", "line 3")),
+        (b"id,name\na,Ana Berg\nID,Surname", "a", ("another header", "line 3")),
         (b"id,name\n", "", ("has no names",)),
         (b"id,name\na,Ana Bergm\xfcller", "a", ("read as Windows-1252",)),
     ],
@@ -80,7 +114,10 @@ async def test_trouble_is_logged_with_its_line_and_no_name(tmp_path, capsys, con
     ("content", "cause"),
     [
         ("id;name\na;Łukasz Wójcik\nb;Małgorzata Żak".encode("cp1250"), "told: save it as UTF-8"),
-        ('Student,ID,SIS User ID\n"Berg, Ana",7,a', "lacks the column name"),
+        (
+            'Name,ID number\n"Berg, Ana",a',
+            "lacks the column id; the key ids can name another for id",
+        ),
         (b"%PDF-1.7", "is a PDF document"),
     ],
 )
@@ -99,7 +136,9 @@ def test_a_refusal_names_its_cause_and_quotes_nothing(tmp_path, content, cause):
         (("Suharto", ".", "Suharto ."), "Suharto", "Suharto"),
         (("", "", "FNU Suharto"), "Suharto", "Suharto"),
         (("", "", "Suharto, -"), "Suharto", "Suharto"),
-        (("Ana", "", "Anastasia Berg"), "Ana", "Ana"),
+        (("Ana", "", "Anastasia Berg"), "Ana Berg", "Ana"),
+        (("", "", "Mª José García"), "Mª José García", "Mª José"),
+        (("", "", "Hassan\u060c Fatima"), "Fatima Hassan", "Fatima"),
         (("Martin", "", "Martinez"), "Martin Martinez", "Martin"),
         (("明", "姚", ""), "姚明", "姚明"),
         (("", "姚", "姚明"), "姚明", "姚明"),
