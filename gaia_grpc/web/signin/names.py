@@ -30,6 +30,9 @@ MAX_CHARACTERS: Final = 100
 _SUFFIX: Final = re.compile(r"(?i:jr|sr|jun|sen)\.|(?i:jr|sr|ii|iii|iv)")
 _NO_NAME: Final = re.compile(r"[\W_]*|NULL|[FL]NU|(?i:n/a)")
 """What systems that require two names hold for a person who has one."""
+_COMMAS: Final = str.maketrans("\u060c\uff0c", ",,")
+_HALVES: Final = ("Mª", "M.ª", "عبد")
+"""Words that are a given name only with the next one."""
 _HAN_OR_HANGUL: Final = "\u3005\u3400-\u9fff\uac00-\ud7a3\uf900-\ufaff\U00020000-\U0003ffff"
 _FAMILY_FIRST: Final = re.compile(f"[{_HAN_OR_HANGUL}][{_HAN_OR_HANGUL}\u3040-\u30ff]*")
 """A Chinese, Japanese or Korean name. One that begins with kana may be a foreigner's."""
@@ -61,8 +64,7 @@ def make_name(given: str, family: str, whole: str = "") -> Name | None:
     if given and not family:
         rest = _without(whole, given)
         # `Ana` beside `Anastasia Berg` is what she is called, and no part of that name.
-        is_short_form = " " in whole and rest.casefold().startswith(given.casefold())
-        family = "" if is_short_form and rest == whole else rest
+        family = _split(whole)[1] or rest if rest == whole else rest
     elif family and not given:
         given = _without(whole, family)
     elif not given:
@@ -73,7 +75,7 @@ def make_name(given: str, family: str, whole: str = "") -> Name | None:
 
 
 def _cleaned(text: str) -> str:
-    text = " ".join(unicodedata.normalize("NFC", text[:MAX_CHARACTERS]).split())
+    text = " ".join(unicodedata.normalize("NFC", text[:MAX_CHARACTERS]).translate(_COMMAS).split())
     return "" if _NO_NAME.fullmatch(text) else text
 
 
@@ -99,6 +101,8 @@ def _split(whole: str) -> tuple[str, str]:
     words = [each for each in first.split() if _cleaned(each)] or [""]
     if len(words) == 2 and _FAMILY_FIRST.fullmatch("".join(words)):
         words.reverse()
+    if words[0] in _HALVES:
+        words[:2] = [" ".join(words[:2])]
     return words[0], ", ".join(filter(None, [" ".join(words[1:]), *suffixes]))
 
 
@@ -141,6 +145,8 @@ class People:
     teachers: dict[str, Name] = field(default_factory=dict)
     by_email: dict[str, str] = field(default_factory=dict)
     """The ids of those who could be teachers, by their addresses and user names in lower case."""
+    user_names: set[str] = field(default_factory=set, compare=False)
+    """In lower case, those of people who are not the teacher with that id."""
     notes: list[str] = field(default_factory=list, compare=False)
     """What may not be read as meant. They quote nothing of the file."""
 
@@ -169,6 +175,7 @@ def _joined(files: Sequence[NameFile], parts: Sequence[People]) -> People:
     for file, part in zip(files, parts, strict=True):
         people.students |= {file.prefix + key: name for key, name in part.students.items()}
         people.teachers |= {file.prefix + key: name for key, name in part.teachers.items()}
+        people.user_names |= part.user_names
         for email, person_id in part.by_email.items():
             if addresses[email] == 1:
                 people.by_email[email] = file.prefix + person_id
@@ -190,6 +197,8 @@ def _gather(found: Iterable[Person], people: People) -> None:
         names.update([name] if name else [])
         if row["email"] and "@" not in row["email"]:
             doubts["rows whose email is no address; a name with a comma needs quotes"].append(place)
+        if file == STUDENT or row["username"].lower() != person_id.lower():
+            people.user_names.add(row["username"].lower())
         if file == STUDENT:
             continue
         # A teacher may stand on the sheet of each of her classes.
@@ -260,6 +269,11 @@ class Names:
     async def id_of(self, email: str) -> str:
         """Returns the id of whoever has this address or user name in the file, or nothing."""
         return (await self._current()).by_email.get(email.lower(), "")
+
+    async def is_two_people(self, text: str) -> bool:
+        """Returns whether the file has one person with this id, and another with this user name."""
+        people = await self._current()
+        return text in people.teachers and text.lower() in people.user_names
 
     def remember(self, names: Mapping[str, Name]) -> None:
         """Keeps names from an LMS for 12 hours."""

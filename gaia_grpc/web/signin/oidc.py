@@ -128,7 +128,8 @@ class _Flow:
     async def finish(self, exchange: Exchange, page: Page) -> None:
         fields = await browser.fields_of(exchange)
         state = self._states.open(browser.cookie_of(exchange, self._cookie))
-        if "code" in fields and "state" not in fields and "tile" not in (state or ()):
+        is_tile = bool({"code", "iss"} & fields.keys()) and not {"state", "error"} & fields.keys()
+        if is_tile and "tile" not in (state or ()):
             # A portal's tile. Its code is bound to no browser, so an ordinary sign-in begins; only
             # once, or a provider that drops every state would send the browser round and round.
             await page.send_to(f"{self._start_uri}?tile=1")
@@ -186,7 +187,8 @@ class _Flow:
             if more.get("sub") != claims["sub"]:
                 raise RefusalError("invalid", "userinfo is about another subject")
             # The flag speaks only of the address in the same answer.
-            (claims if "email" in more else more).pop("email_verified", None)
+            if more.get("email") != claims.get("email"):
+                (claims if "email" in more else more).pop("email_verified", None)
             claims |= more
         return claims
 
@@ -198,10 +200,13 @@ class _Flow:
         if domain and text_in(claims, "hd").lower() != domain.lower():
             raise RefusalError("other_domain")
         for name, value in self._provider.required.items():
-            if text_in(claims, name) != value:
+            given = claims.get(name)
+            listed = given if isinstance(given, list) else [given]
+            if value not in [str(each) for each in listed if type(each) in (str, int)]:
                 raise RefusalError("other_domain", f"the claim {name} is not as in signin.require")
         is_verified = claims.get("email_verified") in (True, "true")
-        if claim == "email" and not is_verified and not self._provider.trust_addresses:
+        is_trusted = self._provider.trust_addresses and "@" in identity
+        if claim == "email" and not is_verified and not is_trusted:
             detail = "the claim email_verified is not true; see trust_addresses in the manual"
             raise RefusalError("unverified", detail)
         return identity.lower() if claim in ADDRESS_CLAIMS else identity
@@ -216,7 +221,9 @@ class _Flow:
         # A `sub` of 17 is not the person whose user name is 17.
         is_listed = "@" in identity or self._provider.claim in USER_NAME_CLAIMS
         listed = await self._names.id_of(identity) if is_listed else ""
-        for attempt, teacher_id in enumerate((listed, identity)):
+        # Nor is the student whose user name is 17 the teacher whose id is 17.
+        own = "" if is_listed and await self._names.is_two_people(identity) else identity
+        for attempt, teacher_id in enumerate((listed, own)):
             if await self._is_of_an_lms(teacher_id):
                 continue
             try:

@@ -96,7 +96,11 @@ class Remote:
 
 def _trusted() -> ssl.SSLContext:
     """httpx knows only the public CAs, and a school installs its own on the machine."""
-    context = httpx.create_ssl_context()
+    try:
+        context = httpx.create_ssl_context()
+    except OSError as error:
+        why = "it has no certificate" if isinstance(error, ssl.SSLError) else error.strerror
+        raise RefusalError("setup", f"SSL_CERT_FILE can't be used: {why}") from None
     if not os.environ.get("SSL_CERT_FILE") and not os.environ.get("SSL_CERT_DIR"):
         context.load_default_certs()
     return context

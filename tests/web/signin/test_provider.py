@@ -38,16 +38,22 @@ DISTRICT = 'require = { district = "d1" }'
         ("", {"email": "kim@oak.example"}, "unverified"),
         ("trust_addresses = true", KIM | {"email_verified": False}, "t-1"),
         ('claim = "preferred_username"', {"preferred_username": "Kim.O"}, "t-1"),
+        ("trust_addresses = true", {"email": "t-1"}, "unverified"),
+        ('claim = "preferred_username"', {"preferred_username": "t-1"}, "t-1"),
+        ('claim = "preferred_username"', {"preferred_username": "17"}, "stranger"),  # a student's
+        ('claim = "sub"', {"sub": "17"}, "17"),
         ('claim = "sub"', {"sub": "kim.o"}, "stranger"),
         ('claim = "sub"', {"sub": "registered:7"}, "stranger"),
         (DISTRICT, KIM | {"district": "d1"}, "t-1"),
         (DISTRICT, KIM | {"district": "d2"}, "other_domain"),
+        (DISTRICT, KIM | {"district": ["d2", "d1"]}, "t-1"),
+        ('require = { tenant = "42" }', KIM | {"tenant": 42}, "t-1"),
         (DISTRICT, KIM, "other_domain"),
     ],
 )
 async def test_who_gets_in(tmp_path, monkeypatch, line, claims, outcome):
     async def sign_in(door, teacher_id, request_id):
-        if teacher_id not in ("t-1", "registered:7"):
+        if teacher_id not in ("t-1", "17", "registered:7"):
             raise NotFoundError("on no roster")
         return teacher_id
 
@@ -55,7 +61,8 @@ async def test_who_gets_in(tmp_path, monkeypatch, line, claims, outcome):
         return ["registered"]
 
     monkeypatch.setattr(oidc, "sign_in", sign_in)
-    (tmp_path / "names.csv").write_text("id,name,email,username\nt-1,Kim,kim@oak.example,kim.o\n")
+    people = "t-1,Kim,kim@oak.example,kim.o\n17,Tom,,tom\ns-9,Ana,,17"
+    (tmp_path / "names.csv").write_text(f"id,name,email,username\n{people}")
     (tmp_path / "doors.toml").write_text(FILE + line)
     config = load_doors(tmp_path / "doors.toml")
     parts = (None, Names(config.name_files), None, "secret", SimpleNamespace(current=current))
@@ -102,3 +109,5 @@ async def test_a_failed_request_names_its_cause_and_a_ca_of_the_machine_counts(
         )
         monkeypatch.setattr(ssl.SSLContext, "set_default_verify_paths", installed)
         assert await said(url) == {}
+    monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "none.pem"))
+    assert await said(url) == "SSL_CERT_FILE can't be used: No such file or directory"

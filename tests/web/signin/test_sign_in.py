@@ -133,6 +133,8 @@ async def test_the_tile_of_a_portal_signs_in_one_whose_flag_only_userinfo_has(sc
     async with new_browser(school, school.web.origin + tile) as page:
         await log_in(page, "okta@oak.example")
         await expect(page.get_by_text("Class 6a").first).to_be_visible()
+    of_okta = await fetch(school.web, "/signin/done?iss=okta", method="GET")
+    assert of_okta.headers["Location"].endswith("/signin/start?tile=1")
     started = await fetch(school.web, "/signin/start?tile=1", method="GET")
     cookie = {"Cookie": started.headers["Set-Cookie"].partition(";")[0]}
     assert (await fetch(school.web, tile, method="GET", headers=cookie)).status == 403
