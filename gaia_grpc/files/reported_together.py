@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import threading
 from collections import OrderedDict
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Final, NamedTuple
 
 from gaia_grpc.files.xapi import Answer
 
@@ -23,27 +23,48 @@ MOST_STEPS: Final = 90
 FORGIVEN: Final = 5
 """After so many wrong answers, a few more keep their time if most are wrong, and raise an alert."""
 TELLING: Final = 3
+KEPT_QUESTIONS: Final = 200
 KEPT_REPORTS: Final = 5_000
 
 
-@dataclass(slots=True)
+class Reported(NamedTuple):
+    student: Hashable
+    answer: Answer
+    time_ms: int
+
+
+@dataclass(slots=True, eq=False)
 class _Report:
     first_ms: int
     last_ms: int
     steps: dict[int, int] = field(default_factory=dict)
     """By the hash of a question, so that no text stays."""
+    taken: int = 0
+    """Steps so far."""
+    count: int = 0
     wrong: int = 0
     told: int = 0
 
-    def steps_of(self, question: int, is_wrong: bool) -> int:
-        place = len(self.steps)
-        if question not in self.steps and place < MOST_STEPS:
-            self.wrong += is_wrong
-            went_badly = self.wrong > max(FORGIVEN, (place + 1) / 2)
-            tells = is_wrong and went_badly and self.told < TELLING
-            self.told += tells
-            self.steps[question] = 0 if tells else place
-        return self.steps.get(question, MOST_STEPS)
+    def add(self, answers: Sequence[Answer]) -> None:
+        """Gives each new question its steps.
+
+        Only an answer that is not right needs a step of its own, and each makes the lesson longer.
+        The right ones are spread evenly among them, so that the detector sees the share of the
+        whole quiz, not that of its hard end.
+        """
+        marks = {hash(each.question): each.metrics[0][0] for each in answers}
+        new = [question for question in marks if question not in self.steps]
+        right = [each for each in new if marks[each] == "correct"]
+        others = [each for each in new if marks[each] != "correct"]
+        wrong = [each for each in others if marks[each] == "error"]
+        for kind in (others, right):
+            for rank, question in enumerate(kind[: max(KEPT_QUESTIONS - len(self.steps), 0)]):
+                self.steps[question] = min(self.taken + rank * len(others) // len(kind), MOST_STEPS)
+        self.taken += len(others)
+        self.count, self.wrong = self.count + len(new), self.wrong + len(wrong)
+        if self.wrong > max(FORGIVEN, self.count / 2):
+            for question in wrong[::-1][: TELLING - self.told]:
+                self.steps[question], self.told = 0, self.told + 1
 
 
 class Reports:
@@ -53,25 +74,35 @@ class Reports:
         self._reports: OrderedDict[int, _Report] = OrderedDict()
         self._lock = threading.Lock()
 
-    def earlier_ms(self, student: Hashable, answer: Answer, time_ms: int) -> int:
-        """Returns how long before its timestamp an answer counts: a step for each other question.
+    def earlier_ms(self, request: Sequence[Reported]) -> list[int]:
+        """Returns how long before its timestamp each answer counts: a step for each later error.
 
         A question keeps its place. So quick tries at one question stay a burst, and a repeated
         request gives the same times.
         """
-        if not answer.question:
-            return 0
-        key, is_wrong = hash(student), answer.metrics[0][0] == "error"
+        found = [0] * len(request)
+        quizzes: dict[_Report, list[int]] = {}
         with self._lock:
-            report = self._reports.pop(key, None)
-            if (
-                report is None
-                or abs(time_ms - report.last_ms) >= GAP_MS
-                or abs(time_ms - report.first_ms) >= LONGEST_REPORT_MS
-            ):
-                report = _Report(time_ms, time_ms)
-            report.last_ms = time_ms
-            self._reports[key] = report
-            if len(self._reports) > KEPT_REPORTS:
-                self._reports.popitem(last=False)
-            return STEP_MS * report.steps_of(hash(answer.question), is_wrong)
+            for place, (student, answer, time_ms) in reversed(list(enumerate(request))):
+                if answer.question:
+                    quizzes.setdefault(self._report_of(hash(student), time_ms), []).append(place)
+            for report, places in quizzes.items():
+                report.add([request[place].answer for place in places])
+                for place in places:
+                    steps = report.steps.get(hash(request[place].answer.question), MOST_STEPS)
+                    found[place] = STEP_MS * steps
+        return found
+
+    def _report_of(self, student: int, time_ms: int) -> _Report:
+        report = self._reports.pop(student, None)
+        if (
+            report is None
+            or abs(time_ms - report.last_ms) >= GAP_MS
+            or abs(time_ms - report.first_ms) >= LONGEST_REPORT_MS
+        ):
+            report = _Report(time_ms, time_ms)
+        report.last_ms = time_ms
+        self._reports[student] = report
+        if len(self._reports) > KEPT_REPORTS:
+            self._reports.popitem(last=False)
+        return report

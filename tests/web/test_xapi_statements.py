@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from gaia_grpc.files import reported_together
-from gaia_grpc.files.reported_together import Reports
+from gaia_grpc.files.reported_together import Reported, Reports
 from gaia_grpc.files.xapi import read_answer
 from gaia_grpc.web.doors.statements import Sender, convert, parse
 from tests.classroom.test_statements import SAMPLES
@@ -68,15 +68,15 @@ def test_the_newest_statement_of_a_device_is_now(behind_s):
     assert converted.skipped == {"no_answer": 1, "too_old": 1}
 
 
-def to_question(number, age_s=30.0, student="ana", right=True):
+def to_question(number, age_s=30.0, student="ana", right=False):
     return answer(student, right, object={"id": f"urn:q{number}"}, timestamp=timestamp(age_s))
 
 
-def test_answers_of_one_time_go_back_in_steps_for_each_student():
+def test_errors_of_one_time_go_back_in_steps_for_each_student():
     quiz = [to_question(each, student=name) for name in ("ana", "ben") for each in range(3)]
     reports = Reports()
     for _ in range(2):  # a repeated request
-        assert ages_s(read(*quiz, reports=reports)) == [100, 65, 30] * 2
+        assert ages_s(read(*quiz, reports=reports)) == [30, 30, 65, 65, 100, 100]
     long_quiz = ages_s(read(*[to_question(each, 600) for each in range(200)]))
     assert (len(long_quiz), max(long_quiz)) == (200, 55 * 60)
 
@@ -97,28 +97,38 @@ def test_reports_end_and_are_bounded(monkeypatch):
     reports = Reports()
 
     def steps(student, number, time_ms):
-        return reports.earlier_ms(student, read_answer(to_question(number)), time_ms) // 35_000
+        [found] = reports.earlier_ms([Reported(student, read_answer(to_question(number)), time_ms)])
+        return found // 35_000
 
-    assert [steps("ana", each, 500 * each) for each in range(22)] == [*range(20), 0, 1]
+    first = [0, 1, 2, 3, 4, 0, 0, 0, *range(8, 20)]  # from the sixth on, three keep their time
+    assert [steps("ana", each, 500 * each) for each in range(22)] == [*first, 0, 1]
     for student in ("ben", "cem"):
         steps(student, 1, 11_000)
     assert steps("ana", 99, 11_000) == 0
 
 
 @pytest.mark.parametrize(
-    ("marks", "burst"),
+    ("right", "wrong", "burst", "in_window", "oldest_s"),
     [
-        ("+" * 25 + "-" * 5, 2),
-        ("-+" * 15, 1),
-        ("-" * 8 + "+" * 22, 0),
-        ("-" * 30, 5),
-        ("--+" * 10, 4),
+        (27, 3, 2, (27, 3), 70),
+        (92, 8, 2, (92, 8), 245),
+        (15, 15, 2, (9, 9), 490),
+        (3, 7, 5, (3, 7), 140),
+        (5, 25, 5, (2, 12), 735),
     ],
 )
-def test_only_a_quiz_that_went_badly_has_three_errors_in_its_last_minute(marks, burst):
-    quiz = [to_question(each, right=mark == "+") for each, mark in enumerate(marks)]
-    ages = zip(ages_s(read(*quiz)), marks, strict=True)
-    assert sum(age_s < 90 and mark == "-" for age_s, mark in ages) == burst
+def test_the_detector_sees_the_share_of_a_quiz_in_any_order(
+    right, wrong, burst, in_window, oldest_s
+):
+    ordered = [True] * right + [False] * wrong
+    for marks in (ordered, ordered[::-1], ordered[::2] + ordered[1::2]):
+        converted = read(*[to_question(each, 0, right=mark) for each, mark in enumerate(marks)])
+        kinds = [each.metrics[0].metric_type for each in converted.request.batches]
+        ages = ages_s(converted)
+        assert (ages == sorted(ages), ages[-1]) == (True, oldest_s)  # so it makes no second lesson
+        seen = [kind for kind, age_s in zip(kinds, ages, strict=True) if age_s < 300]
+        assert (seen.count("correct"), seen.count("error")) == in_window
+        assert kinds[: sum(age_s < 60 for age_s in ages)].count("error") == burst
 
 
 def test_a_record_of_learning_locker_and_a_time_in_lower_case_are_read():

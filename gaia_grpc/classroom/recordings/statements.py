@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from gaia_grpc.classroom.recordings.metric import RecordedMetric
 from gaia_grpc.files import xapi
 from gaia_grpc.files.objects import read_objects
-from gaia_grpc.files.reported_together import Reports
+from gaia_grpc.files.reported_together import Reported, Reports
 from gaia_grpc.files.rows import CellError, RowCounts, checked_id
 from gaia_grpc.files.sorting import Sorted
 from gaia_grpc.files.sources import Source
@@ -141,9 +141,6 @@ def _with_own_times(reads: Iterator[_Read]) -> Iterator[_Read]:
     reports = Reports()
     for _, same in groupby(reads, attrgetter("actor", "app_name", "at_ms")):
         while quiz := list(islice(same, IN_MEMORY)):
-            # Backwards, so that the last question counts as the newest.
-            for place, read in reversed(list(enumerate(quiz))):
-                student = (read.actor, read.app_name)
-                if earlier_ms := reports.earlier_ms(student, read.answer, read.at_ms):
-                    quiz[place] = read._replace(at_ms=max(read.at_ms - earlier_ms, 0))
-            yield from quiz
+            reported = [Reported((at.actor, at.app_name), at.answer, at.at_ms) for at in quiz]
+            for read, earlier_ms in zip(quiz, reports.earlier_ms(reported), strict=True):
+                yield read._replace(at_ms=max(read.at_ms - earlier_ms, 0)) if earlier_ms else read

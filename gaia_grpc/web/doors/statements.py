@@ -19,7 +19,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.common.ids import normalize_school_id
 from gaia_grpc.files import xapi
-from gaia_grpc.files.reported_together import Reports
+from gaia_grpc.files.reported_together import Reported, Reports
 from gaia_grpc.web.doors.codecs import check_json_size
 from gaia_grpc.web.doors.permits import MAX_AGE_MS
 from gaia_grpc.web.doors.refusals import HttpError
@@ -92,21 +92,19 @@ def convert(statements: list[Any], sender: Sender, now_ms: int, reports: Reports
             converted.skipped[skipped.outcome] += 1
     parents = {parent for _, _, answer in answers for parent in answer.parents}
     clock_ms = _device_time_ms(statements, now_ms) if sender.student_id else now_ms
-    # Backwards, so that the last question of a quiz counts as the newest.
-    for statement_id, statement, answer in reversed(answers):
+    reported, batches = [], []
+    for statement_id, statement, answer in answers:
         try:
             answer.check_no_total(parents)
             time_ms = xapi.read_time_ms(statement, default_ms=clock_ms)
-            age_ms = max(clock_ms - time_ms, 0)
-            if age_ms > MAX_AGE_MS:
+            if clock_ms - time_ms > MAX_AGE_MS:
                 raise xapi.Skipped("too_old", "it is too old")
             student_id, classroom_id = _student_and_classroom(statement, sender)
         except xapi.Skipped as skipped:
             converted.skipped[skipped.outcome] += 1
             continue
-        student = (sender.app_name, classroom_id, student_id)
-        age_ms = min(age_ms + reports.earlier_ms(student, answer, time_ms), MAX_AGE_MS)
-        batch = converted.request.batches.add(
+        reported.append(Reported((sender.app_name, classroom_id, student_id), answer, time_ms))
+        batch = metrics_pb2.MetricBatch(
             # Some senders' ids are no UUIDs, and may hold any text.
             event_id=sha256(ascii(statement_id.casefold()).encode()).hexdigest()[:32],
             sent_at_ms=now_ms,
@@ -114,9 +112,15 @@ def convert(statements: list[Any], sender: Sender, now_ms: int, reports: Reports
             student_id=student_id,
             app_name=sender.app_name,
         )
+        batches.append(batch)
+    moved = reports.earlier_ms(reported)
+    # What is moved least goes first: it finds the running lesson, which the rest only lengthen.
+    for place in sorted(range(len(moved)), key=moved.__getitem__):
+        batch, (_, answer, time_ms) = batches[place], reported[place]
+        age_ms = min(max(clock_ms - time_ms, 0) + moved[place], MAX_AGE_MS)
         for metric_type, value in answer.metrics:
             batch.metrics.add(metric_type=metric_type, value=value, event_time_ms=now_ms - age_ms)
-    converted.request.batches.reverse()
+        converted.request.batches.append(batch)
     return converted
 
 
