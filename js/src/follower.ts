@@ -11,6 +11,7 @@ type Listening = (app: App) => () => void;
 interface Student extends Options {
   app: App;
   isClosed: boolean;
+  holder?: string | undefined;
 }
 
 export class Follower {
@@ -63,6 +64,11 @@ export class Follower {
     return Boolean(this.student?.pass);
   }
 
+  /** Whom the student's backend has named; undefined until it has. */
+  get holder(): string | undefined {
+    return this.student?.holder;
+  }
+
   /** Goes on with the student of the pass. Only a new app is safe while that may be another. */
   start({ url, pass }: Options): Student {
     const last = this.student;
@@ -71,11 +77,15 @@ export class Follower {
       return last;
     }
     for (const remove of this.listeners.values()) remove();
-    const asked = { url, pass, isClosed: false };
+    const asked: Omit<Student, "app"> = { url, pass, isClosed: false };
     let inUse = pass;
     const ask = () => {
       inUse = asked.pass;
-      return typeof inUse === "function" ? inUse() : inUse;
+      if (typeof inUse !== "function") return inUse;
+      return Promise.resolve(inUse()).then((given) => {
+        asked.holder ??= parsePass(given)?.holder;
+        return given;
+      });
     };
     const student = Object.assign(asked, { app: open({ url, pass: ask }, this.source) });
     this.student = student;

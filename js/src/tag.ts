@@ -4,7 +4,7 @@ import { addressAtLoad, keepPass, keptPass, takePass } from "./address.js";
 import { type App, connect, type Options } from "./app.js";
 import { Follower } from "./follower.js";
 import type { H5PDispatcher } from "./h5p.js";
-import type { PassSource } from "./pass.js";
+import { type PassSource, parsePass } from "./pass.js";
 
 declare global {
   var Gaia: {
@@ -26,12 +26,21 @@ const seen = new WeakMap<HTMLScriptElement, string>();
 let last: Options = { url: "", pass: "" };
 /** Whether the tags leave the pass to the address. */
 let isLaunched = true;
+/** Whether the tab has kept the pass of this page. */
+let wasKept = false;
+/** The last tag's `data-pass-url`. */
+let backend = "";
+/** What `gaia` follows. */
+let followed: PassSource = "";
+/** Whether the backend has said since that nobody is signed in. */
+let wasNobody = false;
 
 const follower = new Follower(readTags, (pass) => {
   if (pass === keptPass()) keepPass("");
 });
 
 function start(pass: PassSource): void {
+  [followed, wasNobody] = [pass, false];
   follower.start({ url: last.url, pass });
   followH5P();
 }
@@ -47,12 +56,43 @@ function startFromAddress(earlier = ""): void {
   if (given !== undefined) keepPass(given);
   const pass = given ?? keptPass();
   if (pass !== undefined) start(pass);
+  else if (wasKept) void follower.app.close(); // signed out on a later page
+  wasKept = keptPass() !== undefined;
 }
 
-async function fetchPass(address: string): Promise<string> {
+/** Returns the backend's answer; null if it says that nobody is signed in. */
+async function fetchPass(address: string): Promise<string | null> {
   const response = await fetch(address, { cache: "no-store" });
+  if (response.status === 401 || response.status === 403) return null;
   if (!response.ok) throw new Error(`HTTP ${response.status}`);
-  return response.text();
+  const text = await response.text();
+  return response.redirected && !parsePass(text) ? null : text;
+}
+
+function askingAt(address: string): () => Promise<string> {
+  const source = async () => {
+    const pass = await fetchPass(address);
+    if (followed === source) {
+      // What was recorded while nobody was signed in is not the work of whoever comes next.
+      if (wasNobody && parsePass(pass) && parsePass(pass)?.holder !== follower.holder) {
+        start(source);
+        throw new Error("somebody has signed in since");
+      }
+      wasNobody = pass === null || (wasNobody && !parsePass(pass));
+    }
+    if (pass === null) throw new Error("nobody is signed in: 401, 403, or a page for signing in");
+    return pass;
+  };
+  return source;
+}
+
+/** Somebody else may have signed in while the page was out of sight. */
+async function askWhoIsThere(): Promise<void> {
+  const [source, holder] = [followed, follower.holder];
+  if (document.hidden || !backend || !holder || source !== last.pass) return;
+  const pass = await fetchPass(backend).catch(() => "");
+  const isOther = pass === null || (parsePass(pass)?.holder ?? holder) !== holder;
+  if (isOther && followed === source) start(source);
 }
 
 function readTag(tag: HTMLScriptElement): void {
@@ -60,11 +100,12 @@ function readTag(tag: HTMLScriptElement): void {
   const attributes = JSON.stringify([url, pass, passUrl]);
   if (seen.get(tag) === attributes) return;
   seen.set(tag, attributes);
-  const given = passUrl ? () => fetchPass(passUrl) : pass;
+  const given = passUrl ? askingAt(passUrl) : pass;
   // A tag without a pass says nothing about who is there.
   if (given === undefined) last.url ||= url;
   else {
     last = { url, pass: given };
+    backend = passUrl ?? "";
     isLaunched = false;
     Gaia.start();
   }
@@ -104,4 +145,5 @@ if (!globalThis.Gaia?.connect) {
   });
   // Back shows a page as it was left, though the tab may have another student by now.
   addEventListener("pageshow", ({ persisted }) => persisted && startFromAddress());
+  document.addEventListener("visibilitychange", askWhoIsThere);
 }

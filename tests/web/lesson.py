@@ -25,16 +25,16 @@ _numbers = itertools.count()
 
 @contextmanager
 def app_site():
-    """Yields an origin, and a dict of what it serves: path -> (type, text)."""
+    """Yields an origin, and a dict of what it serves: path -> (type, text); None gives 401."""
     files = {}
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self):
             kind, text = files.get(self.path, ("text/plain", ""))
-            self.send_response(200)
+            self.send_response(401 if text is None else 200)
             self.send_header("Content-Type", kind)
             self.end_headers()
-            self.wfile.write(text.encode())
+            self.wfile.write((text or "").encode())
 
         def log_message(self, *arguments):
             pass

@@ -387,6 +387,32 @@ async def test_gaia_follows_the_tags_of_a_site_that_changes_pages_in_place(lesso
     assert len(sources) == 1
 
 
+async def test_a_page_that_comes_into_sight_asks_who_is_there_and_nobodys_work_is_lost(lesson):
+    address = lesson.serve(await lesson.get_pass(lesson.ana), "text/plain")
+    path = address.removeprefix(lesson.origin)
+    page = await lesson.visit(lesson.serve(lesson.tag(f'data-pass-url="{address}"')))
+    await page.evaluate("gaia.correct()")
+    await flush(page)
+    lesson.files[path] = "text/plain", None  # Ana signs out in another tab
+    await page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    await wait_for_problem(page, "NO_PASS")
+    await page.evaluate(FIVE_ERRORS)
+    lesson.files[path] = "text/plain", await lesson.get_pass(lesson.ben)
+    await page.wait_for_function("(dispatchEvent(new Event('online')), !gaia.problem)", polling=200)
+    await page.evaluate("gaia.hint()")
+    await flush(page)
+    counts = [await lesson.counts(each) for each in (lesson.ana, lesson.ben)]
+    assert counts == [{"correct": 1}, {"hint": 1}]
+
+
+async def test_back_does_not_revive_a_launch_that_a_later_page_has_closed(lesson):
+    address = f"{lesson.serve(lesson.tag())}#gaia_pass={await lesson.get_pass(lesson.ana)}"
+    page = await lesson.visit(address)
+    back = "dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true })); gaia.error()"
+    assert await page.evaluate(back)
+    assert not await page.evaluate(f"sessionStorage.clear(); {back}")
+
+
 # --- clocks
 
 
