@@ -1,10 +1,11 @@
-"""Questions as the rows of a table: GAIA's own columns, and those of Kahoot's workbook."""
+"""Questions as the rows of a table: GAIA's own columns, or a column for each choice."""
 
 from __future__ import annotations
 
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from itertools import islice
 from typing import Final
 
 from gaia.answer.v1 import answer_pb2
@@ -67,6 +68,7 @@ _OPTIONAL: Final = (
     *(f"{name} {number}" for name in _REPEATED for number in _NUMBERS),
 )
 _KAHOOT_ADDS: Final = re.compile(r"(max[0-9]+characters|chooseatleastone|(?<=timelimit)sec.*)$")
+_OPTION: Final = re.compile(r"[a-h]|(answer|option|choice|opcion)([1-9]|[a-h])")
 _EMPTY: Final = re.compile(r"|```|:?---+:?")
 """Kahoot numbers its empty rows, and a pasted text may have the fence or rule of Markdown."""
 _DATE: Final = re.compile(r"\d{4}-\d\d-\d\d(T[\d:.]+)?|\d\d:\d\d:\d\d")
@@ -74,16 +76,19 @@ _WITH_UNIT: Final = re.compile(r"([^A-Za-z%°€$£µ]*[0-9]) ?((?![eE][-+]?[0-9
 
 
 def _renamed(cells: Sequence[str]) -> list[str]:
-    """Returns the names of `_OPTIONAL` for a header. Kahoot numbers its choices and names one."""
+    """Returns the names of `_OPTIONAL` for a header. Choices may have numbers or letters."""
     keys = [_KAHOOT_ADDS.sub("", name_key(cell)) for cell in cells]
-    has_options = {"answer1", "answer2"} <= set(keys)
+    options = [key for key in keys if _OPTION.fullmatch(key)]
+    has_options = len(options) > 1
     seen: Counter[str] = Counter()
     names = []
     for cell, key in zip(cells, keys, strict=True):
         stem = key.rstrip("0123456789")
         name = _COLUMNS.get(key) or _COLUMNS.get(stem, "")
-        if has_options and name == "right":
-            name = "option" if stem == "answer" else "correct"
+        if has_options and key in options:
+            name = "option"
+        elif has_options and name == "right":
+            name = "correct"
         elif not has_options and name == "correct":
             name = "right"
         seen[name] += 1
@@ -120,6 +125,7 @@ class QuestionTable:
         self._table = table = Table(source, ("question",), _OPTIONAL, prose=True, rename=_renamed)
         self.title = ""
         """That in the column `set`, once a row with it was read."""
+        self._by_text = "option 1" in table.columns and _names_by_text(table)
         code = "encoding" if table.separator else "workbook"
         self.notes = [Remark(0, code, {"text": text}) for text in table.notes]
         if others := table.other_columns:
@@ -152,12 +158,14 @@ class QuestionTable:
         yield from skipped.take()
 
     def _draft(self, row: Row) -> Draft:
-        is_kahoot = "option 1" in self._table.columns
-        right, wrong = _options(row) if is_kahoot else (_all(row, "right"), _all(row, "wrong"))
+        has_options = bool(_all(row, "option"))
+        right, wrong = _all(row, "right"), _all(row, "wrong")
+        if "option 1" in self._table.columns:
+            right, wrong = _options(row, by_text=self._by_text)
         draft = Draft(
             row.line,
             row["question"],
-            "choice" if is_kahoot else _kind(row, right, wrong),
+            "choice" if has_options else _kind(row, right, wrong),
             right,
             wrong,
             tolerance=row["tolerance"],
@@ -185,14 +193,33 @@ def _all(row: Row, name: str) -> list[str]:
     return [text for number in _NUMBERS if (text := row[f"{name} {number}"])]
 
 
-def _options(row: Row) -> tuple[list[str], list[str]]:
-    """Returns the right and the wrong ones of Kahoot's choices."""
-    options = {str(each): text for each in _NUMBERS if (text := row[f"option {each}"])}
-    chosen = set(re.split(r"[\s,.;]+", row["correct"])) - {""}
-    if not chosen <= options.keys():
+def _readings(row: Row) -> tuple[set[int], set[int]]:
+    """Returns the choices that `correct` names by their places, and those by their text."""
+    options = {each: text for each in _NUMBERS if (text := row[f"option {each}"])}
+    places = {mark: each for each in options for mark in (str(each), chr(ord("a") + each - 1))}
+    given = row["correct"].casefold()
+    marks = set(re.split(r"[\s,.;)]+", given)) - {""}
+    by_place = {places[each] for each in marks} if marks <= places.keys() else set()
+    return by_place, {each for each, text in options.items() if text.casefold() == given}
+
+
+def _names_by_text(table: Table) -> bool:
+    """In one row, 2 may be the second choice or the choice `2`. So the other rows decide."""
+    readings = map(_readings, islice(table.scan(), MAX_EMPTY_ROWS))
+    return sum(bool(by_text) - bool(by_place) for by_place, by_text in readings) > 0
+
+
+def _options(row: Row, *, by_text: bool) -> tuple[list[str], list[str]]:
+    """Returns the right and the wrong ones of choices that have a column each."""
+    if not _all(row, "option"):
+        return [row["correct"]] * bool(row["correct"]), []
+    places, texts = _readings(row)
+    chosen = (texts or places) if by_text else (places or texts)
+    if row["correct"] and not chosen:
         raise UnfitError("bad_value", column="correct", value=row["correct"])
-    right = [text for number, text in options.items() if number in chosen]
-    return right, [text for number, text in options.items() if number not in chosen]
+    options = [(each, text) for each in _NUMBERS if (text := row[f"option {each}"])]
+    right = [text for number, text in options if number in chosen]
+    return right, [text for number, text in options if number not in chosen]
 
 
 def _kind(row: Row, right: Sequence[str], wrong: Sequence[str]) -> str:

@@ -207,6 +207,23 @@ def test_kahoots_workbook_gives_choices():
     assert told(found.notes) == [(0, "other_columns"), (6, "date")]
 
 
+@pytest.mark.parametrize(
+    ("head", "marks", "right"),
+    [
+        ("A,B,C,Correct", "C,b", ["2", "Lima"]),
+        ("Option 1,Option 2,Option 3,Answer", "3,2", ["2", "Lima"]),
+        ("Answer 1,Answer 2,Answer 3,Correct answer", "2,Lima", ["2", "Lima"]),
+        ("Answer 1,Answer 2,Answer 3,Correct answer", "2,2", ["5", "Lima"]),
+    ],
+)
+def test_the_right_choice_is_named_by_number_letter_or_text(head, marks, right):
+    even, capital = marks.split(",")
+    text = f"Question,{head}\nEven?,3,5,2,{even}\nOf Peru?,Quito,Lima,,{capital}\nIce?,,,,cold"
+    found = read_set("quiz.csv", text.encode())
+    assert [each.references for each in found.questions] == [[each] for each in (*right, "cold")]
+    assert [len(each.choices) for each in found.questions] == [3, 2, 0]
+
+
 def test_a_saved_set_keeps_its_decimal_sign_whatever_its_numbers_have():
     _, [found], comma = saved_and_read("A", [question("number", "?", "1,234.5", "1,250")], True)
     assert (found.references, comma) == (["1.234,5", "1,250"], True)
