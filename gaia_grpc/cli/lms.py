@@ -19,7 +19,7 @@ from gaia_grpc.cli.output import (
     time_text,
 )
 from gaia_grpc.cli.secure.handing_over import PAGES
-from gaia_grpc.errors import ConfigError
+from gaia_grpc.errors import ConfigError, FailedPreconditionError
 
 if TYPE_CHECKING:
     from gaia.access.v1 import access_pb2
@@ -126,10 +126,14 @@ async def _doors_to_widen(
 
     from gaia_grpc.rosters.writer import list_all_classrooms, list_principals
 
-    doors = await list_principals(client, access_pb2.ROLE_DOOR)
+    try:
+        doors = await list_principals(client, access_pb2.ROLE_DOOR)
+    except FailedPreconditionError as error:
+        raise ConfigError(f"an LMS needs a secure cluster: {error.message}") from error
     if not doors:
         raise ConfigError(
-            f"`gaia web` needs a door: `gaia access add web --role door --prefix {prefix}`"
+            f"`gaia web` needs a door: `gaia init --lms {prefix[:-1]}` makes it on a machine of "
+            f"`gaia init`, and elsewhere `gaia access add web --role door --prefix {prefix}`"
         )
     names = [each.principal_id for each in doors]
     if unknown := sorted(set(named) - set(names)):

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Final
 
-from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
+from gaia_grpc.common.ids import PLAIN_RULE, is_lms_name, is_plain_id
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.http2.choice import choose_transport
 
@@ -31,6 +31,7 @@ class Settings:
     signin_domain: str = ""
     signin_claim: str = ""
     ids: str = ""
+    lms: str = ""
     transport: str = ""
     """The peer's implementation of gRPC; empty for the default."""
 
@@ -86,6 +87,8 @@ class Choices:
             raise ConfigError("give either --passphrase-file or --no-encrypt")
         if "transport" in self.given:
             choose_transport(self.given["transport"], "--transport")
+        if self.given.get("lms") and not is_lms_name(self.given["lms"]):
+            raise ConfigError("--lms needs a name that matches [A-Za-z0-9._-]{1,32}")
         for name in self.apps:
             if not is_plain_id(name):
                 raise ConfigError(f"--app: the name {name!r} {PLAIN_RULE}")

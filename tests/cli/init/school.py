@@ -171,9 +171,9 @@ def write_inputs(folder):
     (folder / "client-secret").write_text("a secret: 100%\n")
     tables = {
         "users": [
-            "sourcedId,role,givenName,familyName,email,password",
-            "t-1,teacher,Kim,Oakley,kim@oak.example,hunter2",
-            "t-2,teacher,Lee,Lind,lee@oak.example,",
+            "sourcedId,role,givenName,familyName,email,password,username",
+            "t-1,teacher,Kim,Oakley,kim@oak.example,hunter2,",
+            "t-2,teacher,Lee,Lind,lee@oak.example,,t-1",  # her user name is Kim's id
             *(f"{each},student,{name.replace(' ', ',')},," for each, name in STUDENTS.items()),
         ],
         "enrollments": [
