@@ -49,8 +49,9 @@ async def finished(get: Get, watch: Watch, task_id: str, timeout: float | None) 
         if not limit.expired():
             raise
         state = state_word(last[0]) if last else "in an unknown state: no peer answered"
+        waited_s = round(timeout or 0, 2)
         raise TaskNotDoneError(
-            f"task {task_id} is not done after {timeout:g} s (it is {state}): wait again, or ask "
+            f"task {task_id} is not done after {waited_s:g} s (it is {state}): wait again, or ask "
             f"`gaia tasks explain {task_id}` what it waits for",
             **_fields(last[0] if last else task_pb2.Task(task_id=task_id)),
         ) from error
@@ -109,7 +110,8 @@ def outcome_error(task: task_pb2.Task) -> TaskOutcomeError:
     if task.last_error == DEADLINE_TEXT and not task.claim_token:
         return TaskFailedError(
             f"{named} failed for good: {why}, and no worker had taken it; check that a worker "
-            f"takes the type {task.task_type!r} and has room for it, then {again}",
+            f"takes the type {task.task_type!r} and has room for it, and that it did not wait for "
+            f"a delay or another task, then {again}",
             **_fields(task),
         )
     attempts = counted(task.retry_count, "failed attempt")

@@ -87,6 +87,7 @@ async def test_a_signal_ends_a_worker_that_waits_for_its_name(cluster1):
         ("needs_more", "needs_more imports absent_package, which is not installed"),
         ("no_setup.py", "no_setup.py has no function setup(worker)"),
         ("app/jobs/relative.py", "run `gaia worker app.jobs.relative` in /"),
+        ("app/absolute.py", "imports its own package: run `gaia worker app.absolute` in /"),
         (".tasks", "is neither a module"),
         ("one two", "runs one module"),
         ("evaluate", "name the folder"),
@@ -115,6 +116,7 @@ def test_a_mistake_gets_one_sentence(refusal, tmp_path, arguments, cause):
     (tmp_path / "app/jobs").mkdir(parents=True)
     (tmp_path / "app/__init__.py").write_text("")
     (tmp_path / "app/jobs/relative.py").write_text("from . import other")
+    (tmp_path / "app/absolute.py").write_text("from app import jobs")
     (tmp_path / "two-keys").write_text(f"{KEY}\n{KEY}\n")
     code, line = refusal(*arguments.split())
     assert (code, cause in line) == (2, True), line

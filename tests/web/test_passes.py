@@ -100,7 +100,9 @@ async def test_a_changed_or_ended_pass_fails(doors):
         assert (await fetch(doors.web, PUBLISH, batch(), ended)).refusal == (401, "PASS_EXPIRED")
 
 
-@pytest.mark.parametrize(("more", "lifetime_s"), [({}, 3_600), ({"lifetime_s": 60}, 60)])
+@pytest.mark.parametrize(
+    ("more", "lifetime_s"), [({}, 3_600), ({"lifetime_s": 60}, 60), ({"lifetimeS": "60"}, 60)]
+)
 async def test_a_pass_lasts_as_long_as_it_says(doors, more, lifetime_s):
     before_s = time.time()
     answer = await fetch(doors.web, "/passes", {**ASKED, **more}, doors.app)

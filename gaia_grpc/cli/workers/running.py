@@ -167,15 +167,14 @@ def _find_setup(module: str) -> Callable[..., object]:
             raise ConfigError(
                 f"there is no module {name} in {folder.resolve()} or among the installed packages"
             ) from error
+        if file.suffix == ".py" and error.name == file.resolve().parent.name:
+            raise _in_package(module, file, "imports its own package") from error
         raise ConfigError(f"{module} imports {error.name}, which is not installed") from error
     except ImportError as error:
-        if file.suffix != ".py" or "no known parent package" not in str(error):
+        if "no known parent package" not in str(error):
             raise
-        root, dotted = _place_in_package(file.resolve())
-        raise ConfigError(
-            f"{module} has a relative import, so it is part of a package: "
-            f"run `gaia worker {dotted}` in {root}"
-        ) from error
+        why = "has a relative import, so it is part of a package"
+        raise _in_package(module, folder / f"{name}.py", why) from error
     setup: Callable[..., object] | None = getattr(loaded, "setup", None)
     if not callable(setup):
         place = getattr(loaded, "__file__", None) or module
@@ -183,12 +182,14 @@ def _find_setup(module: str) -> Callable[..., object]:
     return setup
 
 
-def _place_in_package(file: Path) -> tuple[Path, str]:
-    """Returns the folder above a file's package, and the name of the module from there."""
+def _in_package(module: str, file: Path, why: str) -> ConfigError:
+    """Names the folder above a file's package, and the module from there."""
+    file = file.resolve()
     package = file.parent
     while (package.parent / "__init__.py").exists() and package.parent != package:
         package = package.parent
-    return package.parent, ".".join(file.relative_to(package.parent).with_suffix("").parts)
+    dotted = ".".join(file.relative_to(package.parent).with_suffix("").parts)
+    return ConfigError(f"{module} {why}: run `gaia worker {dotted}` in {package.parent}")
 
 
 async def _tell_of_missing_budgets(client: Client) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import re
 import time
 from typing import Any, Final
 
@@ -74,6 +75,8 @@ def _parse(body: bytes) -> tuple[list[str], int]:
         if name in IDS and not isinstance(value, str):
             raise InvalidArgumentError(f"{name} must be a string")
     lifetime_s = asked.get(LIFETIME, DEFAULT_LIFETIME_S)
+    if isinstance(lifetime_s, str) and re.fullmatch("[0-9]{1,9}", lifetime_s):
+        lifetime_s = int(lifetime_s)  # as in the JSON of each RPC
     if type(lifetime_s) is not int or not 1 <= lifetime_s <= MAX_LIFETIME_S:
         raise InvalidArgumentError(f"{LIFETIME} must be a whole number from 1 to {MAX_LIFETIME_S}")
     return [check_school_id(name, asked.get(name, "")) for name in IDS], lifetime_s
