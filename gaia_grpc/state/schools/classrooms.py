@@ -171,7 +171,7 @@ class ClassroomTable:
     def is_limited(self, classroom_id: str) -> bool:
         """Returns whether the caller is a teacher who has only some groups of a classroom."""
         sight = self._context.sight
-        return sight is not None and sight.teacher_id in self.groups.limited(classroom_id)
+        return sight is not None and self.groups.limits(classroom_id, sight.teacher_id)
 
     def _narrowed(self, record: Classroom) -> Classroom:
         """Returns a roster with the students that the caller has."""

@@ -20,7 +20,10 @@ Entries: TypeAlias = Mapping[str, tuple[str, ...]]
 class Room(NamedTuple):
     students: dict[str, tuple[str, ...]]
     teachers: dict[str, tuple[str, ...]]
-    """Only those with a limit. Without any group a teacher has no student."""
+    """Those with a limit. One without a group has no student, unless no student has a group."""
+
+    def limits(self, teacher_id: str) -> bool:
+        return teacher_id in self.teachers and bool(self.teachers[teacher_id] or self.students)
 
 
 _EMPTY: Final = Room({}, {})
@@ -35,7 +38,11 @@ class Groups:
 
     def limited(self, classroom_id: str) -> Collection[str]:
         """Returns the teachers with a limit, in no fixed order."""
-        return self._rooms.get(classroom_id, _EMPTY).teachers
+        room = self._rooms.get(classroom_id, _EMPTY)
+        return [each for each in room.teachers if room.limits(each)]
+
+    def limits(self, classroom_id: str, teacher_id: str) -> bool:
+        return self._rooms.get(classroom_id, _EMPTY).limits(teacher_id)
 
     def of_student(self, classroom_id: str, student_id: str) -> tuple[str, ...]:
         return self._rooms.get(classroom_id, _EMPTY).students.get(student_id, ())
@@ -43,7 +50,7 @@ class Groups:
     def allows(self, classroom_id: str, teacher_id: str, student_id: str) -> bool:
         """Returns False if a limit keeps the teacher from the student; an empty id matches."""
         room = self._rooms.get(classroom_id)
-        if room is None or not student_id or teacher_id not in room.teachers:
+        if room is None or not student_id or not room.limits(teacher_id):
             return True
         return not set(room.teachers[teacher_id]).isdisjoint(room.students.get(student_id, ()))
 

@@ -14,6 +14,8 @@ from typing import Final
 from urllib.parse import quote
 
 import structlog
+from gaia.answer.v1.answer_pb2 import GetWorkRequest
+from google.protobuf.json_format import MessageToJson
 
 from gaia_grpc.client import Client
 from gaia_grpc.errors import NotFoundError
@@ -26,7 +28,7 @@ from gaia_grpc.web.signin.pages import Page, RefusalError
 from gaia_grpc.web.signin.platforms import Platforms
 from gaia_grpc.web.signin.provider import Json, Remote
 from gaia_grpc.web.signin.rosters import Roster
-from gaia_grpc.web.signin.tokens import sign_in
+from gaia_grpc.web.signin.tokens import TIMEOUT_S, sign_in
 
 PASS_LIFETIME_S: Final = 4 * 3_600
 """Also the time for which the button "Open the board" works."""
@@ -69,6 +71,7 @@ class Admission:
         self._remote = remote
         self._platforms = platforms
         self._tickets = browser.States(secret, "board", PASS_LIFETIME_S)
+        self._previews = browser.States(secret, "preview", PASS_LIFETIME_S)
         self._seal = Seal(secret)
 
     async def admit(self, page: Page, launch: Launch) -> None:
@@ -83,7 +86,7 @@ class Admission:
         if role == courses.STUDENT and await self._admit_student(launch, visit):
             url = self._with_pass(visit, app_name, activity)
         else:
-            url = linking.preview_url(activity)
+            url = self._preview_url(visit, activity)
         is_own = activity is linking.OWN_QUESTIONS
         if is_own and launch.framed_by not in ("", *await self._platforms.origins()):
             cure = f'add origins = ["{launch.framed_by}"] to [lti.{visit.lms}]'
@@ -99,7 +102,8 @@ class Admission:
         """Returns False for a teacher's preview."""
         roster = await Roster.open(self._door, visit, launch.nonce)
         if not roster.has_only_student:
-            if roster.is_preview(await self._members(launch.platform, visit, STUDENT_TIMEOUT_S)):
+            members = await self._members(launch.platform, visit, STUDENT_TIMEOUT_S)
+            if roster.is_preview(members, is_live=courses.is_moodle(launch.claims)):
                 return False
             await roster.add_student()
         self._remember_name(launch, visit)
@@ -124,6 +128,24 @@ class Admission:
             },
         )
 
+    # --- previews
+
+    def _preview_url(self, visit: Visit, activity: Activity) -> str:
+        """Returns where somebody looks at an activity without a pass, so nothing is recorded."""
+        if activity is not linking.OWN_QUESTIONS:
+            return activity.url
+        ticket = self._previews.close({"lms": visit.lms, "classroom": visit.classroom_id})
+        return f"{activity.url}#gaia_preview={ticket}"
+
+    async def preview(self, sealed: str) -> str:
+        """Returns the open sets of a preview's course, as the JSON of GetWork."""
+        ticket = self._previews.open(sealed)
+        if ticket is None or ticket["lms"] not in await self._platforms.last_known():
+            raise NotFoundError("the preview has ended: open it from the course again")
+        request = GetWorkRequest(classroom_id=ticket["classroom"])
+        work = await self._door.call(lambda peer: peer.answers.GetWork, request, timeout=TIMEOUT_S)
+        return MessageToJson(work)
+
     # --- teachers
 
     async def _admit_teacher(self, page: Page, launch: Launch, visit: Visit) -> None:
@@ -139,18 +161,16 @@ class Admission:
             "not_enrolled": is_guest and not roster.has_teacher,
             "own_groups": roster.is_limited,
         }
-        if launch.in_tab and members is not None and not is_guest:
-            await self._send_to_board(page, visit)
-            return
-        # The board lets no site frame it. A teacher has few tokens, so only a press makes one.
+        # A teacher has few tokens, so only a press makes one: an LMS may open a window by itself.
         ticket = self._tickets.close({"visit": json.dumps(asdict(visit)), "joins": "1" * is_guest})
         html = f"<p>{page.words('board_help')}</p>"
-        html += page.form(
-            "/lti/board", {"ticket": ticket}, page.words("open_board"), f'method="post" {_NEW_TAB}'
-        )
+        place = f'method="post" {"" if launch.in_tab else _NEW_TAB}'  # no site may frame the board
+        html += page.form("/lti/board", {"ticket": ticket}, page.words("open_board"), place)
         try:
             _, activity = linking.activity_in(launch.platform, launch.claims)
-            html += page.link(linking.preview_url(activity), "preview", _NEW_TAB, style="button")
+            html += page.link(
+                self._preview_url(visit, activity), "preview", _NEW_TAB, style="button"
+            )
         except RefusalError as error:
             html += f"<p>{page.words(error.why)}</p>{page.for_support(error.detail)}"
         html += "".join(f'<p class="soft">{page.words(key)}</p>' for key in notes if notes[key])

@@ -50,6 +50,10 @@ def role_in_course(roles: object) -> str:
     return STUDENT if any(each in _LEARNING for each in listed) else ""
 
 
+def is_moodle(claims: Json) -> bool:
+    return text_in(claims, f"{CLAIM}tool_platform", "product_family_code") == "moodle"
+
+
 def id_at(platform: Platform, given: str) -> str:
     """Returns GAIA's id for a course or person of an LMS."""
     plain = f"{platform.name}:{given}"
@@ -87,14 +91,18 @@ def visit_in(platform: Platform, claims: Json) -> Visit:
     custom = custom if isinstance(custom, dict) else {}
     # A variable that the LMS does not know comes back as it is, and its `$` is in no id.
     groups = {each.strip() for each in str(custom.get("groups") or "").split(",")}
+    group_ids = sorted(filter(is_plain_id, groups))[:MAX_GROUPS]
+    own_groups = str(custom.get("own_groups")).lower() == "true"
+    is_teacher = role_in_course(claims.get(f"{CLAIM}roles")) == TEACHER
     return Visit(
         lms=platform.name,
         classroom_id=id_at(platform, course),
         person_id=id_at(platform, text_in(claims, "sub")),
         title=text_in(claims, f"{CLAIM}context", "title"),
         members_url=text_in(claims, _MEMBERS_CLAIM, "context_memberships_url"),
-        group_ids=sorted(filter(is_plain_id, groups))[:MAX_GROUPS],
-        own_groups=str(custom.get("own_groups")).lower() == "true",
+        # Her limit must also hold if the LMS names nobody's groups.
+        group_ids=group_ids or ["gaia.none"] * (own_groups and is_teacher),
+        own_groups=own_groups,
     )
 
 

@@ -13,7 +13,7 @@ from joserfc.jwk import RSAKey
 
 from gaia_grpc.web.signin.browser import with_query
 from gaia_grpc.web.signin.config import FRAGMENT, Activity, Platform, is_safe_url
-from gaia_grpc.web.signin.courses import CLAIM
+from gaia_grpc.web.signin.courses import CLAIM, is_moodle
 from gaia_grpc.web.signin.pages import Page, RefusalError
 from gaia_grpc.web.signin.provider import Json, text_in
 
@@ -44,11 +44,6 @@ def activity_in(platform: Platform, claims: Json) -> tuple[str, Activity]:
     return name, activities[name]
 
 
-def preview_url(activity: Activity) -> str:
-    """Returns where somebody looks at an activity without a pass, so that nothing is recorded."""
-    return f"{activity.url}#gaia_preview" if activity is OWN_QUESTIONS else activity.url
-
-
 async def offer(page: Page, platform: Platform, claims: Json, key: RSAKey, launch_url: str) -> None:
     """Shows a button for each activity. Each holds its signed response, so no state is needed."""
     settings = claims.get(f"{LINKING_CLAIM}deep_linking_settings")
@@ -75,7 +70,7 @@ async def offer(page: Page, platform: Platform, claims: Json, key: RSAKey, launc
         title = page.text("own_questions") if activity is OWN_QUESTIONS else activity.title or name
         item = {"type": "ltiResourceLink", "title": title, "custom": {"activity": name}}
         # Moodle needs no address, and with one it may look for the tool anew.
-        if text_in(claims, f"{CLAIM}tool_platform", "product_family_code") != "moodle":
+        if not is_moodle(claims):
             item["url"] = with_query(launch_url, {"activity": name})
         chosen = response | {f"{LINKING_CLAIM}content_items": [item]}
         signed = jwt.encode({"alg": "RS256", "kid": key.kid}, chosen, key)

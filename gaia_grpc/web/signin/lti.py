@@ -3,6 +3,7 @@
     /lti/login      the LMS begins a launch; the browser gets a secret and goes back to the LMS
     /lti/launch     the LMS posts its ID token; it counts only in the browser with that secret
     /lti/board      a teacher has pressed "Open the board"
+    /lti/preview    the students' page asks for the questions of a teacher's preview
     /lti/keys       the public key with which the LMS checks what GAIA sends it
     /lti/register/  an LMS registers itself
 
@@ -72,6 +73,9 @@ class LtiDoor:
         elif path.startswith(_REGISTER):
             work = partial(self._registrar.register, exchange, page, path.removeprefix(_REGISTER))
             await page.explaining(work, "not_registered", "")
+        elif path == "/lti/preview":
+            ticket = exchange.header("authorization").removeprefix("Bearer ")
+            await exchange.answer(200, (await self._admission.preview(ticket)).encode())
         elif path == "/lti/keys":
             has_lms = self._has_tables or await self._platforms.last_known()
             keys = [self._platforms.key.as_dict(private=False)] if has_lms else []

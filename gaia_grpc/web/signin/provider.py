@@ -112,7 +112,7 @@ def _failure(where: str, error: BaseException) -> RefusalError:
     what = type(error).__name__
     while cause is not None:
         if isinstance(cause, ssl.SSLCertVerificationError):
-            cure = "for a CA of your own, install it on this machine or set SSL_CERT_FILE"
+            cure = "for a CA of your own, install it here or set SSL_CERT_FILE, and restart"
             detail = f"its certificate is not trusted ({cause.verify_message}); {cure}"
             return RefusalError("setup", f"{where}: {detail}")
         if isinstance(cause, ssl.SSLError):

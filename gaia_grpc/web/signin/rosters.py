@@ -58,12 +58,16 @@ class Roster:
     def has_only_student(self) -> bool:
         return self.visit.person_id in self.known.student_ids and not self.has_teacher
 
-    def is_preview(self, members: Members | None) -> bool:
-        """Returns whether a launch as a student is that of a teacher."""
+    def is_preview(self, members: Members | None, *, is_live: bool) -> bool:
+        """Returns whether a launch as a student is that of a teacher.
+
+        A list that `is_live` has every student at once, so whom it lacks is a manager or an admin.
+        """
         person_id, listed = self.visit.person_id, members or Members()
         if person_id in listed.student_ids:
             return False
-        return self.has_teacher or person_id in listed.teacher_ids
+        is_outsider = is_live and members is not None
+        return self.has_teacher or person_id in listed.teacher_ids or is_outsider
 
     async def add_student(self) -> None:
         own = [self.visit.person_id]
@@ -89,7 +93,7 @@ class Roster:
             limit_teachers=self._groups if is_limited else (),
             unlimit_teacher_ids=() if is_limited else sorted(own),
         )
-        if is_limited and not self.is_limited:
+        if is_limited and self.visit.group_ids and not self.is_limited:
             await self._change(remove_teacher_ids=sorted(own))
             raise RefusalError("setup", f"a teacher can't be limited to her groups: {NOT_UPGRADED}")
         await self._rename()
@@ -99,9 +103,7 @@ class Roster:
         return self.visit.person_id in self.known.limited_teacher_ids
 
     def _is_assistant(self, members: Members | None) -> bool:
-        """Returns whether a teacher is in a group and may not edit the course; in doubt she is."""
-        if not self.visit.group_ids:
-            return False
+        """Returns whether a teacher may not edit the course; in doubt she may not."""
         if members is None:
             return self.is_limited or not self.has_teacher
         return self.visit.person_id in members.student_ids

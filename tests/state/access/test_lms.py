@@ -73,6 +73,16 @@ def test_a_door_registers_only_its_own_lms_and_a_narrow_one_reads_no_other():
         assert log.query(list_lms={"id_prefixes": ["b:"]}).refusal.reason == "NOT_YOUR_ROSTER"
 
 
+def test_a_door_reads_the_open_sets_without_a_student_only_in_its_own_classes():
+    log = School().secure()
+    log.add("narrow", ROLE_DOOR, id_prefixes=["a:"], lms_only=True)
+    log.do(put_set={"classroom_id": "a:1", "state": OPEN, "questions": [NUMBER]})
+    with log.caller("narrow"):
+        work = log.ask(get_work={"classroom_id": "a:1"}).get_work
+        assert log.query(get_work={"classroom_id": "b:1"}).refusal.reason == "NOT_YOUR_CLASS"
+    assert ("How long?" in str(work), "0.75" in str(work)) == (True, False)
+
+
 def test_there_is_a_bound_and_a_feature_level():
     log = School().secure()
     assert not any(invite(log, f"n{number}") for number in range(MAX_LMS))
@@ -133,7 +143,8 @@ def test_a_limited_teacher_reaches_only_the_students_of_her_groups():
             text = str(log.ask(**query))
             assert [each for each in everybody if f'"{each}"' in text] == ["ana", "ben"], query
         assert not log.ask(get_join=room).get_join.HasField("code")
-        for name in ("put_seats", "open_join", "close_join", "free_names", "put_own_class"):
+        of_codes = ("open_join", "close_join", "free_names")
+        for name in ("put_seats", "put_own_class", "end_lesson", *of_codes):
             assert log.refuse(**{name: room}).reason == "ROLE"
     check_restored(log.entries, len(log.entries) - 1)
 
@@ -181,6 +192,10 @@ def test_groups_and_limits_change_and_end_with_the_membership():
     change(log, add_student_ids=["ben"])
     assert seen_by(log, "aide") == ["dua"]
     assert change(log, teachers={"aide": ""}).limited_teacher_ids == ["aide"]
+    assert seen_by(log, "aide") == []
+    assert not change(log, {"cem": "", "dua": ""}).limited_teacher_ids  # a course without groups
+    assert seen_by(log, "aide") == seen_by(log, "kim")
+    change(log, {"dua": "1"})
     assert seen_by(log, "aide") == []
     assert not change(log, unlimit_teacher_ids=["aide"]).limited_teacher_ids
     assert seen_by(log, "aide") == seen_by(log, "kim")

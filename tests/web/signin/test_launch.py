@@ -149,7 +149,7 @@ async def press(frame, name):
 async def test_from_one_address_to_a_board_with_exactly_the_two_students(school):
     moodle = school.moodle
     more = {"aide": Person("Ada Aide", "assistant"), "test": Person("Test Student", "test student")}
-    add_course(moodle, "5b", **more)
+    add_course(moodle, "5b", boss=Person("Boss", "manager"), **more)
     admin = f"{moodle.origin}/admin?address={await gaia_lms(school, 'add', 'moodle')}"
     async with new_browser(school, admin) as page:
         frame = page.frame_locator("iframe")
@@ -170,7 +170,12 @@ async def test_from_one_address_to_a_board_with_exactly_the_two_students(school)
                 await page.goto(moodle.page("5b", user_id, action))
             return (await sent.value).headers["location"]
 
-        assert await visit("t", "switch role") == await visit("test") == "/join#gaia_preview"
+        async def preview_as_each():
+            for who in (("t", "switch role"), ("boss", "switch role"), ("test",)):
+                assert (await visit(*who)).startswith("/join#gaia_preview=")
+
+        await preview_as_each()
+        await expect(frame.get_by_text("An example of what students see")).to_be_visible()
         assert "moodle:5b" not in await rosters(school)
         boards = []
         for user_id in ("aide", "t"):
@@ -182,11 +187,16 @@ async def test_from_one_address_to_a_board_with_exactly_the_two_students(school)
         blocked = "() => (document.cookie = 'a=1; SameSite=None; Secure') && !document.cookie"
         assert await page.frames[1].evaluate(blocked)
         link = frame.get_by_role("link", name="Preview as a student")
-        await expect(link).to_have_attribute("href", "/join#gaia_preview")
-        assert await visit("t", "switch role") == await visit("test") == "/join#gaia_preview"
+        await expect(link).to_have_attribute("href", re.compile("^/join#gaia_preview="))
         made = await school.doors.client.sets.put(
             "moodle:5b", "Lengths", [Question(**NUMBER)], state=OPEN
         )
+        await preview_as_each()
+        await expect(frame.get_by_text("A preview of your open sets")).to_be_visible()
+        await frame.get_by_label("Your answer").fill("0.75")
+        await press(frame, "Hand in")
+        await expect(frame.locator(".card")).to_contain_text("0.75")
+        assert not [each async for each in school.doors.client.answers.list("moodle:5b")]
         for user_id in ("z", "y"):
             assert (await visit(user_id)).startswith("/join#gaia_pass=gaiap.")
             await expect(frame.get_by_text("How long?")).to_be_visible()
@@ -252,6 +262,7 @@ async def test_another_site_cannot_finish_its_launch_in_this_browser(school):
     for origin, status in ((school.lms.origin, 403), ("null", 403), (school.web.origin, 303)):
         assert (await post(school.web, "/lti/launch", posted, {"Origin": origin})).status == status
     assert (await post(school.web, "/lti/board", {"ticket": posted["state"]})).status == 403
+    assert (await fetch(school.web, "/lti/preview", {}, posted["state"])).status == 404
 
 
 async def test_a_launch_with_a_wrong_claim_is_refused_and_changes_nothing(school):
@@ -307,8 +318,7 @@ async def test_the_roster_follows_the_course_and_stays_if_a_page_of_it_fails(sch
     assert switched.headers["Location"] == f"{lms.origin}/activity"
     assert (await rosters(school))["lms:c6"] == whole
     lms.serves_pages = 99
-    in_tab = await launch(web, lms, "c6", "t", headers=IN_TAB)
-    assert in_tab.headers["Location"].startswith("/class/lms%3Ac6#gaia_")
+    await launch(web, lms, "c6", "t")
     assert await members_of(school, "lms:c6") == ("t", "y z")
 
 
@@ -332,6 +342,9 @@ async def test_looking_at_a_page_ends_no_token_and_makes_no_manager_a_teacher(sc
     assert await members_of(school, "lms:c10") == ("boss", "y z")
     for _ in range(5):
         await launch(web, lms, "c10", "boss")
+    lms.courses["c10"]["boss"].kind = "teacher"
+    for _ in range(5):  # the LMS may open a window by itself
+        await launch(web, lms, "c10", "boss", headers=IN_TAB)
     assert await names_on_board(school, token, "lms:c10") == ["Boss", "Yolanda", "Zacharias"]
 
 
@@ -368,6 +381,8 @@ async def test_canvas_registers_and_its_section_limits_a_teacher(school):
         ["Aide", "Tamara Teach", "Zacharias"],
         ["Aide", "Tamara Teach", "Yolanda", "Zacharias"],
     ]
+    canvas.courses["d"] = {"aide": Person("Aide", "teacher", own_groups=True)}
+    assert b"only the students of your own groups" in (await launch(web, canvas, "d", "aide")).body
     people["aide"].own_groups = False
     await launch(web, canvas, "c", "aide")
     assert not (await rosters(school))["canvas:c"].limited_teacher_ids
@@ -394,6 +409,10 @@ async def test_a_registration_holds_at_a_later_web_process_until_it_is_removed(s
         pages = [await launch(web, moodle, "c", user) for user in ("aide", "t")]
         # The table of this name has separate_groups.
         assert (await rosters(school))["apart:c"].limited_teacher_ids == ["apart:aide"]
+        people["aide"].groups = ""
+        for user, limited in (("aide", []), ("z", ["apart:aide"])):
+            await launch(web, moodle, "c", user)
+            assert (await rosters(school))["apart:c"].limited_teacher_ids == limited
         assert (
             b"unknown deployment_id"
             in (await launch(web, moodle, "c", "t", deployment_id="2")).body

@@ -5,7 +5,7 @@ import { html } from "../html.js";
 import { rowsOf, sumOf } from "../term/figures.js";
 import { Summary } from "../term/summary.js";
 import { board as words, daysBefore, fullDateOf, term, timeOf } from "../words.js";
-import { room, time, wallOf } from "./data.js";
+import { me, room, time, wallOf } from "./data.js";
 import { sendNote, tellTrouble } from "./visits.js";
 
 export function Ended({ lesson }) {
@@ -41,8 +41,9 @@ function Earlier() {
 // since it might then end the next lesson.
 export function Ending({ socket, isStill }) {
   const [step, setStep] = useState("");
-  const { classroomId, record } = room.value;
+  const { classroomId, classroom, record } = room.value;
   if (record.lesson?.state !== "LESSON_STATE_RUNNING") return null;
+  if (classroom?.limitedTeacherIds?.includes(me.value)) return html`<p class="do"><${Earlier} /></p>`;
   const end = async () => {
     setStep("sent");
     await sendNote(socket); // the last visit belongs to this lesson

@@ -1,11 +1,14 @@
-// The work that a teacher's preview shows. It is marked here, and nothing is sent.
+// The work that a teacher's preview shows: her open sets, or else an example, which is marked here.
+// No answer is sent.
 
+import { post } from "./calls.js";
 import { language, words } from "./view.js";
 
 const TRIES = 5;
+export const EXAMPLE = "example";
 
-/** @returns {import("./calls.js").Link} */
-export function exampleLink() {
+/** @param {string | null} ticket from an LMS's launch @returns {import("./calls.js").Link} */
+export function exampleLink(ticket) {
   const { title, choice, choices, number, hint, free } = words.sample;
   /** @type {import("./desk.js").Question[]} */
   const questions = [
@@ -29,18 +32,26 @@ export function exampleLink() {
     if (isNumber && Number.isNaN(value)) return "NOT_A_NUMBER";
     const isRight = isNumber ? value === 24 : text === choices[1];
     const verdict = isRight ? "VERDICT_CORRECT" : "VERDICT_WRONG";
-    const given =
-      question.questionId === "free" ? {} : { verdict, hint: isNumber && !isRight ? hint : "" };
+    const isKnown = isNumber || question.questionId === "choice";
+    const given = isKnown ? { verdict, hint: isNumber && !isRight ? hint : "" } : {};
     question.answers = [...(question.answers ?? []), { text, mark: given }];
-    question.attemptsLeft = isRight ? 0 : (question.attemptsLeft ?? 1) - 1;
+    question.attemptsLeft = isRight || !isKnown ? 0 : (question.attemptsLeft ?? 1) - 1;
     return "";
   }
 
-  const sets = [{ setId: "example", title, decimalComma: language !== "en", questions }];
+  const sets = [{ setId: EXAMPLE, title, decimalComma: language !== "en", questions }];
+  /** @type {import("./desk.js").Work} */
+  let work = { sets, classroomName: words.sample.className, version: "1" };
+  /** @type {Promise<import("./calls.js").Outcome<import("./desk.js").Work>> | undefined} */
+  const own = ticket ? post("/lti/preview", {}, { pass: ticket }) : undefined;
+  const loaded = own?.then(({ answer }) => {
+    if (answer?.sets) work = answer;
+  });
   return {
     app: {
       async handIn(questionId, text) {
-        const question = questions.find((each) => each.questionId === questionId);
+        const all = work.sets?.flatMap((each) => each.questions ?? []);
+        const question = all?.find((each) => each.questionId === questionId);
         const problem = question ? mark(question, text) : "NOT_FOUND";
         /** @type {Parameters<typeof tell>[0]} */
         const answer = {
@@ -63,7 +74,8 @@ export function exampleLink() {
     },
     async getWork(version, { signal }) {
       if (version) await new Promise((resolve) => signal.addEventListener("abort", resolve));
-      return { answer: { sets, classroomName: words.sample.className, version: "1" }, reason: "" };
+      await loaded;
+      return { answer: work, reason: "" };
     },
     leave: async () => ({ reason: "" }),
   };

@@ -34,7 +34,7 @@ function begin() {
   const pass = given.get("gaia_pass");
   if (given.has("gaia_preview") || location.pathname.endsWith("/practice")) {
     if (!given.has("gaia_preview")) cleanAddress(); // an old link has tokens there
-    return showExample();
+    return showExample(given.get("gaia_preview"));
   }
   if (hash) inTab.set("lms", pass ?? undefined);
   cleanAddress();
@@ -120,9 +120,10 @@ function showCourse(pass) {
   });
 }
 
-function showExample() {
+/** @param {string | null} ticket */
+function showExample(ticket) {
   clear();
-  const own = new Desk(exampleLink(), inMemory());
+  const own = new Desk(exampleLink(ticket), inMemory());
   desk = own;
   show(() => html`<${WorkScreen} desk=${own} isExample />`);
   void own.follow();

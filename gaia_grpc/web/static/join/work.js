@@ -1,6 +1,7 @@
 // The screen of a student at work: her name, the steps of a set, one question, and "I need help".
 
 import { NO_ANSWER } from "./calls.js";
+import { EXAMPLE } from "./example.js";
 import { outcomeOf, QuestionPart } from "./question.js";
 import { html, onInput, sentence, sign, words } from "./view.js";
 
@@ -15,6 +16,7 @@ export function WorkScreen({ desk, seat, leave, other, isExample }) {
     return html`<${Leaving} desk=${desk} seat=${seat} leave=${leave} />`;
   const title = desk.work?.classroomName || seat?.title || "GAIA";
   const place = desk.place();
+  const preview = place && (place.set.setId === EXAMPLE ? words.example : words.preview);
   const problem =
     desk.problem === NO_ANSWER && desk.work
       ? words.offline
@@ -24,7 +26,7 @@ export function WorkScreen({ desk, seat, leave, other, isExample }) {
       <bdi>${seat?.name ?? title}</bdi>
       ${seat && html`<button class="bare" onClick=${() => desk.askToLeave(true)}>${words.notYou(seat.name)}</button>`}
     </header>
-    <p class="banner" role="status">${isExample ? words.example : problem}</p>
+    <p class="banner" role="status">${isExample ? preview : problem}</p>
     <main>
       <${Lost} desk=${desk} />
       ${

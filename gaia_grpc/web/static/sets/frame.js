@@ -93,6 +93,8 @@ export function LetJoin({ found, classroomId, setId, action, go, isMain }) {
     if (found.join.code || (await action.act("open_join")))
       go(pageAddress("projector", classroomId, setId));
   };
+  // The students of an LMS's course need no code.
+  if (!found.join.joinCodes && /^(?!own:).*:/.test(classroomId)) return null;
   if (!found.join.joinCodes) return html`<p class="soft">${words.refusals.JOIN_CODES_OFF}</p>`;
   return html`<button class=${isMain ? "main" : null} disabled=${action.isBusy} onClick=${start}>${icon("code")} ${words.letJoin}</button>`;
 }

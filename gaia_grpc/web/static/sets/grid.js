@@ -103,7 +103,7 @@ function Grid(props) {
         ${
           openId && ids.includes(openId)
             ? html`<${Student} key=${openId} ...${props} id=${openId} questions=${questions} tries=${tries} isAsking=${asking.has(openId)} action=${action} />`
-            : html`<p class="soft">${present.size || !isOpen ? words.gridHelp : words.joinHelp}</p>`
+            : html`<p class="soft">${present.size || !isOpen || !found.join.joinCodes ? words.gridHelp : words.joinHelp}</p>`
         }
         <p class="do links">
           <button class="bare" onClick=${() => print()}>${icon("print")} ${term.print}</button>

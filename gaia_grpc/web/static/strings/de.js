@@ -671,7 +671,7 @@ export const sets = {
   forApps: "Eine einzelne Frage ist für eine Lern-App. Ohne App nutzen Sie:",
   newSet: "Neues Blatt",
   firstTitle: "Ihre erste Stunde",
-  firstSteps: ["Öffnen Sie ein Blatt mit Fragen.", "Zeigen Sie den Code. Die Klasse tritt mit jedem Browser bei.", "Sehen Sie jede Antwort, sobald sie kommt."],
+  firstSteps: ["Öffnen Sie ein Blatt mit Fragen.", "Zeigen Sie den Code, wenn die Klasse nicht aus einem Kurs kommt. Jeder Browser genügt.", "Sehen Sie jede Antwort, sobald sie kommt."],
   tryExample: "Ein Beispiel öffnen",
   example: {
     title: "Eis und Wasser",

@@ -686,7 +686,7 @@ export const sets = {
   forApps: "A single question is for a learning app. Without an app, use:",
   newSet: "New set",
   firstTitle: "Your first lesson",
-  firstSteps: ["Open a set of questions.", "Show the code. Students join with any browser.", "See each answer as it comes."],
+  firstSteps: ["Open a set of questions.", "Show the code, unless students come from a course. Any browser will do.", "See each answer as it comes."],
   tryExample: "Open an example set",
   example: {
     title: "Ice and water",

@@ -672,7 +672,7 @@ export const sets = {
   forApps: "Una pregunta suelta es para una aplicación. Sin aplicación, usa:",
   newSet: "Nueva actividad",
   firstTitle: "Tu primera clase",
-  firstSteps: ["Abre una actividad con preguntas.", "Muestra el código. Se entra con cualquier navegador.", "Mira cada respuesta en cuanto llega."],
+  firstSteps: ["Abre una actividad con preguntas.", "Muestra el código, salvo que la clase venga de un curso. Sirve cualquier navegador.", "Mira cada respuesta en cuanto llega."],
   tryExample: "Abrir un ejemplo",
   example: {
     title: "Hielo y agua",

@@ -1914,7 +1914,7 @@ class GetWorkRequest(_message.Message):
     classroom_id: _builtins.str
     """The classroom."""
     student_id: _builtins.str
-    """The student."""
+    """The student. Without one there are no answers, as for a teacher's preview."""
     hold_key: _builtins.str
     """The secret of a device that has joined by a code. Answers from before its hold are then hidden.
     If the hold has ended, the answer is FAILED_PRECONDITION with the reason NAME_FREED.

@@ -258,7 +258,9 @@ class ChangeClassroomRequest(_message.Message):
 
     @_builtins.property
     def limit_teachers(self) -> _containers.RepeatedCompositeFieldContainer[Global___MemberGroups]:
-        """Limits these teachers to these groups; with none, a teacher has no student. The same are skipped."""
+        """Limits these teachers to these groups; the same are skipped. With none, a teacher has no
+        student, unless no student has a group.
+        """
 
     @_builtins.property
     def unlimit_teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:

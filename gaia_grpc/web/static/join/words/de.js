@@ -103,6 +103,7 @@ const words = {
   },
   otherRefusal: (reason) => `Das hat nicht geklappt. Zeig das deiner Lehrkraft: ${reason}`,
 
+  preview: "Eine Vorschau Ihrer offenen Blätter. Nichts wird gesendet oder bewertet.",
   example: "Ein Beispiel dafür, was die Klasse sieht. Nichts wird gesendet.",
   sample: {
     className: "Beispielklasse",

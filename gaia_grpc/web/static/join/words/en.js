@@ -103,6 +103,7 @@ const words = {
   /** @param {string} reason */
   otherRefusal: (reason) => `That did not work. Show this to your teacher: ${reason}`,
 
+  preview: "A preview of your open sets. Nothing is sent or marked.",
   example: "An example of what students see. Nothing is sent.",
   sample: {
     className: "Example class",

@@ -100,6 +100,7 @@ const words = {
   },
   otherRefusal: (reason) => `No ha funcionado. Enséñale esto a tu profe: ${reason}`,
 
+  preview: "Vista previa de tus actividades abiertas. No se envía ni se corrige nada.",
   example: "Un ejemplo de lo que ve la clase. No se envía nada.",
   sample: {
     className: "Clase de ejemplo",
