@@ -78,6 +78,8 @@ def add(
     run_async(run())
     print(f"{base}/lti/register/{secret}")
     print_note(f"paste this address into the LMS within {expires}; it works once")
+    if not base.startswith("https:"):
+        print_note("note: an LMS needs the public address of the pages: give it with --pages")
 
 
 @app.command("list")

@@ -125,7 +125,11 @@ class LtiDoor:
             sent = [name for name in ("iss", "client_id") if name in fields]
             named = " and ".join(f"{name} {fields[name][:200]!r}" for name in sent) or "no iss"
             where = "no single [lti] table or line of `gaia lms list`"
-            raise RefusalError("setup", f"{where} fits a login with {named}")
+            detail = f"{where} fits a login with {named}"
+            known = (await self._platforms.last_known()).values()
+            if not found and fields.get("iss") in [each.issuer for each in known]:
+                detail += "; if the LMS has GAIA twice, register again and update the old tool"
+            raise RefusalError("setup", detail)
         return found[0]
 
     async def _launch(self, exchange: Exchange, page: Page) -> None:

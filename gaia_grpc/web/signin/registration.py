@@ -151,4 +151,4 @@ def _checked_issuer(offer: Json, lms: access_pb2.Lms) -> str:
 
 
 def _used_up() -> RefusalError:
-    return RefusalError("stale_address", "`gaia lms add NAME` makes a new one")
+    return RefusalError("stale_address", "`gaia lms add NAME --pages URL` makes a new one")

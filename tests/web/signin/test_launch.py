@@ -293,6 +293,12 @@ async def test_a_launch_with_a_wrong_claim_is_refused_and_changes_nothing(school
     assert "lms:c5" not in await rosters(school)
 
 
+async def test_a_login_of_a_second_tool_of_a_known_lms_names_the_cure(school):
+    for issuer, has_cure in ((school.lms.issuer, True), ("https://elm.example", False)):
+        answer = await post(school.web, "/lti/login", {"iss": issuer, "client_id": "other"})
+        assert (answer.status, b"update the old tool" in answer.body) == (403, has_cure)
+
+
 async def test_a_launch_from_the_future_works_and_the_log_names_the_clocks(school):
     add_course(school.lms, "c14")
     assert "clocks_differ" not in school.web.log()

@@ -103,7 +103,7 @@ function Students(props) {
     found.classroom &&
     (found.join.ownClasses || classroomId.startsWith("own:") || members.some((each) => each.name));
   return html`<section class="box stack" aria-labelledby="students">
-    <header class="do"><h2 id="students">${words.students}</h2><span class="soft">${words.areIn(holdersOf(found).length, members.length)}</span></header>
+    <header class="do"><h2 id="students">${words.students}</h2><span class="soft">${found.join.joinCodes ? words.areIn(holdersOf(found).length, members.length) : members.length}</span></header>
     ${members.length ? html`<${LetJoin} ...${props} />` : html`<p>${words.noStudents}</p>`}
     <${Nameless} ...${props} />
     <p class="do links">
