@@ -92,7 +92,7 @@ async def test_23_a_pupil_whom_the_roster_misses_loses_nothing_and_holds_up_nobo
     for _ in range(5):
         record(buffers["ana"], 100)
         await buffers["ana"].flush()
-    await roster.denials(4)
+    await roster.denials(roster.denied + 4)  # only a refusal gives a batch a new number
     with pytest.raises(UnavailableError, match="150 metrics not delivered"):
         await buffers["cem"].flush(timeout=0.01)
     assert buffers["cem"].last_refusal == "NOT_YOUR_CLASS"
