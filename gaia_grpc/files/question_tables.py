@@ -75,11 +75,15 @@ _DATE: Final = re.compile(r"\d{4}-\d\d-\d\d(T[\d:.]+)?|\d\d:\d\d:\d\d")
 _WITH_UNIT: Final = re.compile(r"([^A-Za-z%°€$£µ]*[0-9]) ?((?![eE][-+]?[0-9])[A-Za-z%°€$£µ].*)")
 
 
+def _place_of(mark: str) -> int:
+    return int(mark) if mark.isdigit() else ord(mark) - ord("a") + 1
+
+
 def _renamed(cells: Sequence[str]) -> list[str]:
     """Returns the names of `_OPTIONAL` for a header. Choices may have numbers or letters."""
     keys = [_KAHOOT_ADDS.sub("", name_key(cell)) for cell in cells]
-    options = [key for key in keys if _OPTION.fullmatch(key)]
-    has_options = len(options) > 1
+    options = {key for key in keys if _OPTION.fullmatch(key)}
+    has_options = len(options) > 1 and "question" in map(_COLUMNS.get, keys)
     seen: Counter[str] = Counter()
     names = []
     for cell, key in zip(cells, keys, strict=True):
@@ -92,7 +96,9 @@ def _renamed(cells: Sequence[str]) -> list[str]:
         elif not has_options and name == "correct":
             name = "right"
         seen[name] += 1
-        if name in _REPEATED:
+        if name == "option":
+            names.append(f"{name} {_place_of(key[-1])}")
+        elif name in _REPEATED:
             names.append(f"{name} {seen[name]}")
         else:
             names.append(_COLUMNS.get(key, cell))
@@ -125,7 +131,8 @@ class QuestionTable:
         self._table = table = Table(source, ("question",), _OPTIONAL, prose=True, rename=_renamed)
         self.title = ""
         """That in the column `set`, once a row with it was read."""
-        self._by_text = "option 1" in table.columns and _names_by_text(table)
+        self._has_options = any(each.startswith("option ") for each in table.columns)
+        self._by_text = self._has_options and _names_by_text(table)
         code = "encoding" if table.separator else "workbook"
         self.notes = [Remark(0, code, {"text": text}) for text in table.notes]
         if others := table.other_columns:
@@ -160,7 +167,7 @@ class QuestionTable:
     def _draft(self, row: Row) -> Draft:
         has_options = bool(_all(row, "option"))
         right, wrong = _all(row, "right"), _all(row, "wrong")
-        if "option 1" in self._table.columns:
+        if self._has_options:
             right, wrong = _options(row, by_text=self._by_text)
         draft = Draft(
             row.line,

@@ -211,6 +211,7 @@ def test_kahoots_workbook_gives_choices():
     ("head", "marks", "right"),
     [
         ("A,B,C,Correct", "C,b", ["2", "Lima"]),
+        ("C,A,B,Correct", "B,a", ["2", "Lima"]),
         ("Option 1,Option 2,Option 3,Answer", "3,2", ["2", "Lima"]),
         ("Answer 1,Answer 2,Answer 3,Correct answer", "2,Lima", ["2", "Lima"]),
         ("Answer 1,Answer 2,Answer 3,Correct answer", "2,2", ["5", "Lima"]),
