@@ -35,6 +35,9 @@ PASS_LIFETIME_S: Final = 4 * 3_600
 MEMBERS_TIMEOUT_S: Final = 30.0
 STUDENT_TIMEOUT_S: Final = 5.0
 """A student waits no longer for the list, which only tells whether it is a teacher's preview."""
+BOARD_COOKIE: Final = "__Host-gaia-board"
+"""Says only that this browser has got a token within a token's lifetime."""
+_BOARD_RULES: Final = "Max-Age=43200; Path=/; HttpOnly; SameSite=None; Secure"
 _NEW_TAB: Final = 'target="_blank" rel="noopener"'
 
 log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
@@ -49,6 +52,8 @@ class Launch:
     nonce: str
     in_tab: bool
     """Whether the browser has said that it is in no frame."""
+    has_board: bool
+    """Whether the browser has `BOARD_COOKIE`."""
     framed_by: str
     """Origin of the page around it; empty if that is unknown."""
 
@@ -161,7 +166,11 @@ class Admission:
             "not_enrolled": is_guest and not roster.has_teacher,
             "own_groups": roster.is_limited,
         }
-        # A teacher has few tokens, so only a press makes one: an LMS may open a window by itself.
+        # A teacher has few tokens, and an LMS may open a window by itself each time she looks. So
+        # only a press makes one, or the first window of a browser.
+        if launch.in_tab and not launch.has_board and members is not None and not is_guest:
+            await self._send_to_board(page, visit)
+            return
         ticket = self._tickets.close({"visit": json.dumps(asdict(visit)), "joins": "1" * is_guest})
         html = f"<p>{page.words('board_help')}</p>"
         place = f'method="post" {"" if launch.in_tab else _NEW_TAB}'  # no site may frame the board
@@ -203,7 +212,8 @@ class Admission:
             token = await sign_in(self._door, visit.person_id, secrets.token_hex(24))
         except NotFoundError:
             raise RefusalError("stale_launch", "the teacher has left the roster") from None
-        await page.send_to(f"/class/{quote(visit.classroom_id, safe='')}#{token}")
+        cookie = "set-cookie", f"{BOARD_COOKIE}=1; {_BOARD_RULES}"
+        await page.send_to(f"/class/{quote(visit.classroom_id, safe='')}#{token}", [cookie])
 
     # --- both
 

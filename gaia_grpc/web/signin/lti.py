@@ -25,7 +25,7 @@ from gaia_grpc.errors import NotFoundError
 from gaia_grpc.web.config import netloc
 from gaia_grpc.web.doors.exchange import Exchange
 from gaia_grpc.web.signin import browser, linking
-from gaia_grpc.web.signin.admission import Admission, Launch
+from gaia_grpc.web.signin.admission import BOARD_COOKIE, Admission, Launch
 from gaia_grpc.web.signin.config import DoorsConfig, Platform, origin_of
 from gaia_grpc.web.signin.courses import CLAIM
 from gaia_grpc.web.signin.names import Names
@@ -153,7 +153,8 @@ class LtiDoor:
             await linking.offer(page, platform, claims, platforms.key, self._launch_url)
             return
         in_tab = exchange.header("sec-fetch-dest") == "document"
-        launch = Launch(platform, claims, nonce, in_tab, state.get("around", ""))
+        has_board = bool(browser.cookie_of(exchange, BOARD_COOKIE))
+        launch = Launch(platform, claims, nonce, in_tab, has_board, state.get("around", ""))
         await self._admission.admit(page, launch)
 
     async def _board(self, exchange: Exchange, page: Page) -> None:

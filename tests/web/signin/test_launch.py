@@ -349,8 +349,13 @@ async def test_looking_at_a_page_ends_no_token_and_makes_no_manager_a_teacher(sc
     for _ in range(5):
         await launch(web, lms, "c10", "boss")
     lms.courses["c10"]["boss"].kind = "teacher"
+    first = await launch(web, lms, "c10", "boss", headers=IN_TAB)
+    assert first.headers["Location"].startswith("/class/lms%3Ac10#gaia_")
+    kept = "; ".join(each.partition(";")[0] for each in first.headers.get_all("Set-Cookie"))
     for _ in range(5):  # the LMS may open a window by itself
-        await launch(web, lms, "c10", "boss", headers=IN_TAB)
+        posted, cookie = await begin(web, lms, "c10", "boss", headers=IN_TAB)
+        cookies = {"Cookie": f"{kept}; {cookie['Cookie']}"}
+        assert b"Preview as" in (await post(web, "/lti/launch", posted, IN_TAB | cookies)).body
     assert await names_on_board(school, token, "lms:c10") == ["Boss", "Yolanda", "Zacharias"]
 
 
