@@ -165,14 +165,13 @@ class QuestionTable:
         yield from skipped.take()
 
     def _draft(self, row: Row) -> Draft:
-        has_options = bool(_all(row, "option"))
         right, wrong = _all(row, "right"), _all(row, "wrong")
         if self._has_options:
             right, wrong = _options(row, by_text=self._by_text)
         draft = Draft(
             row.line,
             row["question"],
-            "choice" if has_options else _kind(row, right, wrong),
+            "choice" if _choices(row) else _kind(row, right, wrong),
             right,
             wrong,
             tolerance=row["tolerance"],
@@ -200,9 +199,14 @@ def _all(row: Row, name: str) -> list[str]:
     return [text for number in _NUMBERS if (text := row[f"{name} {number}"])]
 
 
+def _choices(row: Row) -> dict[int, str]:
+    """Returns the choices that have a column each, by their places."""
+    return {each: text for each in _NUMBERS if (text := row[f"option {each}"])}
+
+
 def _readings(row: Row) -> tuple[set[int], set[int]]:
     """Returns the choices that `correct` names by their places, and those by their text."""
-    options = {each: text for each in _NUMBERS if (text := row[f"option {each}"])}
+    options = _choices(row)
     places = {mark: each for each in options for mark in (str(each), chr(ord("a") + each - 1))}
     given = row["correct"].casefold()
     marks = set(re.split(r"[\s,.;)]+", given)) - {""}
@@ -218,13 +222,13 @@ def _names_by_text(table: Table) -> bool:
 
 def _options(row: Row, *, by_text: bool) -> tuple[list[str], list[str]]:
     """Returns the right and the wrong ones of choices that have a column each."""
-    if not _all(row, "option"):
+    options = _choices(row).items()
+    if not options:
         return [row["correct"]] * bool(row["correct"]), []
     places, texts = _readings(row)
     chosen = (texts or places) if by_text else (places or texts)
     if row["correct"] and not chosen:
         raise UnfitError("bad_value", column="correct", value=row["correct"])
-    options = [(each, text) for each in _NUMBERS if (text := row[f"option {each}"])]
     right = [text for number, text in options if number in chosen]
     return right, [text for number, text in options if number not in chosen]
 
