@@ -10,11 +10,13 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+import grpc
 from gaia.batch.v1 import batch_pb2, batch_pb2_grpc
 from google.protobuf import json_format
 from google.protobuf.descriptor_pool import Default
 from google.protobuf.message import Message
 from google.protobuf.message_factory import GetMessageClass
+from google.rpc import error_details_pb2, status_pb2
 
 from gaia_grpc.common.credentials import find_credentials, open_channel
 
@@ -39,6 +41,21 @@ class Peer:
         """The answer of a method that takes one request and gives one answer."""
         [answer] = self.listen(method, request, school=school)
         return answer
+
+    def attempt(self, method: str, request: dict[str, Any], *, school: str = "") -> dict[str, Any]:
+        """The `answer` of such a method, or the `status` and the `reason` of its refusal."""
+        try:
+            return {"answer": self.ask(method, request, school=school)}
+        except grpc.RpcError as error:
+            sent = dict(error.trailing_metadata()).get("grpc-status-details-bin", b"")
+            info = error_details_pb2.ErrorInfo()
+            if not any(each.Unpack(info) for each in status_pb2.Status.FromString(sent).details):
+                raise
+            return {"status": error.code().name, "reason": info.reason}
+
+    def set(self, settings: dict[str, str]) -> None:
+        changes = [{"name": name, "value": value} for name, value in settings.items()]
+        self.ask("ClusterService/UpdateSettings", {"changes": changes})
 
     def listen(
         self,

@@ -3,7 +3,9 @@
 doors.toml      the doors' file with every key, and the files that it names
 tokens.json     the secret file
 sdk             the built scripts, and index.ts with the exported types
-doors.json      passes, and each request and message of `doors_requests.py` with its answer
+static          the scripts of the students' page
+doors.json      passes, a ticket for a name, the files of "Save as a table", and each request and
+                message of `doors_requests.py` with its answer
 """
 
 from __future__ import annotations
@@ -28,6 +30,7 @@ from tests.compat import doors_requests
 from tests.compat.calls import Peer
 from tests.compat.interface import field_names, pack
 from tests.compat.releases import RestoredCluster, Stored, read_json
+from tests.compat.workload_sets import HOLD_KEY, QUESTIONS
 from tests.support.doors import fetch
 from tests.web.lesson import app_site
 from tests.web.support import open_socket
@@ -45,6 +48,16 @@ client_id = "gaia-oak"
 client_secret_file = "client-secret"
 claim = "preferred_username"
 domain = "oak.example"
+trust_addresses = true
+require.tid = "oak"
+scope = "openid profile"
+
+[schools.elm]
+names = "export"
+ids = "sourcedId"
+
+[lti.sakai]
+separate_groups = true
 
 [lti.moodle]
 issuer = "https://moodle.oak.example"
@@ -53,7 +66,9 @@ deployments = ["1", "2"]
 auth_url = "{OTHERS}/lti/auth"
 token_url = "{OTHERS}/lti/token"
 keys_url = "{OTHERS}/lti/keys"
-activities.fractions = {{ url = "{OTHERS}/fractions" }}
+audience = "moodle"
+origins = ["https://courses.oak.example"]
+activities.fractions = {{ url = "{OTHERS}/fractions", title = "Fractions" }}
 activities.quiz = {{ url = "{OTHERS}/quiz", launch = "xapi" }}
 """
 NAMES = """\
@@ -66,6 +81,9 @@ PASSES = (
     ({"studentId": "zoë@oak-1.example", "classroomId": "5b oak-1", "appName": "reading"}, "oak-1"),
 )
 """The ids of each pass, and its school."""
+JOINER = {"classroom_id": "lab-1", "student_id": "learner-14", "hold_key": HOLD_KEY}
+"""The hold of the student who joins by a code."""
+STUDENTS_PAGE = ("join/**/*.js", "root.js", "vendor/htm.mjs", "vendor/preact.mjs")
 KEPT_HEADERS = (
     "Content-Type",
     "Gaia-Reason",
@@ -89,6 +107,13 @@ class Doors:
 
     def token(self, name: str) -> str:
         return read_json(self.stored.folder / "files" / f"{name}.json")["token"]
+
+    def call(self, method: str, **request: Any) -> dict[str, Any]:
+        with Peer(self.cluster.address("n1"), self.cluster.credentials) as peer:
+            return peer.ask(method, request)
+
+    def draw_code(self, classroom_id: str) -> str:
+        return self.call("JoinService/OpenJoin", classroom_id=classroom_id)["code"]["code"]
 
     async def get_pass(self, ids: dict[str, str], school: str) -> str:
         asked, headers = {**ids, "lifetimeS": 12 * 3_600}, {"Gaia-School": school}
@@ -172,6 +197,11 @@ def record_doors(stored: Stored, archive: Path) -> None:
         package = Path(gaia_grpc.__file__).parent
         shutil.copytree(package / "web" / "sdk", kept / "sdk")
         shutil.copy(package.parent / "js" / "src" / "index.ts", kept / "sdk")
+        for pattern in STUDENTS_PAGE:
+            for file in (package / "web" / "static").glob(pattern):
+                copy = kept / file.relative_to(package / "web")
+                copy.parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(file, copy)
         with open_doors(stored, kept) as doors:
             found = asyncio.run(_use(doors))
             for made in ("tokens.json", "own-key.pem"):
@@ -189,8 +219,31 @@ async def _use(doors: Doors) -> dict[str, Any]:
         raise ValueError(f"the socket has refused messages: {refused}")
     return {
         "passes": [[*each, await doors.get_pass(*each)] for each in PASSES],
+        "joined": await _join(doors),
+        "tables": await _save_tables(doors),
         "lti_keys": (await fetch(doors.web, "/lti/keys", method="GET")).json,
         "requests": [[each, await doors.ask(each)] for each in doors_requests.requests()],
         "welcome": shape_of(welcome),
         "messages": list(zip(messages, map(shape_of, answers), strict=True)),
     }
+
+
+async def _join(doors: Doors) -> dict[str, Any]:
+    """Returns what the door has sealed for a device, which keeps it in its storage."""
+    code = doors.draw_code(JOINER["classroom_id"])
+    offer = (await fetch(doors.web, "/join/names", {"code": code})).json
+    [ticket] = [each["ticket"] for each in offer["names"] if each["name"] == "Eli"]
+    taking = {"ticket": ticket, "key": HOLD_KEY}
+    taken = (await fetch(doors.web, "/join/take", taking)).json
+    return {"hold": JOINER, "class": offer["class"], "taking": taking, "pass": taken["pass"]}
+
+
+async def _save_tables(doors: Doors) -> list[tuple[dict[str, Any], str]]:
+    """Returns a set for each decimal sign, with the file that the editor saves of it."""
+    with_commas = json.loads(json.dumps(QUESTIONS).replace('"0.', '"0,'))
+    sets = [
+        {"title": "Ice", "decimal_comma": False, "questions": QUESTIONS},
+        {"title": "Eis", "decimal_comma": True, "questions": with_commas},
+    ]
+    _, *saved = await doors.talk([{"type": "act", "do": "write_set", **each} for each in sets])
+    return [(each, answer["csv"]) for each, answer in zip(sets, saved, strict=True)]

@@ -5,6 +5,7 @@ The tests repeat those in the record, so changes here count from the next releas
 
 from __future__ import annotations
 
+import base64
 import importlib
 from pathlib import Path
 from typing import Any
@@ -12,6 +13,9 @@ from typing import Any
 import gaia
 
 from tests.compat.calls import Peer
+from tests.compat.interface import GIFT, SET_FILE
+from tests.compat.workload_roles import LMS_SITE, UNUSED_SECRET
+from tests.compat.workload_sets import HOLD_KEY, OPEN_SET, QUESTIONS, own_classes
 
 OTHERS = "https://others.invalid"
 """Stands for the provider and the LMS in the doors' file. It is replaced before a start."""
@@ -19,7 +23,11 @@ PAGES = (
     "/ /about /practice /class/class-2 /class/class-2/answers /lesson/class-2 /term/class-2 "
     "/cluster /cluster/tasks /cluster/tasks/t-000000000001 /sdk/v1/gaia.js /sdk/v1/gaia.mjs "
     "/signin /signin/offered /signin/start /signin/done /xapi/about /lti/keys /lti/launch.js "
-    "/lti/login?iss=https://moodle.oak.example&client_id=Xy12&login_hint=7 /lti/launch"
+    "/lti/login?iss=https://moodle.oak.example&client_id=Xy12&login_hint=7 /lti/launch "
+    "/join /sets/lab-2 /sets/lab-2/s-000000000005 /edit/lab-2 /projector/lab-2 /names /names/lab-2 "
+    f"/lti/board /lti/preview /lti/register/{UNUSED_SECRET} /lti/register/unknown "
+    f"/lti/login?iss={LMS_SITE}&client_id=sakai&login_hint=7 "
+    f"/lti/login?iss={LMS_SITE}&client_id=unknown&login_hint=7"
 )
 PUBLISH = "/api/gaia.metrics.v1.MetricsService/PublishMetrics"
 GET_SETTINGS = "/api/gaia.cluster.v1.ClusterService/GetSettings"
@@ -44,6 +52,9 @@ def requests() -> list[dict[str, Any]]:
         {"method": "POST", "path": PUBLISH, "body": {"batches": [batch]}, "by": "all-apps"},
         {"method": "POST", "path": PUBLISH, "body": {}, "by": "revoked"},
         {"method": "POST", "path": "/lti/launch", "body": ""},
+        {"method": "POST", "path": "/join/names", "body": {"code": "BBBBBBBB"}},
+        {"method": "POST", "path": "/join/names", "body": {"code": "B"}},
+        {"method": "POST", "path": "/join/take", "body": {"ticket": "none", "key": HOLD_KEY}},
     ]
     for kind, empty in (("proto", ""), ("grpc-web+proto", "00" * 5)):
         request = {"method": "POST", "path": GET_SETTINGS, "body": empty, "by": "operator"}
@@ -99,7 +110,11 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
     alerts = peer.ask("AlertService/ListAlerts", {"filter": live})["alerts"]
     alert = {"alert_id": alerts[-1]["alert_id"], **teacher}
     answer = peer.ask("AnswerService/ListAnswers", room)["answers"][0]
+    lab = {"classroom_id": "lab-2"}
+    ice = {"set_id": peer.ask("AnswerService/ListSets", lab)["sets"][0]["set_id"], **lab}
     topics = {
+        "set": ice,
+        "projector": {"address": "https://gaia.oak.example", **ice},
         "alerts": {"classroom_id": "room-2"},
         "classroom": room,
         "lesson": room,
@@ -129,6 +144,19 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
             **room,
             **teacher,
         },
+        "export_set": ice,
+        "read_set": {"name": SET_FILE, "data": base64.b64encode(GIFT.encode()).decode()},
+        "write_set": {"title": "Ice", "questions": QUESTIONS},
+        "put_set": OPEN_SET | lab,
+        "set_state": {"state": "SET_STATE_CLOSED", **ice},
+        "copy_set": {"to_classroom_id": "class-2", **ice},
+        "remove_answers": {"student_id": "learner-20", **ice},
+        "delete_set": ice,
+        "open_join": {"week": True, **lab},
+        "free_names": {"everybody": True, **lab},
+        "close_join": lab,
+        "put_own_class": {"name": "Choir", "add_names": ["Ana"], **teacher},
+        "delete_own_class": {"classroom_id": own_classes(peer)[0]},
         "requeue": {"task_type": "dead", "error": "Busy"},
         "transfer": {"node_id": "n1"},
     }

@@ -42,11 +42,15 @@ pupil-1,math,error,1,1790000002000
 pupil-1,math,no type,1,1790000003000
 """
 """Its content. Never change it: the recorded fields of earlier releases depend on it."""
+SET_FILE = "ice.gift"
+GIFT = "Does ice float? {=Yes#Right. ~No}\n\nMatch them. {=a -> 1 =b -> 2 =c -> 3}\n"
+"""Its content, with a note and a line that is left out. Never change it either."""
 BACKUP = "new.backup"
 
 TABLES = (
     "lessons list class-2",
     "lessons list class-2 --students",
+    "lessons list lab-2 --lone-work",
     "lessons show class-2",
     "lessons student child-20",
     "questions list class-2",
@@ -109,14 +113,24 @@ OUTPUTS = (
     "limits remove spare",
     "budgets list",
     "budgets set spare 5 --per 30d",
+    "budgets correct spare 3.20",
     "budgets remove spare",
     *TABLES,
     "lessons end room-2",
     "questions put class-2 why Why? --reference Because. --point reason --hint Think. --app math",
     "answers submit class-2 why So. --student child-21 --app math --wait 0",
-    "answers mark class-2 correct w-000000000009",
-    "answers undo class-2 w-000000000009",
+    "answers mark class-2 correct w-000000000017",
+    "worker evaluate --classroom class-2",
+    "answers undo class-2 w-000000000017",
     "questions delete class-2 why --yes",
+    "classrooms show lab-1",
+    "classrooms export-student learner-10",
+    "classrooms export-student learner-14",
+    f"sets import lab-1 {SET_FILE} --dry-run",
+    f"sets import lab-1 {SET_FILE}",
+    "sets list lab-1",
+    *(f"sets {verb} lab-1 s-000000000001" for verb in ("show", "export", "close", "open", "copy")),
+    "sets delete lab-1 s-000000000001 --yes",
 )
 """Commands whose JSON is written down, in this order, on the restored backup of the folder."""
 ONLY_JSON = ("classrooms export-student",)
@@ -175,10 +189,24 @@ def outputs(folder: Path, variables: dict[str, str]) -> dict[str, dict[str, list
         }
 
 
+def write_inputs(folder: Path) -> None:
+    """Writes the files that the commands of `OUTPUTS` read."""
+    (folder / RECORDING).write_text(RECORDED, encoding="utf-8")
+    (folder / SET_FILE).write_text(GIFT, encoding="utf-8")
+
+
 def fields_of(command: str, addresses: typing.Sequence[str]) -> list[str]:
     """Runs a command with --json on a cluster, in the working directory."""
+    if command.startswith("bench"):
+        return _fields_of_benchmark(command)
     flags = [] if command.startswith(ONLY_JSON) else ["--json"]
     return field_names(json.loads(_run([*command.split(), *flags], addresses)))
+
+
+@cache
+def _fields_of_benchmark(command: str) -> list[str]:
+    """It starts its own peers, so one run serves all releases."""
+    return field_names(json.loads(_run([*command.split(), "--json"], ())))
 
 
 def heading_of(command: str, addresses: typing.Sequence[str]) -> list[str]:
@@ -302,7 +330,7 @@ def write(folder: Path, variables: dict[str, str]) -> None:
     """Adds interface.json and api.tar.xz to a folder of `record`; `variables` are for its peer."""
     with tempfile.TemporaryDirectory(prefix="gaia-interface-") as name:
         unpack(folder / "stored.tar.xz", Path(name))
-        Path(name, RECORDING).write_text(RECORDED, encoding="utf-8")
+        write_inputs(Path(name))
         with contextlib.chdir(name):
             printed = outputs(Path(name), variables)
     sections = {

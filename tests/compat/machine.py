@@ -1,7 +1,7 @@
 """A whole machine that `gaia init` of a release has set up, switched off: machine.tar.xz.
 
     etc, var       configuration, units, credentials, the peer's data and the secret file
-    mnt/backup     the backup folder, with its copy of the set-up
+    mnt/backup     the backup folder, with its copy of the set-up; sealed from 0.4.0 on
     machine.json   its address, the id of its cluster, and a teacher's token
 
 Its text files have PLACES for the folder and the program, which `unpack_machine` fills in. Users
@@ -17,13 +17,14 @@ import re
 import shutil
 import sysconfig
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 from unittest import mock
 
 from gaia_grpc import __version__
+from gaia_grpc.recovery import read_archive, write_archive
 from gaia_grpc.tls import certificates, folder
 from tests.cli.init.school import NAME, Machine, make_machines, write_inputs
 from tests.compat.calls import Peer
@@ -33,6 +34,7 @@ from tests.compat.releases import CENTURY, HERE, lasting_certificates, read_json
 PORT = 8443
 BACKUPS = "/mnt/backup/gaia"
 OPERATOR = "var/lib/gaia/operator.json"
+RECOVERY_KEY = "etc/gaia-recovery.key"
 PLACES = ("@ROOT@", "@PROGRAM@")
 PROGRAM = Path(sysconfig.get_path("scripts")) / "gaia"
 TEXT_SUFFIXES = (".toml", ".json", ".env", ".service", ".timer", ".conf")
@@ -83,12 +85,32 @@ def unpack_machine(release: str, machine: Machine) -> dict[str, Any]:
 def _move(root: Path, places: Mapping[str, str]) -> None:
     """Replaces places in all text files. The hashes in init.json follow, or each file would count
     as edited."""
-    files = [path for path in sorted(root.rglob("*")) if path.is_file()]
-    texts = [path for path in files if path.suffix in TEXT_SUFFIXES]
-    before = _hashes(root, texts)
-    _replace(texts, places)
-    records = [path for path in texts if path.name == "init.json"]
-    _replace(records, dict(zip(before, _hashes(root, texts), strict=True)))
+    with _unsealed(root):
+        files = [path for path in sorted(root.rglob("*")) if path.is_file()]
+        texts = [path for path in files if path.suffix in TEXT_SUFFIXES]
+        before = _hashes(root, texts)
+        _replace(texts, places)
+        records = [path for path in texts if path.name == "init.json"]
+        _replace(records, dict(zip(before, _hashes(root, texts), strict=True)))
+
+
+@contextlib.contextmanager
+def _unsealed(root: Path) -> Iterator[None]:
+    """Lays the files of a sealed set-up out below `root`, and seals them again afterwards."""
+    if not (root / RECOVERY_KEY).exists():
+        yield
+        return
+    [archive] = root.rglob("*.sealed")
+    key = (root / RECOVERY_KEY).read_bytes().strip()
+    files = read_archive(archive, key)
+    with tempfile.TemporaryDirectory(dir=root) as clear:
+        paths = {name: Path(clear, name) for name, content in files.items() if content is not None}
+        for name, path in paths.items():
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(files[name])
+        yield
+        files |= {name: path.read_bytes() for name, path in paths.items()}
+    write_archive(archive, files, key)
 
 
 def _replace(files: list[Path], new: Mapping[str, str]) -> None:
@@ -108,7 +130,7 @@ def _hashes(root: Path, files: list[Path]) -> list[str]:
 
     # init.json knows an edited file by the hash of what `gaia init` wrote, before the edit.
     unedited = (root / "etc/gaia/worker.env").read_bytes().splitlines(keepends=True)[0]
-    doors = (root / "etc/gaia/doors.toml").read_bytes().partition(b"\n[lti.")[0]
+    doors = (root / "etc/gaia/doors.toml").read_bytes().partition(b"\n[lti.moodle]")[0]
     contents = [*(path.read_bytes() for path in files), unedited, doors]
     return [*map(digest, contents), *map(fingerprint, FINGERPRINTS)]
 
@@ -151,7 +173,7 @@ def _set_up(machine: Machine) -> dict[str, Any]:
     said = machine.init("--roster", "export.zip", "--teacher", "kim@oak.example", "--app", "math")
     others = f"https://{machine.host}:9443"  # nobody signs in, so nobody calls there
     signin = f"--signin-issuer {others} --signin-client gaia --signin-secret client-secret"
-    machine.init(*signin.split())
+    machine.init(*signin.split(), "--lms", "canvas")
     with (etc / "doors.toml").open("a", encoding="utf-8") as doors:
         doors.write(LMS.format(others=others))
     machine.init()

@@ -13,16 +13,14 @@
     cell.tar.xz     s1                 the store of a NATS server with one cell
                     answers.json
 
-and what `interface.py`, `doors.py` and `machine.py` add. Each CA lasts a century. Peers that open a
-record get the clock of its end, `wall_ms` in its answers.
+and what `interface.py`, `skips.py`, `doors.py` and `machine.py` add. Each CA lasts a century. Peers
+that open a record get the clock of its end, `wall_ms` in its answers.
 """
 
 from __future__ import annotations
 
 import argparse
 import asyncio
-import base64
-import hashlib
 import json
 import lzma
 import shutil
@@ -37,7 +35,6 @@ from unittest import mock
 
 from gaia_grpc import __version__
 from gaia_grpc.client import Client
-from gaia_grpc.common.credentials import make_token
 from gaia_grpc.testing import Cluster, JetStreamCluster, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
 from tests.compat.calls import Peer
@@ -45,8 +42,11 @@ from tests.compat.doors import record_doors
 from tests.compat.interface import fields_of, pack, write
 from tests.compat.machine import record_machine
 from tests.compat.monitoring import MetricsPages
-from tests.compat.releases import HERE, PEERS, Stored, lasting_certificates, read_json
+from tests.compat.releases import HERE, PEERS, Stored, lasting_certificates, shifted_clock
+from tests.compat.skips import DAY_MS, FIRST_DAY, skip_around
 from tests.compat.workload import LESSON_START_MS, Workload
+from tests.compat.workload_roles import Roles, copy_with_token
+from tests.compat.workload_sets import Sets
 
 CELL = "north"
 ONE_SERVER = {"GAIA_STREAM_COPIES": "1"}
@@ -61,10 +61,10 @@ PRINCIPALS = {
     "removed": "--role reader",
     "expired": "--role reader --expires 1s",
     "all-apps": "--role app --all-classrooms",
-    "door": "--role door --prefix moodle:",
+    "door": "--role door --prefix moodle: --prefix opal:",
 }
 """The options of `gaia access add` for each name."""
-SECURE_OUTPUTS = ("access list", "access list kim", "audit --since 36500d")
+SECURE_OUTPUTS = ("access list", "access list kim", "audit --since 36500d", "lms list")
 SPOOLED: dict[str, Any] = {
     "students": {"pupil-31": "", "pupil-32": "homework"},
     "metrics_each": 25,
@@ -76,7 +76,8 @@ SPOOLED: dict[str, Any] = {
 def record(folder: Path) -> None:
     """Makes the folder of this release."""
     folder.mkdir(parents=True)
-    for name, fill in (("stored", fill_open), ("secure", fill_secure), ("cell", fill_cell)):
+    parts = {"stored": fill_open, "secure": fill_secure, "cell": fill_cell, "skips": fill_skips}
+    for name, fill in parts.items():
         with tempfile.TemporaryDirectory(prefix="gaia-record-") as kept:
             answers = fill(Path(kept))
             place = folder if name == "stored" else Path(kept)
@@ -116,7 +117,11 @@ def fill_secure(kept: Path) -> dict[str, Any]:
     files, passphrase = kept / "files", kept / "passphrase.txt"
     with lasting_certificates(), cluster:
         with Peer(cluster.address("n1"), cluster.credentials) as peer:
+            roles = Roles(cluster, peer, files)
+            roles.prepare()
             work_around_snapshots(cluster, peer)
+            roles.run()
+            rights = roles.rights()
         for name, options in PRINCIPALS.items():
             gaia(cluster, "access", "add", name, *options.split(), "--to", files)
         gaia(cluster, "access", "revoke", "revoked", "lost")
@@ -129,7 +134,8 @@ def fill_secure(kept: Path) -> dict[str, Any]:
             sign_in(cluster, files)
             passphrase.write_text("a passphrase for tests\n", encoding="utf-8")
             gaia(cluster, "backup", kept / "sealed.backup", "--passphrase-file", passphrase)
-            answers = summary(cluster, questions(peer))
+            answers = summary(cluster, questions(peer, secure=True))
+            answers["rights"] = rights
             answers["principals"] = peer.ask("AccessService/ListPrincipals", {})["principals"]
             answers["audit"] = peer.ask("AccessService/ListAuditEvents", {"page_size": 1000})
         answers["outputs"] = secure_outputs(cluster, SECURE_OUTPUTS)
@@ -142,12 +148,8 @@ def sign_in(cluster: Cluster, files: Path) -> None:
     """Signs a teacher in twice, and out once. Each token gets a credentials file."""
     with Peer(cluster.address("n1"), files / "door.json") as door:
         for name in ("signed-in", "signed-out"):
-            token = make_token()
-            hashed = hashlib.sha256(token.encode()).digest()
-            digest = {"token_sha256": base64.b64encode(hashed).decode()}
+            digest = copy_with_token(files / "door.json", files / f"{name}.json")
             door.ask("AccessService/SignIn", {"teacher_id": "teacher-3", **digest})
-            file = Path(shutil.copy(files / "door.json", files / f"{name}.json"))
-            file.write_text(json.dumps(read_json(file) | {"token": token}), encoding="utf-8")
         door.ask("AccessService/SignOut", digest)
 
 
@@ -170,6 +172,17 @@ def fill_cell(kept: Path) -> dict[str, Any]:
         finally:
             nats.stop()
         shutil.copytree(nats.servers["s1"].data_dir, kept / "s1")
+    return answers
+
+
+def fill_skips(kept: Path) -> dict[str, Any]:
+    """Stores a peer with skips on probation; returns the answers."""
+    with Cluster(1, environment=shifted_clock(FIRST_DAY * DAY_MS)) as cluster:
+        answers = skip_around(cluster)
+        with Peer(cluster.address("n1")) as peer:
+            answers |= summary(cluster, ask_for_sets(peer))
+        cluster.kill("n1")
+        shutil.copytree(cluster.peer("n1").data_dir, kept / "peers" / "n1")
     return answers
 
 
@@ -250,15 +263,25 @@ def work_and_ask(cluster: Cluster, backup: Path) -> dict[str, Any]:
         return summary(cluster, questions(leader))
 
 
-def questions(peer: Peer) -> list[dict[str, Any]]:
+def ask_for_sets(peer: Peer) -> list[dict[str, Any]]:
+    return [
+        {"method": method, "request": request, "answers": [peer.ask(method, request)]}
+        for number in (1, 2)
+        for method, request in Sets(peer, number).reads()
+    ]
+
+
+def questions(peer: Peer, *, secure: bool = False) -> list[dict[str, Any]]:
     """Asks for everything that can be read; returns each call with its answer."""
-    asked: list[dict[str, Any]] = []
+    asked = ask_for_sets(peer)
 
     def ask(method: str, **request: Any) -> dict[str, Any]:
         answer = peer.ask(method, request)
         asked.append({"method": method, "request": request, "answers": [answer]})
         return answer
 
+    if secure:
+        ask("AccessService/ListLms")
     ask("ClusterService/GetSettings")
     ask("ClassroomService/ListClassrooms")
     ask("SchoolService/ListSchools")

@@ -1,7 +1,7 @@
-"""An app on the SDK of a release: `python -P released_app.py ADDRESSES`.
+"""An app on the SDK of a release: `python -P released_app.py ADDRESSES FILE`.
 
 It works in rounds until its input ends, and prints a line of JSON after each. Any error ends it.
-It may use only what the first release had.
+While FILE exists, it rests between rounds. It may use only what the first release had.
 """
 
 from __future__ import annotations
@@ -9,12 +9,14 @@ from __future__ import annotations
 import asyncio
 import itertools
 import json
+import os
 import sys
 
 import gaia_grpc
 from gaia_grpc.client import Client, Worker
 
 PATIENCE_S = 60.0
+REST_S = 0.25
 CLASSROOM = "room"
 ERRORS = 12
 """Enough for an alert."""
@@ -44,7 +46,7 @@ async def raise_alert(client, listener, student_id):
     return {"student_id": student_id, "events": events}
 
 
-async def main(addresses):
+async def main(addresses, rest_file):
     ended = asyncio.ensure_future(asyncio.to_thread(sys.stdin.read))
     async with (
         Client.connect(addresses) as client,
@@ -63,7 +65,9 @@ async def main(addresses):
             print(json.dumps(done | task | alert), flush=True)
             if ended.done():
                 return
+            if os.access(rest_file, os.F_OK):
+                await asyncio.sleep(REST_S)
 
 
 if __name__ == "__main__":
-    asyncio.run(main(sys.argv[1]))
+    asyncio.run(main(*sys.argv[1:]))

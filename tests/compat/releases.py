@@ -32,11 +32,20 @@ FIRST_RELEASE_LEVEL = 3
 
 
 def releases_with(archive: str) -> list[str]:
-    return sorted(path.parent.name for path in HERE.glob(f"*/{archive}"))
+    """Returns the newest first.
+
+    pytest groups tests by the place of their parameter. In this order a release has the same place
+    in every list, so the tests of a module start its clusters only once.
+    """
+    names = (path.parent.name for path in HERE.glob(f"*/{archive}"))
+    return sorted(names, key=lambda name: [*map(int, name.split("."))], reverse=True)
 
 
+NEWEST = releases_with("stored.tar.xz")[0]
 WITH_DOORS = releases_with("doors.tar.xz")
 """The releases from 0.3.0 on. Only their records have CSV, sign-ins and series of Prometheus."""
+WITH_SETS = releases_with("skips.tar.xz")
+"""The releases from 0.4.0 on, with sets, the students' page, sealed set-ups and all roles."""
 
 
 def read_json(path: Path) -> Any:
@@ -50,6 +59,14 @@ def level_of(answers: dict[str, Any]) -> int:
 def lasting_certificates() -> AbstractContextManager[Any]:
     """Lets each CA that this process makes last a century."""
     return mock.patch.multiple(certificates, CA_VALIDITY=CENTURY, PAST_VALIDITY=CENTURY / 4)
+
+
+def shifted_clock(shift_ms: int) -> dict[str, str]:
+    """Returns variables that move the wall clock of a process."""
+    return {
+        "PYTHONPATH": f"{HERE / 'clock'}{os.pathsep}{peer_environment()['PYTHONPATH']}",
+        "WALL_SHIFT_MS": str(shift_ms),
+    }
 
 
 def wait_for_level_of_today(cluster: Cluster) -> None:
@@ -77,18 +94,17 @@ class Stored:
         return cls(release, folder, read_json(own if own.exists() else HERE / release / own.name))
 
     @property
+    def shift_ms(self) -> int:
+        return self.answers["wall_ms"] - EARLY_MS - time.time_ns() // 1_000_000
+
+    @property
     def clock(self) -> dict[str, str]:
         """Variables that set the wall clock of a process to just before the end of the recording.
 
         From level 14 on, log time follows the calendar. It would end the lessons, answers and
         tokens of a record, more of them on each later day.
         """
-        if "wall_ms" not in self.answers:
-            return {}
-        return {
-            "PYTHONPATH": f"{HERE / 'clock'}{os.pathsep}{peer_environment()['PYTHONPATH']}",
-            "WALL_SHIFT_MS": str(self.answers["wall_ms"] - EARLY_MS - time.time_ns() // 1_000_000),
-        }
+        return shifted_clock(self.shift_ms) if "wall_ms" in self.answers else {}
 
     @property
     def held(self) -> dict[str, str]:
@@ -118,6 +134,12 @@ class Stored:
                     continue
                 if restored and method == "SchoolService/ListSchools":
                     recorded = [{"schools": each["schools"]} for each in recorded]
+                # A restore ends all codes and holds.
+                if restored and call["request"].keys() & {"code", "hold_key"}:
+                    continue
+                if restored and method == "JoinService/GetJoin":
+                    members = [each | {"hold": None} for each in recorded[0]["members"]]
+                    recorded = [{"code": None, "members": members}]
                 now = peer.listen(method, call["request"], most=len(recorded))
                 if method == "ClusterService/GetSettings":
                     recorded, now = list(map(by_name, recorded)), list(map(by_name, now))
@@ -149,6 +171,10 @@ LASTING = {
     "LessonService/ListLessons": ("lessons", "classroom_id start_ms totals"),
     "AnswerService/ListQuestions": ("questions", "question_id text references rubric hint"),
     "AnswerService/ListAnswers": ("answers", "answer_id student_id text mark proposal"),
+    "AnswerService/ListSets": ("sets", "set_id title state question_ids decimal_comma"),
+    "AnswerService/GetSet": ("questions", "question_id kind text choices references number hint"),
+    "JoinService/GetJoin": ("members", "student_id name"),
+    "AccessService/ListLms": ("systems", "lms_id registration"),
 }
 """For some methods, the records in the answer and those of their fields that stay as they are."""
 
@@ -167,7 +193,7 @@ class UpgradedCluster(Cluster):
     """Peers that start on data directories of another release, at addresses of their own."""
 
     def __init__(self, stored: Stored, **options: Any) -> None:
-        super().__init__(len(PEERS), **options)
+        super().__init__(len([*stored.folder.glob("peers/*")]), **options)
         self._stored = stored
 
     def _prepare(self) -> None:

@@ -12,8 +12,7 @@ from gaia.command.v1.command_pb2 import Command
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base.commands import required_level
 from gaia_grpc.storage.stopped import read_stopped
-from tests.compat.interface import unpack
-from tests.compat.releases import HERE, level_of, read_json, releases_with
+from tests.compat.releases import HERE, NEWEST, Stored, level_of, read_json
 
 OF_PEERS = {
     "found_cluster", "advance_time", "raise_feature_level", "restore_cluster", "renew_cluster",
@@ -22,28 +21,43 @@ OF_PEERS = {
 """Peers propose these by themselves, or for somebody who can read their files."""
 
 
-def kinds_in(commands):
-    """Yields the kind of each serialized command, and those of the commands in it."""
+def unpacked(commands):
+    """Yields each serialized command, and the commands in it."""
     pieces = defaultdict(bytes)
     for command in map(Command.FromString, commands):
-        yield command.WhichOneof("body")
-        yield from kinds_in([*command.bundle.commands, *command.merged_calls.bodies])
+        yield command
+        yield from unpacked([*command.bundle.commands, *command.merged_calls.bodies])
         if command.HasField("add_piece"):
             pieces[command.add_piece.number] += command.add_piece.data
             if command.add_piece.last:
-                yield from kinds_in([pieces.pop(command.add_piece.number)])
+                yield from unpacked([pieces.pop(command.add_piece.number)])
 
 
-def test_the_newest_record_has_every_kind_of_command(tmp_path):
-    release = max(releases_with("stored.tar.xz"), key=lambda name: [*map(int, name.split("."))])
-    found = set()
-    for archive in ("stored", "secure"):
-        unpack(HERE / release / f"{archive}.tar.xz", tmp_path / archive)
-    for directory in tmp_path.glob("*/peers/*"):
+def applied_again(stored):
+    for directory in stored.folder.glob("peers/*"):
         with read_stopped(directory) as stopped:
             log = stopped.restored
         entries = [each for each in log.entries if each.index > log.snapshot.index]
-        found.update(kinds_in(each.data for each in entries if each.kind == EntryKind.COMMAND))
-    level = level_of(read_json(HERE / release / "answers.json"))
+        yield from unpacked(each.data for each in entries if each.kind == EntryKind.COMMAND)
+
+
+def test_the_newest_record_has_commands_of_every_role(tmp_path):
+    stored = Stored.unpack(NEWEST, "secure.tar.xz", tmp_path)
+    used = {f"c-{each.credential}" for each in applied_again(stored)}
+    callers = {
+        each["principal_id"]
+        for each in stored.answers["principals"]
+        if used & {credential["credential_id"] for credential in each["credentials"]}
+    }
+    assert stored.answers["rights"].keys() - callers == {"reader"}
+
+
+def test_the_newest_record_has_every_kind_of_command(tmp_path):
+    found = {
+        command.WhichOneof("body")
+        for name in ("stored", "secure", "skips")
+        for command in applied_again(Stored.unpack(NEWEST, f"{name}.tar.xz", tmp_path / name))
+    }
+    level = level_of(read_json(HERE / NEWEST / "answers.json"))
     kinds = {each.name for each in Command.DESCRIPTOR.oneofs_by_name["body"].fields}
     assert {each for each in kinds if required_level(each) <= level} - OF_PEERS - found == set()

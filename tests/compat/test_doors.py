@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import pytest
+from gaia.answer.v1.answer_pb2 import Question
 
+from gaia_grpc.files.question_sets import ImportedSet, read_set
 from tests.compat.calls import Peer, differences
 from tests.compat.doors import meaning_of, open_doors, shape_of
 from tests.compat.interface import unpack
-from tests.compat.releases import HERE, Stored, read_json, releases_with
+from tests.compat.releases import HERE, WITH_SETS, Stored, read_json, releases_with
 from tests.support.doors import PUBLISH, batch, fetch
 
 pytestmark = pytest.mark.e2e
+with_sets = pytest.mark.parametrize("release", WITH_SETS, indirect=True, scope="module")
 
 
 @pytest.fixture(scope="module", params=releases_with("doors.tar.xz"))
@@ -86,3 +89,26 @@ async def test_a_pass_still_sends_the_metrics_of_its_student(doors, recorded):
 async def test_a_new_pass_has_the_holder_under_which_browsers_have_stored(doors, recorded):
     for ids, school, passed in recorded["passes"]:
         assert (await doors.get_pass(ids, school)).split(".")[1] == passed.split(".")[1]
+
+
+@with_sets
+async def test_a_device_that_has_joined_goes_on_with_its_pass_or_its_ticket(doors, recorded):
+    joined = recorded["joined"]
+    code = doors.draw_code(joined["hold"]["classroom_id"])
+    doors.call("JoinService/TakeName", code=code, **joined["hold"])  # a restore keeps no hold
+    assert (await fetch(doors.web, "/join/names", {"code": code})).json["class"] == joined["class"]
+    again = (await fetch(doors.web, "/join/take", joined["taking"])).json["pass"]
+    assert again.split(".")[1] == joined["pass"].split(".")[1]
+    work = await fetch(doors.web, "/api/gaia.answer.v1.AnswerService/GetWork", {}, joined["pass"])
+    assert [each["title"] for each in work.json["sets"]] == ["Ice"]
+    await fetch(doors.web, "/api/gaia.join.v1.JoinService/LeaveName", {}, joined["pass"])
+    members = doors.call("JoinService/LookUpCode", code=code)["members"]
+    assert [each for each in members if each["hold"]] == []
+
+
+@with_sets
+def test_a_set_that_was_saved_as_a_table_is_imported_whole(recorded):
+    for saved, table in recorded["tables"]:
+        questions = [Question(**each) for each in saved["questions"]]
+        whole = ImportedSet(saved["title"], saved["decimal_comma"], questions)
+        assert read_set("saved.csv", table.encode()) == whole

@@ -7,19 +7,23 @@ from __future__ import annotations
 
 import re
 import shutil
+from urllib.parse import urlsplit
 
 import pytest
 import pytest_asyncio
 
 pytest.importorskip("playwright.async_api")
 
+from playwright.async_api import expect
+
 from gaia_grpc.testing.proxy import Proxy
 from tests.compat.interface import unpack
-from tests.compat.releases import HERE, read_json, releases_with
+from tests.compat.releases import HERE, NEWEST, WITH_SETS, read_json, releases_with
 from tests.support.doors import fetch, open_doors
 from tests.support.pages import ROOT
 from tests.support.ports import free_port
 from tests.web.browser import open_browser
+from tests.web.join.room import FREE, NUMBER, ON, TEXT, open_room
 from tests.web.lesson import Lesson, app_site, flush, stored, until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
@@ -54,9 +58,15 @@ def folder(request, tmp_path_factory):
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def school(folder):
+async def browser():
+    async with open_browser() as opened:
+        yield opened
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def school(browser, folder):
     """Today's doors of an open cluster, with the secret file of the release."""
-    async with open_browser() as browser, open_doors(secure=False, webs=0) as doors:
+    async with open_doors(secure=False, webs=0, settings=ON) as doors:
         shutil.copy(folder / "tokens.json", doors.folder)
         await doors.start_web()
         with app_site() as site:
@@ -164,6 +174,7 @@ async def test_the_script_of_a_release_delivers_a_full_outbox_without_a_refusal(
     assert (await flush(page), statuses - {204}) == (counters, {200})
 
 
+@pytest.mark.parametrize("folder", [NEWEST], indirect=True, scope="module")
 async def test_the_tag_takes_its_pass_in_each_way(lesson, sdk):
     passed = await lesson.get_pass(lesson.ana)
     for attributes, fragment in (
@@ -202,3 +213,86 @@ async def test_what_the_script_of_a_release_has_stored_is_delivered(lesson, sdk)
     await page.wait_for_function("heard.unsent?.state === 'waiting'")
     assert await mark_all(lesson) == ["The first.", "The second."]
     await page.wait_for_function("heard.sent?.correct && heard.unsent.correct")
+
+
+# --- the students' page ---------------------------------------------------------------------------
+
+with_sets = pytest.mark.parametrize("folder", WITH_SETS, indirect=True, scope="module")
+
+
+async def open_students_page(lesson, folder, fragment):
+    """Opens the page with the scripts of the release, at today's address and so on its storage."""
+    page, served = await lesson.context.new_page(), []
+
+    async def serve(route):
+        served.append(urlsplit(route.request.url).path[1:].replace("sdk/v1", "sdk"))
+        await route.fulfill(path=folder / served[-1], content_type="text/javascript")
+
+    await page.route(re.compile(r"\.m?js$"), serve)
+    await page.goto(f"{lesson.doors.web.origin}/join#{fragment}")
+    assert {"static/join/device.js", "sdk/gaia.mjs"} <= set(served)
+    return page
+
+
+async def upgrade_page(page):
+    """Loads today's scripts in the same tab. The old ones are gone before the line is back."""
+    address = page.url
+    await page.goto("about:blank")
+    await page.unroute_all()
+    await page.goto(address)
+
+
+async def choose_name(page, name):
+    await page.get_by_role("button", name=name, exact=True).click()
+    await page.locator("footer .main").click()
+
+
+@with_sets
+@pytest.mark.parametrize("way", ["code", "lms"])
+async def test_the_students_page_goes_on_where_that_of_a_release_stopped(lesson, folder, way):
+    doors = lesson.doors
+    room = await open_room(doors.client, [FREE, NUMBER, TEXT], week=True)
+    carla = room.students["Carla"]
+    if way == "code":
+        page = await open_students_page(lesson, folder, room.code)
+        await choose_name(page, "Carla")
+    else:
+        passed = await doors.get_pass(doors.web.app_token, carla, room.id, "gaia")
+        page = await open_students_page(lesson, folder, f"gaia_pass={passed}")
+    await expect(page.get_by_role("heading")).to_have_text(FREE.text)
+    await page.route("**/api/**", lambda route: route.abort())
+    await page.get_by_role("textbox").fill("That it floats")
+    await page.locator("form .main").click()
+    await expect(page.locator(".outcome")).to_contain_text("saved on this device")
+    await page.get_by_label("Question 3").click()
+    await page.get_by_role("textbox").fill("half a thought")
+    await page.get_by_role("button", name="I need help").click()
+    assert await room.answers() == []
+
+    await upgrade_page(page)
+    await expect(page.get_by_role("heading")).to_have_text(TEXT.text)
+    await expect(page.get_by_role("textbox")).to_have_value("half a thought")
+    await expect(page.locator("footer")).to_contain_text("You asked for help.")
+    if way == "code":
+        await expect(page.locator("header")).to_contain_text("Not Carla?")
+    await until(room.answers)
+    [answer] = await room.answers()
+    assert (answer.student_id, answer.text) == (carla, "That it floats")
+
+
+@with_sets
+async def test_the_students_page_gets_the_name_that_that_of_a_release_asked_for(lesson, folder):
+    async def lose_the_answer(route):
+        await route.fetch()
+        await route.abort()
+
+    room = await open_room(lesson.doors.client, [FREE])
+    page = await open_students_page(lesson, folder, room.code)
+    await page.route("**/join/take", lambda route: route.abort())
+    await page.route("**/join/take", lose_the_answer, times=1)
+    async with page.expect_event("requestfailed"):
+        await choose_name(page, "Carla")
+    assert await room.held() == ["Carla"]
+    await upgrade_page(page)
+    await expect(page.locator("header")).to_contain_text("Not Carla?")
+    await expect(page.get_by_role("heading")).to_have_text(FREE.text)

@@ -8,23 +8,26 @@ from __future__ import annotations
 
 import http.client
 import json
+import shutil
 import ssl
 import sys
 
 import pytest
 
 from gaia_grpc import __version__
+from gaia_grpc.cli.main import main
 from tests.cli.init.school import STUDENTS, make_machines
-from tests.compat.machine import BACKUPS, PORT, SERVICES, status_of, unpack_machine
-from tests.compat.releases import read_json, releases_with
+from tests.compat.interface import unpack
+from tests.compat.machine import BACKUPS, PORT, RECOVERY_KEY, SERVICES, status_of, unpack_machine
+from tests.compat.releases import HERE, WITH_SETS, read_json, releases_with
 from tests.support.doors import PUBLISH, batch
 from tests.support.patience import PATIENCE_S
 
 pytestmark = [
     pytest.mark.e2e,
     pytest.mark.skipif(sys.platform != "linux", reason="`gaia init` is for Linux"),
-    pytest.mark.parametrize("release", releases_with("machine.tar.xz")),
 ]
+each_release = pytest.mark.parametrize("release", releases_with("machine.tar.xz"))
 
 OWN = (
     "etc/gaia/doors.toml etc/gaia/names.csv etc/gaia/client-secret etc/gaia/pages.pem "
@@ -78,6 +81,7 @@ def assert_school_works(machine, facts):
     assert post(machine, PUBLISH, batch(), passed)["results"][0]["acceptedCount"] == 1
 
 
+@each_release
 def test_its_units_start_and_init_keeps_what_is_there(release, machine):
     facts = unpack_machine(release, machine)
     before = own_files(machine)
@@ -95,11 +99,31 @@ def test_its_units_start_and_init_keeps_what_is_there(release, machine):
     assert_school_works(machine, facts)
 
 
-@pytest.mark.long
-def test_a_new_machine_is_restored_from_its_backup_folder(release, machine):
+@each_release
+def test_a_new_machine_is_restored_from_its_backup_folder(release, machine, tmp_path):
     facts = unpack_machine(release, machine)
     before = own_files(machine)
+    key = []
+    if release in WITH_SETS:
+        key = ["--passphrase-file", shutil.copy(machine.root / RECOVERY_KEY, str(tmp_path))]
     machine.lose_disk()
-    machine.init("--restore", BACKUPS, "--host", machine.host)
+    machine.init("--restore", BACKUPS, "--host", machine.host, *key)
     assert own_files(machine) == before
     assert_school_works(machine, facts)
+
+
+@pytest.mark.parametrize("release", WITH_SETS)
+def test_a_sealed_set_up_gives_back_each_file(release, tmp_path):
+    """`unpack_machine` seals it anew, so only here a command gets the bytes of the release."""
+
+    def files_in(folder):
+        found = (path for path in folder.rglob("*") if path.is_file())
+        return {path.relative_to(folder): path.read_bytes() for path in found}
+
+    unpack(HERE / release / "machine.tar.xz", tmp_path)
+    copies, key = tmp_path / "copies", tmp_path / RECOVERY_KEY
+    words = ["restore", f"{tmp_path}{BACKUPS}", "--copies-to", copies, "--passphrase-file", key]
+    assert main([*map(str, words)]) == 0
+    for name in ("etc/gaia", "var/lib/gaia/tls", "var/lib/gaia-web"):
+        original = tmp_path / name
+        assert files_in(copies / original.name) == files_in(original) != {}

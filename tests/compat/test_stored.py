@@ -14,7 +14,7 @@ import pytest
 from gaia_grpc.cli.main import main
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
-from tests.compat.interface import RECORDED, RECORDING, fields_of, heading_of
+from tests.compat.interface import fields_of, heading_of, write_inputs
 from tests.compat.releases import (
     HERE,
     PEERS,
@@ -49,9 +49,10 @@ def restored(stored: Stored) -> Iterator[Cluster]:
 
 
 def test_each_release_has_its_record() -> None:
-    assert RELEASES[:3] == ["0.1.0", "0.2.0", "0.3.0"]
-    assert releases_with("secure.tar.xz") == releases_with("cell.tar.xz") == RELEASES[1:]
-    assert releases_with("doors.tar.xz") == releases_with("machine.tar.xz") == RELEASES[2:]
+    assert RELEASES[-4:] == ["0.4.0", "0.3.0", "0.2.0", "0.1.0"]
+    assert releases_with("secure.tar.xz") == releases_with("cell.tar.xz") == RELEASES[:-1]
+    assert releases_with("doors.tar.xz") == releases_with("machine.tar.xz") == RELEASES[:-2]
+    assert releases_with("skips.tar.xz") == RELEASES[:-3]
 
 
 def test_peers_start_on_stored_directories_with_the_same_state(
@@ -96,7 +97,7 @@ def test_commands_print_every_field_of_their_json_that_they_printed(
     stored: Stored, restored: Cluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    Path(RECORDING).write_text(RECORDED, encoding="utf-8")
+    write_inputs(tmp_path)
     outputs = read_json(HERE / stored.release / "interface.json")["outputs"]
     lost = {
         command: sorted(set(fields) - set(fields_of(command, restored.addresses)))

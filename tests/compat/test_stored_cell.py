@@ -10,12 +10,11 @@ from gaia_grpc.testing import JetStreamCluster, free_ports
 from gaia_grpc.testing.nats_servers import NatsServers
 from tests.compat.record import CELL, ONE_SERVER
 from tests.compat.releases import Stored, releases_with, wait_for_level_of_today
-from tests.support.quick_run import few
 
 pytestmark = pytest.mark.e2e
 
 
-@pytest.fixture(params=few(releases_with("cell.tar.xz"), 1))
+@pytest.fixture(params=releases_with("cell.tar.xz"))
 def stored(request, tmp_path) -> Stored:
     return Stored.unpack(request.param, "cell.tar.xz", tmp_path)
 

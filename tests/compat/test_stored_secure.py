@@ -15,6 +15,7 @@ from tests.compat.record import secure_outputs
 from tests.compat.releases import (
     PEERS,
     WITH_DOORS,
+    WITH_SETS,
     RestoredCluster,
     SecureCluster,
     Stored,
@@ -86,6 +87,16 @@ def test_stored_credentials_have_the_rights_that_they_had(stored, upgraded):
     assert_same_rights(stored, upgraded)
 
 
+@pytest.mark.parametrize("stored", WITH_SETS, indirect=True, scope="module")
+def test_each_role_reads_what_it_read_and_is_denied_what_it_was_denied(stored, upgraded):
+    found = []
+    for name, calls in stored.answers["rights"].items():
+        with Peer(upgraded.address("n2"), stored.folder / "files" / f"{name}.json") as peer:
+            for method, request, outcome in calls:
+                found += differences(outcome, peer.attempt(method, request), f"{name}: {method}")
+    assert found == []
+
+
 def test_the_stored_audit_is_read(stored, upgraded):
     recorded = stored.answers["audit"]["events"]
     with Peer(upgraded.address("n1"), upgraded.credentials) as peer:
@@ -122,8 +133,8 @@ def test_a_sealed_backup_is_restored_and_commands_print_every_field_that_they_pr
         assert principal_changes(stored, cluster) == []
         assert_same_rights(stored, cluster)
         with Peer(cluster.address("n1"), cluster.credentials) as peer:
-            # The audit of a change has more fields than that of a read.
-            peer.ask("ClassroomService/PutClassroom", {"classroom_id": "new"})
+            # The audit of a change in a school has more fields than that of a read.
+            peer.ask("ClassroomService/PutClassroom", {"classroom_id": "new"}, school="oak-1")
         recorded = stored.answers["outputs"]
         for command, fields in secure_outputs(cluster, recorded).items():
             assert set(recorded[command]) - set(fields) == set(), command

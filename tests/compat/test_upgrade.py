@@ -19,6 +19,7 @@ from tests.compat.released_app import CLASSROOM, ERRORS
 from tests.compat.releases import (
     HERE,
     PEERS,
+    WITH_SETS,
     level_of,
     read_json,
     releases_with,
@@ -26,7 +27,6 @@ from tests.compat.releases import (
 )
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import NOBODY_IS_LOST, PATIENT
-from tests.support.quick_run import few
 
 pytestmark = pytest.mark.e2e
 
@@ -55,6 +55,14 @@ class App:
         )
         assert self._process.poll() is None, "the app has failed; see its error output"
 
+    @contextmanager
+    def slowed(self):
+        """At full speed the app takes the CPU from a peer that only loads its code."""
+        file = self._output.with_suffix(".rest")
+        file.touch()
+        yield
+        file.unlink()
+
     def finish(self):
         self._process.stdin.close()
         assert self._process.wait(PATIENCE_S) == 0
@@ -64,6 +72,7 @@ class App:
 @contextmanager
 def running_app(cluster, variables, output) -> Iterator[App]:
     command = [sys.executable, "-P", HERE / "released_app.py", ",".join(cluster.addresses)]
+    command.append(output.with_suffix(".rest"))
     options = {"stdin": subprocess.PIPE, "env": peer_environment(variables)}
     with output.open("wb") as file, subprocess.Popen(command, stdout=file, **options) as process:
         try:
@@ -76,10 +85,14 @@ def levels(cluster):
     return {cluster.status(node_id).feature_level for node_id in PEERS}
 
 
-def upgrade(cluster, node_id):
+def upgrade(cluster, node_id, app):
     assert cluster.terminate(node_id, PATIENCE_S) == 0
     cluster.set_environment(node_id, {})
-    cluster.restart(node_id, timeout=PATIENCE_S)
+    before = cluster.log(node_id)
+    with app.slowed():
+        cluster.respawn(node_id)
+        cluster.wait_until(lambda: cluster.log(node_id) != before, f"{node_id} logs", PATIENCE_S)
+    cluster.wait_ready(PATIENCE_S)
     assert cluster.status(node_id).software_version == __version__
 
 
@@ -135,12 +148,13 @@ def assert_nothing_is_lost(cluster, rounds):
     assert len({each["token"] for each in rounds}) == 1
 
 
-@pytest.mark.parametrize("release", few(releases_with("api.tar.xz")[::-1], 1))
+@pytest.mark.parametrize("release", releases_with("api.tar.xz"))
 def test_peers_are_upgraded_one_by_one_under_an_app_of_the_release(release, tmp_path):
     code, answers = tmp_path / "code", read_json(HERE / release / "answers.json")
     for archive in (HERE / release / "api.tar.xz", program_of(HERE / release)):
         unpack(archive, code)
-    old = {"PYTHONPATH": str(code)}
+    # Four processes load this code, so they share what they compile.
+    old = {"PYTHONPATH": str(code), "PYTHONDONTWRITEBYTECODE": ""}
     cluster = Cluster(settings=SETTINGS, program=PROGRAM, environment_of=dict.fromkeys(PEERS, old))
     with cluster, running_app(cluster, old, tmp_path / "rounds.jsonl") as app:
         assert {cluster.status(each).software_version for each in PEERS} == {answers["version"]}
@@ -148,16 +162,19 @@ def test_peers_are_upgraded_one_by_one_under_an_app_of_the_release(release, tmp_
         first = cluster.follower()
         second, last = (each for each in PEERS if each != first)
         # Each version has to follow the other one's log, and to forward calls to it.
-        for step in (upgrade, lead):
-            step(cluster, first)
-            app.wait_for_work()
-            assert_all_agree(cluster)
-        upgrade(cluster, second)
+        upgrade(cluster, first, app)
+        app.wait_for_work()
+        assert_all_agree(cluster)
+        lead(cluster, first)
+        app.wait_for_work()
+        assert_all_agree(cluster)
+        upgrade(cluster, second, app)
         app.wait_for_work()
         assert_all_agree(cluster)
         assert levels(cluster) == {level_of(answers)}
-        assert "feature level" in make_a_set(cluster, first)
-        upgrade(cluster, last)
+        expected = "Fractions" if release in WITH_SETS else "feature level"
+        assert expected in make_a_set(cluster, first)
+        upgrade(cluster, last, app)
         wait_for_level_of_today(cluster)
         assert make_a_set(cluster, first) == "Fractions"
         app.wait_for_work()

@@ -2,7 +2,7 @@
 
 It runs before and after a snapshot, so the snapshot and the log behind it both hold every kind.
 Its settings let no timer end soon after the last command. Otherwise answers would depend on how
-long a peer takes to start. `workload_term.py` has more of it.
+long a peer takes to start. The other files `workload_*.py` have more of it.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from gaia.batch.v1 import batch_pb2
 from gaia.task.v1 import task_pb2
 
 from tests.compat.calls import Peer
+from tests.compat.workload_sets import Sets
 from tests.compat.workload_term import Term
 
 SETTINGS = {
@@ -74,14 +75,16 @@ class Workload:
         self.end_waits()
         self.merge_calls()
         Term(self, self._number).run()
+        Sets(self._peer, self._number).run()
+        self.reach_bounds()
         self.forget()
         self.wait_for_reports()
 
     def set(self, settings: dict[str, str]) -> None:
-        changes = [{"name": name, "value": value} for name, value in settings.items()]
-        self.ask("ClusterService/UpdateSettings", changes=changes)
+        self._peer.set(settings)
 
-    def wait(self, condition: Callable[[], bool], what: str) -> None:
+    @staticmethod
+    def wait(condition: Callable[[], bool], what: str) -> None:
         deadline = time.monotonic() + PATIENCE_S
         while not condition():
             if time.monotonic() > deadline:
@@ -113,6 +116,8 @@ class Workload:
             ("TaskService/EnqueueTask", orphan),
             ("TaskService/EnqueueTask", {**orphan, "payload": LARGE_PAYLOAD}),
             ("SchoolService/CloseSchool", {"school_id": "unknown"}),
+            ("ClusterService/TakeBackSkips", {}),
+            ("TaskService/CorrectBudget", {"account": "unknown"}),
             ("TaskService/ClaimTasks", nobody),
             ("TaskService/ExtendClaim", claim),
             ("TaskService/CompleteTask", claim),
@@ -181,6 +186,27 @@ class Workload:
         self._peer.ask("ClassroomService/ChangeClassroom", room | change, school=school)
         self.publish(9, 1, {"help": [1.0]}, student_id=student, **room)
         self.wait(lambda: bool(self._alerts(room)), "a request for help is an alert")
+
+    def reach_bounds(self) -> None:
+        """Overfills a window, and lets a school reach for the people and classrooms of another."""
+        number, school = self._number, f"fir-{self._number}"
+        self.publish(8, 1, {f"type_{each}": [1.0] for each in range(201)}, classroom_id="full")
+        self.ask("SchoolService/PutSchool", school_id=school)
+        load, other = "ClassroomService/ImportClassrooms", {"classroom_id": f"5b oak-{number}"}
+        rosters = {"classrooms": [{"classroom_id": f"{school}:1", "teacher_ids": ["teacher-3"]}]}
+        for method, request in (
+            (load, rosters),
+            ("AnswerService/PutSet", {"title": "Ice", **other}),
+            ("AnswerService/DeleteSet", {"set_id": "s-000000000001", **other}),
+            ("JoinService/OpenJoin", other),
+            ("JoinService/CloseJoin", other),
+            ("JoinService/FreeNames", {"everybody": True, **other}),
+            ("JoinService/PutOwnClass", other),
+            ("JoinService/DeleteOwnClass", other),
+        ):
+            if "answer" in self._peer.attempt(method, request, school=school):
+                raise ValueError(f"{method} was not refused: {request}")
+        self._peer.ask(load, {"same_people": True, "prefixed_ids": True, **rosters}, school=school)
 
     # --- tasks -----------------------------------------------------------------------------------
 

@@ -140,6 +140,7 @@ class Term:
         done, failed, paused, _ = (work.claim(worker, kind) for _ in range(4))
         ask("TaskService/CompleteTask", usage=USAGE, **done)
         ask("TaskService/FailTask", error="no answer", usage=USAGE, **failed)
+        ask("TaskService/CorrectBudget", account=account, spent_micros=2_500)
         # A pause that went on would raise an alert a minute later, during a test.
         pause = {"duration": "0.050s", "reason": "429 of the provider"}
         ask("TaskService/ReleaseTask", pause=pause, **paused)
