@@ -7,7 +7,6 @@ and with it the heartbeats of consensus, for tens of milliseconds.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping
 from typing import Any
 
 from gaia.command.v1 import query_pb2
@@ -16,32 +15,9 @@ from gaia.common.v1 import common_pb2
 from gaia_grpc.services.ingress import Ingress
 from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
 from gaia_grpc.services.port.deadlines import Context
+from gaia_grpc.state.base.declarations import QUERIES
 
-RECORDS_PER_READ: Mapping[str, tuple[str, int]] = {
-    "list_sessions": ("sessions", 100),
-    "list_tasks": ("tasks", 100),
-    "list_task_policies": ("policies", 100),
-    "list_limits": ("limits", 100),
-    "list_budgets": ("budgets", 100),
-    "list_alerts": ("alerts", 100),
-    "list_interventions": ("interventions", 100),
-    "list_locks": ("locks", 100),
-    "list_principals": ("principals", 100),
-    "list_classrooms": ("classrooms", 20),
-    "list_schools": ("schools", 100),
-    "list_sets": ("sets", 100),
-    "list_answers": ("answers", 100),
-    "list_question_texts": ("questions", 100),
-    # A question may have 180 KB.
-    "list_questions": ("questions", 10),
-    # Computes quantiles.
-    "list_aggregates": ("aggregates", 20),
-    # Unpacks records and sums up metrics that are not packed yet.
-    "list_lessons": ("lessons", 20),
-    "get_history": ("windows", 20),
-    "list_detector_inputs": ("windows", 20),
-}
-"""Query -> the field with the records, and how many are read at once."""
+CHUNKS = {name: each.chunk for name, each in QUERIES.items() if each.chunk}
 
 
 async def read_page(ingress: Ingress, context: Context, query: query_pb2.Query) -> Any:
@@ -52,7 +28,7 @@ async def read_page(ingress: Ingress, context: Context, query: query_pb2.Query) 
     makes the page too large is left for the next page.
     """
     name = query.WhichOneof("body") or ""
-    field, most_per_read = RECORDS_PER_READ[name]
+    most_per_read, field = CHUNKS[name]
     request: Any = getattr(query, name)
     left = ingress.page_size(request.page_size)
     consistency = request.consistency

@@ -18,14 +18,9 @@ from gaia_grpc.common.shift import Shift
 from gaia_grpc.errors import InvariantError, invariant
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base.calendar import Calendar
-from gaia_grpc.state.base.commands import (
-    ANNOUNCED_EARLIER,
-    CALENDAR_LEVEL,
-    CLAIM_TAG,
-    MERGING_LEVEL,
-    required_level,
-)
+from gaia_grpc.state.base.commands import CALENDAR_LEVEL, CLAIM_TAG, MERGING_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
+from gaia_grpc.state.base.declarations import COMMANDS, QUERIES, check_complete
 from gaia_grpc.state.base.refusal import (
     FAILED_PRECONDITION,
     INVALID_ARGUMENT,
@@ -127,6 +122,7 @@ class StateMachine:
             self._commands.update(table.commands)
             self._queries.update(table.queries)
             parts.extend(table.parts)
+        check_complete([*self._commands, "bundle", "merged_calls"], self._queries)
         self.parts: Sequence[Part] = tuple(parts)
         """Sections of a snapshot in their order. A section may use earlier ones when it loads."""
 
@@ -248,16 +244,15 @@ class StateMachine:
             name = parsed.WhichOneof("body")
             if name is None:
                 raise refused(INVALID_ARGUMENT, "INVALID_ARGUMENT", "a query without a body")
-            handler = self._queries.get(name)
-            if handler is None:
-                raise unimplemented(name)
+            declared, body = QUERIES[name], getattr(parsed, name)
             now_ms = max(now_ms - self._context.calendar.taken_back_ms, self.elapsed_ms)
             self._context.sight = None
             if self._context.secure:
-                self._rules.query(name, parsed, now_ms)
-            body = getattr(parsed, name)
-            self._scope.enter(parsed.school_id, name, body)
-            result = handler(body, now_ms)
+                self._rules.query(declared.check, parsed.credential, body, now_ms)
+            self._scope.enter(parsed.school_id, declared.scope, body)
+            if declared.level > self._context.feature_level:
+                raise feature_level_too_low(name, declared.level)
+            result = self._queries[name](body, now_ms)
         except DecodeError:
             bad = refused(INVALID_ARGUMENT, "INVALID_ARGUMENT", "a query that can't be decoded")
             result = query_pb2.QueryResult(refusal=bad.refusal)
@@ -420,10 +415,11 @@ class StateMachine:
         self, name: str, command: command_pb2.Command, series: Series | None = None, number: int = 0
     ) -> bytes:
         """Returns the result of a command, which may be the call `number` of a series."""
+        declared, body = COMMANDS[name], getattr(command, name)
         self._context.sight = None
         if self._context.secure:
             try:
-                self._rules.command(name, command)
+                self._rules.command(declared.check, command, body)
             except Refused as error:
                 denied = command_pb2.CommandResult(refusal=error.refusal)
                 return denied.SerializeToString(deterministic=True)
@@ -438,15 +434,13 @@ class StateMachine:
                     return repeated
                 if series is not None and number < series.below:
                     raise _ended(request_id)
-            body = getattr(command, name)
-            self._context.school_id = self._scope.enter(command.school_id, name, body)
+            self._context.school_id = self._scope.enter(command.school_id, declared.scope, body)
             if handler is None:
                 raise unimplemented(name)
-            level = required_level(name)
-            if level > self._context.feature_level:
-                if name in ANNOUNCED_EARLIER:
+            if declared.level > self._context.feature_level:
+                if declared.announced:
                     raise unimplemented(name)
-                raise feature_level_too_low(name, level)
+                raise feature_level_too_low(name, declared.level)
             settings = self._context.settings
             result = handler(body)
             transient = False

@@ -10,7 +10,7 @@ from collections import defaultdict
 from gaia.command.v1.command_pb2 import Command
 
 from gaia_grpc.raft.types import EntryKind
-from gaia_grpc.state.base.commands import required_level
+from gaia_grpc.state.base.declarations import COMMANDS
 from gaia_grpc.storage.stopped import read_stopped
 from tests.compat.releases import HERE, NEWEST, Stored, level_of, read_json
 
@@ -60,4 +60,4 @@ def test_the_newest_record_has_every_kind_of_command(tmp_path):
     }
     level = level_of(read_json(HERE / NEWEST / "answers.json"))
     kinds = {each.name for each in Command.DESCRIPTOR.oneofs_by_name["body"].fields}
-    assert {each for each in kinds if required_level(each) <= level} - OF_PEERS - found == set()
+    assert {each for each in kinds if COMMANDS[each].level <= level} - OF_PEERS - found == set()

@@ -19,6 +19,7 @@ SHARED_WITH_STATE = frozenset(
     f"gaia_grpc.state.{name}"
     for name in (
         "base.commands",
+        "base.declarations",
         "base.settings",
         "base.topics",
         "detector.channels",

@@ -96,9 +96,9 @@ MUTANTS = (
     Mutant(
         "written",
         "an app reads the marks of any classroom",
-        "gaia_grpc/state/access/rules.py",
-        '            "get_mark": self._check_hand_in,\n',
-        "",
+        "gaia_grpc/state/base/declarations.py",
+        '"get_mark": Query(18, Check.STUDENT)',
+        '"get_mark": Query(18, Check.SHARED)',
         (PRIVACY + "test_an_app_serves_only_its_classrooms_and_their_rosters",),
     ),
     Mutant(

@@ -143,7 +143,7 @@ MUTANTS = (
         "school",
         "a school that moved is still served",
         "gaia_grpc/state/schools/table.py",
-        "        if known is not None and (known.open or name in ENDING):\n",
+        "        if known is not None and (known.open or scope is Scope.ENDING):\n",
         "        if known is not None:\n",
         (SCHOOLS + "test_a_school_that_moved_is_refused_with_its_new_cell",),
     ),

@@ -12,7 +12,7 @@ from gaia_grpc.node.api import Applied
 from gaia_grpc.node.loop.bundles import MOST_BYTES, MOST_COMMANDS, pack
 from gaia_grpc.node.loop.pending import Proposal
 from gaia_grpc.raft.types import EntryKind
-from gaia_grpc.state.base.commands import required_level
+from gaia_grpc.state.base.declarations import COMMANDS
 from tests.state.access.school import OPERATOR, WORKER, School, digest
 from tests.state.harness import Log
 
@@ -110,7 +110,7 @@ async def test_principals_and_tokens_of_one_moment_stay_apart() -> None:
 
 async def test_older_members_get_an_entry_for_each_command() -> None:
     given = await proposals(9, 9, 9)
-    older = Log(level=required_level("bundle") - 1).machine
+    older = Log(level=COMMANDS["bundle"].level - 1).machine
     assert len(pack(given, TIMES_MS, older)) == 3
 
 

@@ -16,8 +16,8 @@ from gaia_grpc.errors import (
     StartupError,
 )
 from gaia_grpc.raft.types import NodeId
-from gaia_grpc.state.base import commands as feature_levels
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
+from gaia_grpc.state.base.declarations import COMMANDS
 from tests.support.local_cluster import FAST, LocalCluster, enqueue, running, until, writing
 from tests.support.patience import PATIENCE_S
 
@@ -98,8 +98,7 @@ async def test_leader_proposes_nothing_that_a_member_does_not_know(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The services check too, but commands from a peer of another version must also be refused."""
-    kinds = {**feature_levels.LEVELS, "snooze_alert": 2}
-    monkeypatch.setattr(feature_levels, "LEVELS", kinds)
+    monkeypatch.setitem(COMMANDS, "snooze_alert", replace(COMMANDS["snooze_alert"], level=2))
     cluster = LocalCluster(tmp_path)
     cluster.consensus = OLD
     async with running(cluster):

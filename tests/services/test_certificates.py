@@ -15,7 +15,8 @@ from gaia.alert.v1 import alert_pb2
 from gaia_grpc.services.access import certificates
 from gaia_grpc.services.access.certificates import report_certificates, severity_of
 from gaia_grpc.services.port.security import take_part
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, required_level
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
+from gaia_grpc.state.base.declarations import COMMANDS
 from tests.server.test_server import make_configs
 from tests.support.fake_node import FakeNode
 from tests.support.served_peer import eventually
@@ -90,7 +91,7 @@ async def test_nothing_is_reported_until_all_peers_know_the_command(
 ) -> None:
     monkeypatch.setattr(certificates, "LOOK_S", 0.0)
     node = FakeNode()
-    node.set_status(feature_level=required_level("report_certificate") - 1)
+    node.set_status(feature_level=COMMANDS["report_certificate"].level - 1)
     assert await entries_after_looks(node, Folder(29)) == 0
     node.set_status(feature_level=FEATURE_LEVEL)
     assert await entries_after_looks(node, Folder(29)) == 1

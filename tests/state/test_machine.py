@@ -10,7 +10,7 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia_grpc.errors import InvariantError
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base import topics
-from gaia_grpc.state.base.commands import required_feature_level, stamp
+from gaia_grpc.state.base.commands import stamp
 from gaia_grpc.state.machine import HASHES_KEPT, StateMachine
 from gaia_grpc.state.sessions.table import SessionTable
 from tests.state.harness import START_MS, Log, command
@@ -75,7 +75,6 @@ def test_the_leaders_stamp_wins_over_what_the_command_says() -> None:
     merged = command_pb2.Command.FromString(stamp(sent.SerializeToString(), 70, 80))
     assert (merged.elapsed_ms, merged.wall_ms, merged.request_id) == (70, 80, "r")
     assert merged.WhichOneof("body") == "advance_time"
-    assert required_feature_level(sent.SerializeToString()) == 1
 
 
 @pytest.mark.parametrize(

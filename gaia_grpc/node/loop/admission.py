@@ -16,7 +16,8 @@ from gaia_grpc.errors import (
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.large_commands import PIECE_BYTES
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, ProposalQueue
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, required_level
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
+from gaia_grpc.state.base.declarations import COMMANDS
 
 
 class Admission:
@@ -65,7 +66,7 @@ class Admission:
         """Whether a command is so large that others would wait for it. Older members know no
         pieces, so during an upgrade it remains whole."""
         level = self._applier.machine.feature_level
-        return len(command) > PIECE_BYTES and level >= required_level("add_piece")
+        return len(command) > PIECE_BYTES and level >= COMMANDS["add_piece"].level
 
     def check_size(self, command: bytes) -> None:
         """Raises `InvalidArgumentError` for a command that fits in no frame between peers. In the
@@ -86,7 +87,7 @@ class Admission:
         if level >= FEATURE_LEVEL:
             return
         kind = command_pb2.Command.FromString(command).WhichOneof("body")
-        if kind is not None and required_level(kind) > level:
+        if kind is not None and COMMANDS[kind].level > level:
             raise FailedPreconditionError(
                 f"not every member knows this yet: the cluster has feature level {level}",
                 reason="FEATURE_LEVEL",

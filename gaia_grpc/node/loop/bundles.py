@@ -13,20 +13,14 @@ from gaia.command.v1 import command_pb2
 
 from gaia_grpc.node.api import Applied
 from gaia_grpc.node.loop.pending import Proposal, Waiting
-from gaia_grpc.state.base.commands import (
-    CLAIM_TAG,
-    COSTLY_COMMANDS,
-    NUMBERED_BY_ENTRY,
-    required_level,
-    stamp,
-    tag_of,
-)
+from gaia_grpc.state.base.commands import CLAIM_TAG, stamp, tag_of
+from gaia_grpc.state.base.declarations import COMMANDS
 from gaia_grpc.state.machine import StateMachine
 
 MOST_COMMANDS = 32
 """Applying them takes about 2 ms, in which the loop does nothing else."""
 MOST_BYTES = 16 << 10
-_ALONE = tuple(tag_of(name) for name in (*NUMBERED_BY_ENTRY, *COSTLY_COMMANDS))
+_ALONE = tuple(tag_of(name) for name, each in COMMANDS.items() if each.costly or each.numbered)
 _WITH_CLAIMS = (CLAIM_TAG, tag_of("merged_calls"))
 
 
@@ -59,7 +53,7 @@ def pack(
     proposals: Sequence[Proposal], times_ms: tuple[int, int], machine: StateMachine
 ) -> list[tuple[bytes, Waiting]]:
     """Returns the stamped commands of the entries, in order, and who waits for each."""
-    most = MOST_COMMANDS if machine.feature_level >= required_level("bundle") else 1
+    most = MOST_COMMANDS if machine.feature_level >= COMMANDS["bundle"].level else 1
     groups: list[list[Proposal]] = []
     size_bytes = 0
     for proposal in proposals:

@@ -41,7 +41,7 @@ from gaia_grpc.node.stream.repetitions import Repetitions
 from gaia_grpc.node.stream.replica_time import ADVANCE_TIME, ReplicaTime, read_clocks
 from gaia_grpc.node.stream.sender import Sender
 from gaia_grpc.raft.types import Entry, EntryId, EntryKind, Index, SnapshotMeta, Term
-from gaia_grpc.state.base.commands import required_level
+from gaia_grpc.state.base.declarations import COMMANDS
 
 TERM = Term(1)
 """A stream has no terms. Snapshots and answers name this one."""
@@ -195,7 +195,7 @@ class Replica(Turns):
         self._check_writable()
         self._admission.check(command, self.pieces.size_bytes)
         level = self.applier.machine.feature_level
-        if len(command) > self.pieces.piece_bytes and level >= required_level("add_piece"):
+        if len(command) > self.pieces.piece_bytes and level >= COMMANDS["add_piece"].level:
             return self.pieces.put(command)
         return self._queue(command)
 

@@ -19,7 +19,7 @@ from gaia_grpc.errors import NotFoundError
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
-from gaia_grpc.services.listing import RECORDS_PER_READ
+from gaia_grpc.services.listing import CHUNKS
 from gaia_grpc.state.base.commands import SETS_LEVEL
 from gaia_grpc.state.base.topics import classroom_answers
 
@@ -121,7 +121,7 @@ async def _read(
 ) -> list[Any]:
     name = query.WhichOneof("body") or ""
     body = getattr(signed(query), name)
-    field, body.page_size = RECORDS_PER_READ[name]
+    body.page_size, field = CHUNKS[name]
     timeout_s = ingress.consensus.default_timeout_ms / 1000
     records: list[Any] = []
     while True:
@@ -136,7 +136,7 @@ async def _read(
 def _changes(before: Picture, now: Picture) -> Iterator[answer_pb2.WatchAnswersResponse]:
     """Yields the differences, in messages no larger than one read."""
     for noun, old, new in zip(("set", "question", "answer"), before, now, strict=True):
-        field, most = RECORDS_PER_READ[f"list_{noun}s"]
+        most, field = CHUNKS[f"list_{noun}s"]
         changed = [record for key, record in new.items() if key not in old or old[key] != record]
         parts: list[dict[str, Any]] = [
             {field: changed[start : start + most]} for start in range(0, len(changed), most)

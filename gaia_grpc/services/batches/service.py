@@ -87,7 +87,7 @@ class BatchService(Service):
             self.ingress.check, handlers, merger, hurry, merger.calls.leader_address
         )
 
-    @rpc(WORKER, rules={"calls": CALLS}, retry=RETRY)
+    @rpc(WORKER, uses=("merged_calls",), rules={"calls": CALLS}, retry=RETRY)
     async def RunBatch(
         self, request: batch_pb2.RunBatchRequest, context: Context
     ) -> batch_pb2.RunBatchResponse:
@@ -107,6 +107,7 @@ class BatchService(Service):
     @rpc(
         WORKER,
         APP,
+        uses=("merged_calls",),
         rules={"receipt": Part({"series": optional_id, "below": NOT_NEGATIVE})},
         check=_check_lists,
         checks_itself=True,

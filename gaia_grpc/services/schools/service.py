@@ -27,7 +27,7 @@ class SchoolService(Service):
         super().__init__(ingress)
         self._directory = directory
 
-    @rpc(*EVERYBODY, rules=BY_ID, reads=True)
+    @rpc(*EVERYBODY, uses=("list_schools",), rules=BY_ID, reads=True)
     async def FindSchool(
         self, request: school_pb2.FindSchoolRequest, context: Context
     ) -> school_pb2.FindSchoolResponse:
@@ -63,7 +63,7 @@ class SchoolService(Service):
         answer={"school": lambda result: result.school},
     )
 
-    @rpc(*EVERYBODY, reads=True)
+    @rpc(*EVERYBODY, uses=(), reads=True)
     async def ListCells(
         self, request: school_pb2.ListCellsRequest, context: Context
     ) -> school_pb2.ListCellsResponse:

@@ -14,7 +14,7 @@ from gaia_grpc.state.answers.grading import Grading
 from gaia_grpc.state.answers.record import STATES, Question, answer_id_of, answer_number_of
 from gaia_grpc.state.answers.store import AnswerStore, Room
 from gaia_grpc.state.base import page_tokens, refusal
-from gaia_grpc.state.base.commands import LMS_LEVEL, WORKERS_LEVEL
+from gaia_grpc.state.base.commands import LMS_LEVEL
 from gaia_grpc.state.base.context import Context, QueryHandler
 from gaia_grpc.state.tasks.table import TaskTable
 
@@ -65,12 +65,7 @@ class AnswerQueries:
             "get_grading_work": self.get_work,
         }
 
-    def _check_level(self) -> None:
-        if self._context.feature_level < WORKERS_LEVEL:
-            raise refusal.feature_level_too_low("AnswerService", WORKERS_LEVEL)
-
     def _room(self, classroom_id: str) -> Room:
-        self._check_level()
         return visible_room(self._context, self._store, classroom_id)
 
     # --- for teachers
@@ -169,7 +164,6 @@ class AnswerQueries:
     ) -> query_pb2.QueryResult:
         """Returns what a claimed task asks for; nothing if its answers need no proposal now."""
         del now_ms
-        self._check_level()
         task = self._tasks.claimed(body.task_id, body.claim_token, body.session_id)
         answers = self._grading.answers_of(task)[-MOST_REGRADED:]
         if not answers:

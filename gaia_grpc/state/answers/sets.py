@@ -14,7 +14,6 @@ from gaia_grpc.state.answers.queries import visible_room, with_counts
 from gaia_grpc.state.answers.record import RECORD_BYTES, Answer, Question
 from gaia_grpc.state.answers.table import AnswerTable, full
 from gaia_grpc.state.base import page_tokens, refusal
-from gaia_grpc.state.base.commands import SETS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Part
@@ -50,8 +49,6 @@ class SetTable:
         """No state here depends on settings."""
 
     def _sets(self, classroom_id: str) -> Mapping[str, answer_pb2.QuestionSet]:
-        if self._context.feature_level < SETS_LEVEL:
-            raise refusal.feature_level_too_low("a set of questions", SETS_LEVEL)
         return visible_room(self._context, self._store, classroom_id).sets
 
     def _existing(self, classroom_id: str, set_id: str) -> answer_pb2.QuestionSet:

@@ -1,7 +1,8 @@
 """The parts that all tables share.
 
     context.py           the current command, and the interface of a table
-    commands.py          feature levels: which commands the cluster may use
+    declarations.py      each command and query: its level, check of ownership, scope and cost
+    commands.py          feature levels, and commands as bytes
     refusal.py           results that say why a command was not carried out
     settings.py          values of the replicated settings; setting_table.py lists them
     grants.py            grants to waiting callers, taken back unless they are accepted

@@ -1,13 +1,11 @@
 """Feature levels: the commands that a cluster may use while some peers run an older version.
 
 The cluster's level is replicated state. It rises when all members understand the next one. So the
-log never holds a command that a member can't apply.
+log never holds a command that a member can't apply. declarations.py has the level of each.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from types import MappingProxyType
 from typing import Final
 
 from gaia.command.v1 import command_pb2
@@ -106,113 +104,6 @@ SETS_LEVEL: Final = 22
 LMS_LEVEL: Final = 23
 """The cluster keeps the registration of an LMS, and a teacher may see only some groups."""
 
-# A command gets the next level when it is first implemented. Below that level, apply must answer as
-# older versions did: UNIMPLEMENTED if the contract had the command at level 1 already.
-LEVEL_1_COMMANDS = (
-    "found_cluster",
-    "advance_time",
-    "update_settings",
-    # A newer peer proposes this at level 1 to raise the level; all members announce level 2 then.
-    "raise_feature_level",
-    # The first command of a cluster created from a backup; it raises the level itself.
-    "restore_cluster",
-    "renew_cluster",
-    "register_session",
-    "record_heartbeats",
-    "deregister_session",
-    "enqueue_tasks",
-    "claim_tasks",
-    "cancel_claim_wait",
-    "extend_claim",
-    "complete_tasks",
-    "fail_task",
-    "release_task",
-    "cancel_task",
-    "requeue_task",
-    "publish_metrics",
-    "acknowledge_alert",
-    "resolve_alert",
-)
-LEVEL_2_COMMANDS = ("acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait")
-LEVEL_3_COMMANDS: tuple[str, ...] = (
-    "put_classroom",
-    "delete_student_data",
-    "put_task_policy",
-    "delete_task_policy",
-    "snooze_alert",
-    "record_intervention",
-    "report_peer",
-)
-LEVEL_4_COMMANDS = ("accept_claim_waits", "accept_lock_waits")
-LEVEL_5_COMMANDS = ("add_piece",)
-LEVEL_8_COMMANDS = (
-    "change_classroom",
-    "put_principal",
-    "delete_principal",
-    "issue_credential",
-    "revoke_credential",
-    "invite_peer",
-    "appoint_operator",
-)
-LEVEL_10_COMMANDS = ("bundle",)
-LEVEL_11_COMMANDS = ("report_certificate",)
-LEVEL_13_COMMANDS = ("put_school", "close_school")
-LEVEL_14_COMMANDS = ("catch_up", "delete_classroom", "import_classrooms")
-LIMIT_COMMANDS = ("put_limit", "delete_limit", "put_budget", "delete_budget")
-ANSWER_COMMANDS = (
-    "put_question",
-    "delete_question",
-    "submit_answer",
-    "report_marks",
-    "mark_answers",
-)
-SET_COMMANDS = (
-    "put_set", "delete_set", "remove_answers", "open_join", "close_join", "free_names", "take_name",
-    "leave_name", "put_own_class", "delete_own_class",
-)  # fmt: skip
-LEVELS: Mapping[str, int] = MappingProxyType(
-    {
-        **dict.fromkeys(LEVEL_1_COMMANDS, FIRST_LEVEL),
-        **dict.fromkeys(LEVEL_2_COMMANDS, 2),
-        **dict.fromkeys(LEVEL_3_COMMANDS, 3),
-        **dict.fromkeys(LEVEL_4_COMMANDS, 4),
-        **dict.fromkeys(LEVEL_5_COMMANDS, 5),
-        **dict.fromkeys(LEVEL_8_COMMANDS, 8),
-        **dict.fromkeys(LEVEL_10_COMMANDS, 10),
-        **dict.fromkeys(LEVEL_11_COMMANDS, 11),
-        **dict.fromkeys(LEVEL_13_COMMANDS, SCHOOLS_LEVEL),
-        **dict.fromkeys(LEVEL_14_COMMANDS, 14),
-        "merged_calls": MERGING_LEVEL,
-        **dict.fromkeys(LIMIT_COMMANDS, WORKERS_LEVEL),
-        **dict.fromkeys(("end_lesson", "put_seats", "sign_in", "sign_out"), TERM_LEVEL),
-        **dict.fromkeys(ANSWER_COMMANDS, WORKERS_LEVEL),
-        **dict.fromkeys(("confirm_skips", "take_back_skips"), PROBATION_LEVEL),
-        "correct_budget": MONEY_LEVEL,
-        **dict.fromkeys(SET_COMMANDS, SETS_LEVEL),
-        **dict.fromkeys(("invite_lms", "register_lms", "delete_lms"), LMS_LEVEL),
-    }
-)
-"""Name of the command's body -> the level that the cluster must have."""
-
-ANNOUNCED_EARLIER: frozenset[str] = frozenset(
-    {
-        "acquire_lock", "renew_lock", "release_lock", "put_classroom", "delete_student_data",
-        "snooze_alert", "record_intervention",
-    }
-)  # fmt: skip
-"""Commands that older versions knew and rejected as UNIMPLEMENTED."""
-
-NUMBERED_BY_ENTRY = ("put_principal", "issue_credential", "appoint_operator", "sign_in")
-"""Commands whose new record has the index of their entry as its number. Two in one entry would get
-the same, and with it each other's rights. So a leader gives each an entry of its own."""
-COSTLY_COMMANDS = (
-    "change_classroom", "deregister_session", "delete_classroom", "delete_question",
-    "delete_student_data", "end_lesson", "import_classrooms", "mark_answers", "put_classroom",
-    "record_intervention", "requeue_task", "put_set", "delete_set", "remove_answers",
-    "put_own_class", "delete_own_class",
-)  # fmt: skip
-"""Commands of a few bytes that may take many milliseconds. They get an entry of their own too."""
-
 
 def tag_of(name: str) -> bytes:
     """Returns the bytes before a body in a serialized command."""
@@ -222,11 +113,6 @@ def tag_of(name: str) -> bytes:
 
 
 CLAIM_TAG: Final = tag_of("claim_tasks")
-
-
-def required_level(name: str) -> int:
-    """Returns the level that a command needs; the first one for commands without a handler."""
-    return LEVELS.get(name, FIRST_LEVEL)
 
 
 def stamp(command: bytes, elapsed_ms: int, wall_ms: int) -> bytes:
@@ -244,22 +130,9 @@ def check_command(command: bytes) -> None:
     Commands from other processes are checked before they enter the log. A bad one in the log would
     stop every peer, at each start again.
     """
-    _body_name(command)
-
-
-def required_feature_level(command: bytes) -> int:
-    """Returns the feature level that the cluster must have before `command` may be proposed.
-
-    Raises `InvalidArgumentError` if this version can't apply the command.
-    """
-    return required_level(_body_name(command))
-
-
-def _body_name(command: bytes) -> str:
     try:
         body = command_pb2.Command.FromString(command).WhichOneof("body")
     except DecodeError as error:
         raise InvalidArgumentError("the command can't be decoded") from error
     if body is None:
         raise InvalidArgumentError("the command has no body that this version knows")
-    return str(body)

@@ -10,7 +10,7 @@ registers its kinds of timers. It offers:
 - `settings_changed()`: called after an UpdateSettings or FoundCluster was applied.
 - `parts`: its sections of a snapshot. Timers must follow from them and the settings alone.
 
-Names without a handler are refused as UNIMPLEMENTED.
+Each name needs its line in declarations.py, by which the machine checks a call before its handler.
 """
 
 from __future__ import annotations

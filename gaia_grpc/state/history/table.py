@@ -14,9 +14,8 @@ from gaia.command.v1 import query_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.state.base import page_tokens
-from gaia_grpc.state.base.commands import HISTORY_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
-from gaia_grpc.state.base.refusal import NOT_FOUND, feature_level_too_low, invalid, refused
+from gaia_grpc.state.base.refusal import NOT_FOUND, invalid, refused
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.detector.channels import CHANNELS
 from gaia_grpc.state.history import detector_inputs
@@ -58,7 +57,6 @@ class HistoryTable:
         self, body: metrics_pb2.GetHistoryRequest, now_ms: int
     ) -> query_pb2.QueryResult:
         """Windows that are over, oldest first; none if nothing is kept of the student."""
-        self._check_level("get_history")
         size = page_tokens.page_size(body.page_size)
         token = page_tokens.decode(body, body.page_token)
         try:
@@ -102,7 +100,6 @@ class HistoryTable:
         self, body: query_pb2.DetectorInputsQuery, now_ms: int
     ) -> query_pb2.QueryResult:
         """The detector's inputs of one student in steps of 5 s, the current window included."""
-        self._check_level("detector_inputs")
         size = page_tokens.page_size(body.limit)
         answer = query_pb2.DetectorInputsResult()
         clock_ms = self._clock_ms(body.timeline_id, now_ms)
@@ -129,7 +126,6 @@ class HistoryTable:
         self, body: metrics_pb2.ListDetectorInputsRequest, now_ms: int
     ) -> query_pb2.QueryResult:
         """The detector's inputs of a classroom, by student, app and time."""
-        self._check_level("list_detector_inputs")
         if not body.classroom_id:
             raise invalid("classroom_id", "classroom_id is empty")
         size = page_tokens.page_size(body.page_size)
@@ -242,10 +238,6 @@ class HistoryTable:
         if sight.sees_past(key[0]):
             return AT_ALL_TIMES
         return since_ms if history is None else history.since_in(classroom_id, since_ms)
-
-    def _check_level(self, name: str) -> None:
-        if self._context.feature_level < HISTORY_LEVEL:
-            raise feature_level_too_low(name, HISTORY_LEVEL)
 
     def _clock_ms(self, timeline_id: str, now_ms: int) -> int:
         timeline = self._timelines.get(timeline_id)

@@ -15,7 +15,6 @@ from gaia.join.v1 import join_pb2
 from gaia_grpc.common.roster_limits import MAX_JOINED
 from gaia_grpc.state.answers.store import AnswerStore
 from gaia_grpc.state.base import refusal, topics
-from gaia_grpc.state.base.commands import SETS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
@@ -99,10 +98,6 @@ class HoldTable:
     def _room(self, classroom_id: str) -> Room:
         return self._rooms.get(classroom_id) or Room()
 
-    def _check_level(self) -> None:
-        if self._context.feature_level < SETS_LEVEL:
-            raise refusal.feature_level_too_low("JoinService", SETS_LEVEL)
-
     def _is_alive(self, end_ms: int, now_ms: int) -> bool:
         return end_ms > now_ms + self._context.calendar.token_lag_ms
 
@@ -133,7 +128,6 @@ class HoldTable:
 
     def get(self, body: join_pb2.GetJoinRequest, now_ms: int) -> query_pb2.QueryResult:
         """Returns the picture of now; the service does the waiting."""
-        self._check_level()
         settings = self._context.settings
         is_limited = self._classrooms.is_limited(body.classroom_id)  # a code shows all names
         found = join_pb2.GetJoinResponse(
@@ -146,7 +140,6 @@ class HoldTable:
         return query_pb2.QueryResult(get_join=found)
 
     def look_up(self, body: join_pb2.LookUpCodeRequest, now_ms: int) -> query_pb2.QueryResult:
-        self._check_level()
         classroom_id = self._by_code.get(body.code, "")
         stay = self._valid_code(classroom_id, body.code, now_ms).stay
         roster = self._classrooms.visible(classroom_id)
@@ -166,7 +159,6 @@ class HoldTable:
         return code
 
     def get_hold(self, body: join_pb2.GetHoldRequest, now_ms: int) -> query_pb2.QueryResult:
-        self._check_level()
         hold = self.held(body.classroom_id, body.student_id, body.hold_key, now_ms).hold
         return query_pb2.QueryResult(get_hold=join_pb2.GetHoldResponse(hold=hold))
 

@@ -11,8 +11,6 @@ from gaia.command.v1 import query_pb2
 from gaia_grpc.state.answers.queries import visible_room
 from gaia_grpc.state.answers.record import Question
 from gaia_grpc.state.answers.store import AnswerStore
-from gaia_grpc.state.base import refusal
-from gaia_grpc.state.base.commands import SETS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.joining.holds import HoldTable
@@ -39,8 +37,6 @@ class StudentWork:
 
     def get(self, body: answer_pb2.GetWorkRequest, now_ms: int) -> query_pb2.QueryResult:
         """Returns the picture of now; the service does the waiting."""
-        if self._context.feature_level < SETS_LEVEL:
-            raise refusal.feature_level_too_low("a set of questions", SETS_LEVEL)
         classroom_id, student_id, first = body.classroom_id, body.student_id, 0
         if body.hold_key:
             first = self._holds.held(classroom_id, student_id, body.hold_key, now_ms).first_answer

@@ -18,9 +18,8 @@ from gaia.lesson.v1 import lesson_pb2
 
 from gaia_grpc.state.alerts.interventions import KINDS
 from gaia_grpc.state.base import page_tokens
-from gaia_grpc.state.base.commands import TERM_LEVEL
 from gaia_grpc.state.base.context import Context
-from gaia_grpc.state.base.refusal import feature_level_too_low, invalid
+from gaia_grpc.state.base.refusal import invalid
 from gaia_grpc.state.lessons.book import Book
 from gaia_grpc.state.lessons.lesson import Lesson
 from gaia_grpc.state.lessons.row import Row, RowAlert
@@ -58,8 +57,6 @@ class LessonQueries:
     def list_page(self, body: lesson_pb2.ListLessonsRequest, now_ms: int) -> query_pb2.QueryResult:
         """Newest first."""
         context, store = self._context, self._store
-        if context.feature_level < TERM_LEVEL:
-            raise feature_level_too_low("list_lessons", TERM_LEVEL)
         if not body.classroom_id and not body.student_id:
             raise invalid("classroom_id", "name a classroom_id, a student_id, or both")
         size, before = page_tokens.page_size(body.page_size), _read_token(body)

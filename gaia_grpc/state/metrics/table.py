@@ -20,6 +20,7 @@ from gaia_grpc.state.base.commands import (
     SHARES_LEVEL,
 )
 from gaia_grpc.state.base.context import CommandHandler, Context, Judge, QueryHandler
+from gaia_grpc.state.base.declarations import COMMANDS
 from gaia_grpc.state.base.refusal import Refused
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.history.histories import Histories
@@ -130,7 +131,7 @@ class MetricsTable:
             return result
         # After the duplicates: a batch that was stored before the school moved is not sent again.
         try:
-            self._schools.check(batch.school_id)
+            self._schools.check(batch.school_id, COMMANDS["publish_metrics"].scope)
         except Refused as error:
             return _refuse(result, error.refusal.reason, error.refusal.message)
         if batch.school_id and self._is_for_another_school(batch):

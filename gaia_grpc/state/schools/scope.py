@@ -7,21 +7,17 @@ belong to no school: the schools of a cell share them.
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, Final
+from typing import Any
 
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.commands import SHARES_LEVEL
 from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.base.declarations import Scope
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 from gaia_grpc.state.schools.sight import Sight
 from gaia_grpc.state.schools.table import SchoolTable
-
-OF_A_WHOLE_STUDENT: Final = frozenset({"export_student_data", "delete_student_data"})
-OF_AN_ALERT: Final = frozenset(
-    {"acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention"}
-)
 
 
 class SchoolScope:
@@ -39,23 +35,24 @@ class SchoolScope:
         self._classrooms = classrooms
         self._alert_of = alert_of
 
-    def enter(self, school_id: str, name: str, body: Any) -> str:
+    def enter(self, school_id: str, scope: Scope, body: Any) -> str:
         """Returns the school of a call. Raises `Refused` if it does not live here.
 
         It also refuses an alert of another school, which its command finds by the id alone.
         """
         context = self._context
-        school_id = self._schools.check(school_id, name)
+        school_id = self._schools.check(school_id, scope)
         if not school_id or context.feature_level < SHARES_LEVEL:
             return school_id
-        strict = name in OF_A_WHOLE_STUDENT and self._classrooms.shares(body.student_id, school_id)
+        is_whole = scope is Scope.WHOLE_STUDENT
+        strict = is_whole and self._classrooms.shares(body.student_id, school_id)
         teacher_id = "" if context.sight is None else context.sight.teacher_id
         sight = context.sight = Sight(self._classrooms, teacher_id, school_id, strict)
-        if name in OF_AN_ALERT and body.alert_id:
+        if scope in (Scope.ALERT, Scope.ALERT_OR_STUDENT) and body.alert_id:
             alert = self._alert_of(body.alert_id)
             if not sight.sees(alert.classroom_id, alert.student_id):
                 raise refusal.not_found("alert", body.alert_id)
-        elif name == "record_intervention":
+        elif scope is Scope.ALERT_OR_STUDENT:
             student_id = body.student_id
             if not sight.classrooms_with(student_id) and not sight.sees("", student_id):
                 raise refusal.not_found("student", student_id)

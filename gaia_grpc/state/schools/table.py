@@ -9,7 +9,6 @@ from __future__ import annotations
 from bisect import bisect_right, insort
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Final
 
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
 from gaia.school.v1 import school_pb2
@@ -17,18 +16,9 @@ from gaia.school.v1 import school_pb2
 from gaia_grpc.state.base import page_tokens, refusal, topics
 from gaia_grpc.state.base.commands import SCHOOLS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
+from gaia_grpc.state.base.declarations import Scope
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.base.timestamps import timestamp
-
-ENDING: Final = frozenset(
-    {
-        "record_heartbeats", "deregister_session", "extend_claim", "complete_tasks", "fail_task",
-        "release_task", "release_lock", "report_marks",
-    }
-)  # fmt: skip
-"""Commands that end what a school began here. They are served after it has moved, because no other
-cell knows its tasks, sessions and locks. No lock is renewed, since the new cell gives out the same
-names."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,17 +82,16 @@ class SchoolTable:
         known = self._records.get(school_id)
         return known is not None and known.open
 
-    def check(self, school_id: str, name: str = "") -> str:
+    def check(self, school_id: str, scope: Scope) -> str:
         """Returns the school that a call named. Raises `Refused` if it does not live here.
 
-        `name` is that of the command. The refusal is not kept for a request_id, since the school
-        may come back.
+        The refusal is not kept for a request_id, since the school may come back.
         """
         # Older versions don't know the field, and apply the command.
         if not school_id or self._context.feature_level < SCHOOLS_LEVEL:
             return ""
         known = self._records.get(school_id)
-        if known is not None and (known.open or name in ENDING):
+        if known is not None and (known.open or scope is Scope.ENDING):
             return school_id
         details = {"school_id": school_id}
         if known is not None and known.moved_to:

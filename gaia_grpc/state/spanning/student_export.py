@@ -19,9 +19,8 @@ from gaia_grpc.state.access.table import AccessTable
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.answers.table import AnswerTable
 from gaia_grpc.state.base import page_tokens
-from gaia_grpc.state.base.commands import TERM_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler, Table
-from gaia_grpc.state.base.refusal import feature_level_too_low, invalid
+from gaia_grpc.state.base.refusal import invalid
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.history.table import HistoryTable
@@ -119,8 +118,6 @@ class StudentExport:
         self, body: classroom_pb2.ExportStudentDataRequest, now_ms: int
     ) -> query_pb2.QueryResult:
         """Returns one page, which may be empty although more follow."""
-        if self._context.feature_level < TERM_LEVEL:
-            raise feature_level_too_low("export_student_data", TERM_LEVEL)
         number, wanted, place = self._read_token(body)
         answer = classroom_pb2.ExportStudentDataResponse()
         answer.data.student_id = body.student_id

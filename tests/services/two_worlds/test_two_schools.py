@@ -8,13 +8,14 @@ declarations, so a new one is covered at once.
 import random
 import re
 from collections import Counter
+from dataclasses import replace
 
 import pytest
 from google.protobuf.message import Message
 
 from gaia_grpc.services.access.caller import OF_THE_CELL
 from gaia_grpc.services.registry import METHODS
-from gaia_grpc.state.schools import scope
+from gaia_grpc.state.base.declarations import COMMANDS, Scope
 from tests.services.test_calls_without_grpc import Headers
 from tests.services.two_worlds.requests import Requests
 from tests.services.two_worlds.test_two_worlds import answers
@@ -194,6 +195,7 @@ async def test_a_school_changes_nothing_of_another(world):
 
 
 async def test_it_finds_a_write_that_leaves_its_school(world, monkeypatch):
-    monkeypatch.setattr(scope, "OF_AN_ALERT", ())
+    careless = replace(COMMANDS["acknowledge_alert"], scope=Scope.SCHOOL)
+    monkeypatch.setitem(COMMANDS, "acknowledge_alert", careless)
     with pytest.raises(AssertionError, match="AlertService"):
         await write_as_oak(world)

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.state.base.commands import LEVEL_8_COMMANDS
+from gaia_grpc.state.base.declarations import COMMANDS
 from tests.state.access.school import APP, OPERATOR, TEACHER, WORKER, School, digest, with_class
 from tests.state.snapshot_checks import check_restored, restored, whole
 
@@ -38,7 +38,7 @@ def test_an_open_state_has_no_principals() -> None:
     assert restored(whole(school.machine)).secure
 
 
-@pytest.mark.parametrize("name", LEVEL_8_COMMANDS)
+@pytest.mark.parametrize("name", [name for name, each in COMMANDS.items() if each.level == 8])
 def test_below_its_level_the_state_stays_open(name: str) -> None:
     body = {"principal_id": "pat", "token_sha256": digest("pat")}
     school = School(level=7)

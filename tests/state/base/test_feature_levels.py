@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from gaia.command.v1 import command_pb2
 
 from gaia_grpc.errors import InvalidArgumentError, InvariantError
 from gaia_grpc.raft.types import EntryKind
-from gaia_grpc.state.base import commands as feature_levels
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL, LEVELS, required_feature_level
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL, check_command
+from gaia_grpc.state.base.declarations import COMMANDS, QUERIES
 from gaia_grpc.state.base.setting_table import ROWS, SINCE_LEVELS
 from gaia_grpc.state.machine import StateMachine
 from tests.state.harness import Log, command
@@ -21,9 +23,9 @@ def founded(level: int) -> Log:
     return log
 
 
-def test_each_served_command_has_a_level() -> None:
-    assert set(LEVELS) == {"bundle", "merged_calls", *StateMachine()._commands}
-    assert set(LEVELS.values()) <= set(range(FIRST_LEVEL, FEATURE_LEVEL + 1))
+def test_each_declared_level_exists() -> None:
+    levels = {each.level for each in (COMMANDS | QUERIES).values()}
+    assert levels <= set(range(FIRST_LEVEL, FEATURE_LEVEL + 1))
 
 
 @pytest.mark.parametrize(("said", "level"), [(0, 1), (1, 1), (2, 2)])
@@ -62,7 +64,7 @@ def test_a_level_beyond_this_version_stops_the_peer(name: str) -> None:
 
 
 def test_a_command_above_the_clusters_level_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(feature_levels, "LEVELS", {**LEVELS, "enqueue_tasks": 2})
+    monkeypatch.setitem(COMMANDS, "enqueue_tasks", replace(COMMANDS["enqueue_tasks"], level=2))
     log = founded(1)
     body = {"tasks": [{"task_type": "grade", "affinity": "general"}]}
     sent = command(request_id="r1", enqueue_tasks=body)
@@ -78,7 +80,6 @@ def test_a_command_above_the_clusters_level_is_refused(monkeypatch: pytest.Monke
     result = log.apply(sent)
     assert len(result.tasks.tasks) == 1
     assert result.repeated_from_index == 0
-    assert required_feature_level(sent.SerializeToString()) == 2
 
 
 def test_what_is_not_served_is_refused_as_ever_at_each_level() -> None:
@@ -142,7 +143,7 @@ def test_settings_that_came_later_are_settings() -> None:
 def test_the_level_of_nonsense_is_not_asked_for() -> None:
     for data in (b"", b"\xff\xff"):
         with pytest.raises(InvalidArgumentError):
-            required_feature_level(data)
+            check_command(data)
 
 
 # --- backups

@@ -1,0 +1,277 @@
+"""Declares each command and query: its feature level, check of ownership, scope and cost.
+
+A peer does not start if a body in `protos/gaia/command/v1/` lacks its declaration or its handler,
+or if an RPC lets in a role that the check of its body does not judge.
+
+The level, check and scope of a command decide results of apply. To change one needs a new feature
+level (commands.py).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import KW_ONLY, dataclass
+from enum import Enum, auto
+from typing import Final
+
+from gaia.access.v1.access_pb2 import ROLE_APP, ROLE_DOOR, ROLE_READER, ROLE_TEACHER, ROLE_WORKER
+from gaia.command.v1 import command_pb2, query_pb2
+
+from gaia_grpc.errors import invariant
+
+_ALL_ROLES: Final = (ROLE_APP, ROLE_DOOR, ROLE_READER, ROLE_TEACHER, ROLE_WORKER)
+
+
+class Check(Enum):
+    """The rule for a caller in a secure cluster, and the roles that it judges. Operators pass.
+
+    access/rules.py carries it out.
+    """
+
+    PEER = "peers send it for themselves, without a credential"
+    OPERATOR = "no other role may call"
+    SHARED = "its records have no owner yet, or all who may call share them", *_ALL_ROLES
+    EACH_ITEM = "each item has a credential (`Judge`)", ROLE_WORKER, ROLE_APP, ROLE_DOOR
+    PRINCIPAL = "the principal is the caller", *_ALL_ROLES
+
+    SESSION = "the session is the caller's, or becomes so", ROLE_WORKER
+    READS_SESSION = "the session is no other principal's", ROLE_WORKER
+    SESSION_NAME = "no other principal's failed session has the name", ROLE_WORKER
+    TASK = "the task is the caller's, or becomes so", ROLE_WORKER
+    LOCK = "the lock is the caller's, or becomes so", ROLE_WORKER
+    WAIT = "the peer names the wait that the same call has begun", ROLE_WORKER
+
+    SIGHT = "the handler reaches only what `Context.sight` shows", ROLE_TEACHER
+    TEACHER_ID = "SIGHT, and `teacher_id` is the caller's", ROLE_TEACHER
+    WHOLE_CLASS = "SIGHT, and the teacher has all groups of the classroom", ROLE_TEACHER
+    OWN_CLASS = "WHOLE_CLASS and TEACHER_ID", ROLE_TEACHER
+    ALERT = "TEACHER_ID, and the alert is in sight", ROLE_TEACHER
+    ALERT_OR_STUDENT = "ALERT, or without an alert the student is in sight", ROLE_TEACHER
+    ALERT_FILTER = "a teacher's alerts, or operational ones", ROLE_TEACHER, ROLE_READER, ROLE_DOOR
+
+    CLASSROOM = "the classroom is the app's; for teachers SIGHT", ROLE_APP, ROLE_DOOR, ROLE_TEACHER
+    STUDENT = "a roster of the app's classrooms names the student", ROLE_APP, ROLE_DOOR
+    CODES = "the door takes codes; the handler compares the code or key", ROLE_DOOR
+    WORK = "CODES with a hold, STUDENT with a student, or else CLASSROOM", ROLE_DOOR
+    ROSTER = "all ids of the roster have one of the door's prefixes", ROLE_DOOR
+    SIGN_IN = "the door acts for the teacher", ROLE_DOOR
+    TOKEN = "the handler finds the record by its secret token", ROLE_DOOR
+    LMS = "the door has the LMS's name as a prefix", ROLE_DOOR
+    LMS_FILTER = "a door with `lms_only` gets those of its prefixes", ROLE_DOOR, ROLE_READER
+
+    def __init__(self, rule: str, *roles: int) -> None:
+        self.rule = rule
+        self.roles = frozenset(roles)
+
+
+class Scope(Enum):
+    """The reach of a call that names a school. schools/scope.py carries it out."""
+
+    SCHOOL = auto()
+    """The school must live here, and `Context.sight` hides the records of other schools."""
+    ALERT = auto()
+    """It names an alert by its id alone, which must be in that sight."""
+    ALERT_OR_STUDENT = auto()
+    """The same; without an alert, its student must be."""
+    WHOLE_STUDENT = auto()
+    """All about a student. If two schools have that id, records of no school are hidden too."""
+    ENDING = auto()
+    """It ends what the school began here, and is served after the school has moved: no other cell
+    knows its tasks, sessions and locks. No lock is renewed, since the new cell gives out the same
+    names."""
+
+
+@dataclass(frozen=True, slots=True)
+class Declaration:
+    """Below `level` it is refused. A new command gets the next feature level."""
+
+    level: int
+    check: Check
+    scope: Scope = Scope.SCHOOL
+
+
+@dataclass(frozen=True, slots=True)
+class Command(Declaration):
+    _: KW_ONLY
+    costly: bool = False
+    """A few bytes of it may take many milliseconds, so it gets a log entry of its own."""
+    numbered: bool = False
+    """Its new record has the index of the entry as its number. Two in one entry would get the
+    same, and with it each other's rights. So it gets an entry of its own too."""
+    announced: bool = False
+    """Versions below its level knew it, and refused it as UNIMPLEMENTED. Apply must do the same."""
+
+
+@dataclass(frozen=True, slots=True)
+class Query(Declaration):
+    _: KW_ONLY
+    chunk: tuple[int, str] | None = None
+    """For a list: how many records are read at once, and their field (services/listing.py)."""
+
+
+COMMANDS: Final[Mapping[str, Command]] = {
+    # --- the log and the cluster
+    "found_cluster": Command(1, Check.PEER),
+    "advance_time": Command(1, Check.PEER),
+    # A newer peer proposes it at level 1 to raise the level.
+    "raise_feature_level": Command(1, Check.PEER),
+    # The first command of a cluster that comes from a backup; it raises the level itself.
+    "restore_cluster": Command(1, Check.PEER),
+    "renew_cluster": Command(1, Check.PEER),
+    "catch_up": Command(14, Check.PEER),
+    "report_peer": Command(3, Check.PEER),
+    "report_certificate": Command(11, Check.PEER),
+    "update_settings": Command(1, Check.OPERATOR),
+    "confirm_skips": Command(19, Check.OPERATOR),
+    "take_back_skips": Command(19, Check.OPERATOR),
+    # These three carry other commands, each of which is judged by its own declaration.
+    "add_piece": Command(5, Check.PEER),
+    "bundle": Command(10, Check.OPERATOR),
+    "merged_calls": Command(15, Check.SHARED),
+    # --- sessions, tasks and locks
+    "register_session": Command(1, Check.SESSION_NAME),
+    "record_heartbeats": Command(1, Check.EACH_ITEM, Scope.ENDING),
+    "deregister_session": Command(1, Check.SESSION, Scope.ENDING, costly=True),
+    "enqueue_tasks": Command(1, Check.SHARED),
+    "claim_tasks": Command(1, Check.SESSION),
+    "extend_claim": Command(1, Check.SESSION, Scope.ENDING),
+    "complete_tasks": Command(1, Check.SESSION, Scope.ENDING),
+    "fail_task": Command(1, Check.SESSION, Scope.ENDING),
+    "release_task": Command(1, Check.SESSION, Scope.ENDING),
+    "cancel_task": Command(1, Check.TASK),
+    "requeue_task": Command(1, Check.TASK, costly=True),
+    "cancel_claim_wait": Command(1, Check.PEER),
+    "accept_claim_waits": Command(4, Check.PEER),
+    "put_task_policy": Command(3, Check.OPERATOR),
+    "delete_task_policy": Command(3, Check.OPERATOR),
+    "put_limit": Command(18, Check.OPERATOR),
+    "delete_limit": Command(18, Check.OPERATOR),
+    "put_budget": Command(18, Check.OPERATOR),
+    "delete_budget": Command(18, Check.OPERATOR),
+    "correct_budget": Command(21, Check.OPERATOR),
+    "acquire_lock": Command(2, Check.SHARED, announced=True),
+    "renew_lock": Command(2, Check.LOCK, announced=True),
+    "release_lock": Command(2, Check.LOCK, Scope.ENDING, announced=True),
+    "cancel_lock_wait": Command(2, Check.PEER),
+    "accept_lock_waits": Command(4, Check.PEER),
+    # --- metrics and alerts
+    "publish_metrics": Command(1, Check.EACH_ITEM),
+    "acknowledge_alert": Command(1, Check.ALERT, Scope.ALERT),
+    "resolve_alert": Command(1, Check.ALERT, Scope.ALERT),
+    "snooze_alert": Command(3, Check.ALERT, Scope.ALERT, announced=True),
+    "record_intervention": Command(
+        3, Check.ALERT_OR_STUDENT, Scope.ALERT_OR_STUDENT, costly=True, announced=True
+    ),
+    # --- access
+    "appoint_operator": Command(8, Check.PEER, numbered=True),
+    "put_principal": Command(8, Check.OPERATOR, numbered=True),
+    "delete_principal": Command(8, Check.OPERATOR),
+    "issue_credential": Command(8, Check.OPERATOR, numbered=True),
+    "revoke_credential": Command(8, Check.OPERATOR),
+    "invite_peer": Command(8, Check.OPERATOR),
+    "sign_in": Command(17, Check.SIGN_IN, numbered=True),
+    "sign_out": Command(17, Check.TOKEN),
+    "invite_lms": Command(23, Check.OPERATOR),
+    "delete_lms": Command(23, Check.OPERATOR),
+    "register_lms": Command(23, Check.LMS),
+    # --- schools and classrooms
+    "put_school": Command(13, Check.OPERATOR),
+    "close_school": Command(13, Check.OPERATOR),
+    "put_classroom": Command(3, Check.ROSTER, costly=True, announced=True),
+    "change_classroom": Command(8, Check.ROSTER, costly=True),
+    "delete_classroom": Command(14, Check.OPERATOR, costly=True),
+    "import_classrooms": Command(14, Check.OPERATOR, costly=True),
+    "delete_student_data": Command(
+        3, Check.OPERATOR, Scope.WHOLE_STUDENT, costly=True, announced=True
+    ),
+    "put_seats": Command(17, Check.WHOLE_CLASS),
+    "end_lesson": Command(17, Check.WHOLE_CLASS, costly=True),
+    "put_own_class": Command(22, Check.OWN_CLASS, costly=True),
+    "delete_own_class": Command(22, Check.WHOLE_CLASS, costly=True),
+    # --- questions, answers and joining
+    "put_question": Command(18, Check.SIGHT),
+    "delete_question": Command(18, Check.SIGHT, costly=True),
+    "put_set": Command(22, Check.SIGHT, costly=True),
+    "delete_set": Command(22, Check.SIGHT, costly=True),
+    "remove_answers": Command(22, Check.SIGHT, costly=True),
+    "submit_answer": Command(18, Check.STUDENT),
+    "report_marks": Command(18, Check.SESSION, Scope.ENDING),
+    "mark_answers": Command(18, Check.TEACHER_ID, costly=True),
+    "open_join": Command(22, Check.WHOLE_CLASS),
+    "close_join": Command(22, Check.WHOLE_CLASS),
+    "free_names": Command(22, Check.WHOLE_CLASS),
+    "take_name": Command(22, Check.CODES),
+    "leave_name": Command(22, Check.CODES),
+}
+
+QUERIES: Final[Mapping[str, Query]] = {
+    # --- the cluster and access
+    "get_settings": Query(1, Check.SHARED),
+    "count_records": Query(1, Check.PEER),
+    "find_credential": Query(1, Check.PEER),
+    "get_principal": Query(1, Check.PRINCIPAL),
+    "list_principals": Query(1, Check.OPERATOR, chunk=(100, "principals")),
+    "list_lms": Query(1, Check.LMS_FILTER),
+    # --- sessions, tasks and locks
+    "get_session": Query(1, Check.SHARED),
+    "list_sessions": Query(1, Check.SHARED, chunk=(100, "sessions")),
+    "score_sessions": Query(1, Check.SHARED),
+    "watch_sessions": Query(1, Check.SHARED),
+    "get_task": Query(1, Check.SHARED),
+    "list_tasks": Query(1, Check.SHARED, chunk=(100, "tasks")),
+    "watch_tasks": Query(1, Check.SHARED),
+    "get_queue_stats": Query(1, Check.SHARED),
+    "explain_assignment": Query(1, Check.SHARED),
+    "list_task_policies": Query(1, Check.SHARED, chunk=(100, "policies")),
+    "list_limits": Query(1, Check.SHARED, chunk=(100, "limits")),
+    "list_budgets": Query(1, Check.SHARED, chunk=(100, "budgets")),
+    "get_lock": Query(1, Check.SHARED),
+    "list_locks": Query(1, Check.SHARED, chunk=(100, "locks")),
+    "claim_wait": Query(1, Check.WAIT),
+    "lock_wait": Query(1, Check.WAIT),
+    # --- metrics and alerts
+    "get_aggregate": Query(1, Check.SIGHT),
+    # It computes quantiles.
+    "list_aggregates": Query(1, Check.SIGHT, chunk=(20, "aggregates")),
+    # These unpack records, and sum up metrics that are not packed yet.
+    "get_history": Query(3, Check.SIGHT, chunk=(20, "windows")),
+    "detector_inputs": Query(3, Check.SIGHT),
+    "list_detector_inputs": Query(3, Check.SIGHT, chunk=(20, "windows")),
+    "list_lessons": Query(17, Check.SIGHT, chunk=(20, "lessons")),
+    "list_alerts": Query(1, Check.ALERT_FILTER, chunk=(100, "alerts")),
+    "alert_events": Query(1, Check.ALERT_FILTER),
+    "list_interventions": Query(1, Check.SIGHT, chunk=(100, "interventions")),
+    # --- schools and classrooms
+    "list_schools": Query(1, Check.SHARED, chunk=(100, "schools")),
+    "get_classroom": Query(1, Check.SIGHT),
+    "get_seats": Query(1, Check.SIGHT),
+    "list_classrooms": Query(1, Check.TEACHER_ID, chunk=(20, "classrooms")),
+    "export_student_data": Query(17, Check.OPERATOR, Scope.WHOLE_STUDENT),
+    # --- questions, answers and joining
+    # A question may have 180 KB.
+    "list_questions": Query(18, Check.SIGHT, chunk=(10, "questions")),
+    "list_answers": Query(18, Check.SIGHT, chunk=(100, "answers")),
+    "list_question_texts": Query(18, Check.CLASSROOM, chunk=(100, "questions")),
+    "get_mark": Query(18, Check.STUDENT),
+    "get_grading_work": Query(18, Check.READS_SESSION),
+    "get_set": Query(22, Check.SIGHT),
+    "list_sets": Query(22, Check.SIGHT, chunk=(100, "sets")),
+    "get_join": Query(22, Check.SIGHT),
+    "look_up_code": Query(22, Check.CODES),
+    "get_hold": Query(22, Check.CODES),
+    "get_work": Query(22, Check.WORK),
+}
+
+
+def check_complete(commands: Collection[str], queries: Collection[str]) -> None:
+    """Raises `InvariantError` unless contracts, declarations and these handlers name the same."""
+    for message, declared, handled in (
+        (command_pb2.Command, COMMANDS, commands),
+        (query_pb2.Query, QUERIES, queries),
+    ):
+        bodies = {each.name for each in message.DESCRIPTOR.oneofs_by_name["body"].fields}
+        for names, what in ((declared, "state/base/declarations.py"), (handled, "the handlers")):
+            odd = ", ".join(sorted(bodies ^ {*names}))
+            invariant(
+                not odd, f"{odd} must be both in {message.DESCRIPTOR.file.name} and in {what}"
+            )
