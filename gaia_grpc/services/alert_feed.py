@@ -18,6 +18,7 @@ from gaia_grpc.errors import FailedPreconditionError, OutOfRangeError
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.access.caller import Origin, origin, signed
 from gaia_grpc.services.ingress import Ingress, read
+from gaia_grpc.services.progress import Progress
 from gaia_grpc.state.base.topics import (
     ALERTS,
     CLASSROOMS,
@@ -26,7 +27,6 @@ from gaia_grpc.state.base.topics import (
     teacher_alerts,
 )
 
-DEFAULT_INTERVAL_MS = 5_000
 EVENTS_PER_READ = 100
 """Blocks the loop for about 3 ms."""
 KEPT_READS = 256
@@ -63,27 +63,16 @@ class AlertFeed:
         """
         alert_filter = request.filter
         cursor = await self._start(request)
-        interval_s = (request.progress_interval_ms or DEFAULT_INTERVAL_MS) / 1000
-        topic = _topic(alert_filter)
-        loop = asyncio.get_running_loop()
+        progress = Progress(self._log, _topic(alert_filter), request.progress_interval_ms)
         yield self._progress(cursor)
-        sent_s = loop.time()
         while True:
-            version = self._log.topic_version(topic)
             page = await self._read(alert_filter, cursor)
             for message in page.messages:
                 yield message
             cursor = page.through_sequence
-            if page.messages:
-                sent_s = loop.time()
-            elif loop.time() >= sent_s + interval_s:
+            if progress.is_due(has_news=bool(page.messages)):
                 yield self._progress(cursor)
-                sent_s = loop.time()
-            if cursor < page.newest_sequence:
-                await asyncio.sleep(0)
-                continue
-            remaining_s = max(sent_s + interval_s - loop.time(), 0.0)
-            await self._log.wait_topic(topic, version, timeout_s=remaining_s)
+            await (asyncio.sleep(0) if cursor < page.newest_sequence else progress.wait())
 
     async def _start(self, request: alert_pb2.SubscribeAlertsRequest) -> int:
         """Returns the first cursor.

@@ -1,7 +1,6 @@
 """Watches of tasks and sessions, each with a cursor into this peer's state.
 
-No queue is kept: the next messages come from a query, so a slow reader delays only itself. A peer
-without contact to the cluster sends no progress, so its clients move to another peer.
+No queue is kept: the next messages come from a query, so a slow reader delays only itself.
 """
 
 from __future__ import annotations
@@ -17,9 +16,9 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
+from gaia_grpc.services.progress import Progress
 from gaia_grpc.state.base.topics import SESSIONS, TASKS
 
-DEFAULT_INTERVAL_MS = 5_000
 LEAST_PAUSE_S = 0.020
 """Pause after each read. It limits a watch of a busy queue to 50 reads a second."""
 MOST_PAUSE_S = 0.320
@@ -77,37 +76,29 @@ class _Watch:
         self._topic = topic
         self._query = query
 
-    async def messages(self, progress: Callable[..., Response]) -> AsyncGenerator[Response]:
-        interval_s = (self._request.interval_ms or DEFAULT_INTERVAL_MS) / 1000
-        loop = asyncio.get_running_loop()
+    async def messages(self, nothing_new: Callable[..., Response]) -> AsyncGenerator[Response]:
+        progress = Progress(self._log, self._topic, self._request.interval_ms)
         place = self._first_place()
-        sent_s = loop.time()
         pause_s = LEAST_PAUSE_S
         while True:
-            version = self._log.topic_version(self._topic)
             answer = await self._read(place)
             place = answer.place
             for message in answer.messages:
                 yield message
-            if answer.messages:
-                sent_s = loop.time()
             if answer.more:
                 await asyncio.sleep(0)
                 continue
-            pause_s = LEAST_PAUSE_S if answer.messages else min(pause_s * 2, MOST_PAUSE_S)
-            await asyncio.sleep(pause_s)
-            if loop.time() >= sent_s + interval_s:
-                sent_s = loop.time()
+            if progress.is_due(has_news=bool(answer.messages)):
                 status = self._log.status()
                 # This peer may be behind the one that served the watch before.
-                if status.writable and place.index <= status.applied_index:
-                    yield progress(
+                if place.index <= status.applied_index:
+                    yield nothing_new(
                         applied_index=status.applied_index,
                         through_index=place.index,
                         cluster_id=status.cluster_id,
                     )
-            remaining_s = max(sent_s + interval_s - loop.time(), 0.0)
-            await self._log.wait_topic(self._topic, version, timeout_s=remaining_s)
+            pause_s = LEAST_PAUSE_S if answer.messages else min(pause_s * 2, MOST_PAUSE_S)
+            await progress.wait(pause_s)
 
     def _first_place(self) -> query_pb2.WatchPlace | None:
         """Returns the place to go on from; None begins with the full picture."""

@@ -20,6 +20,7 @@ from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.listing import CHUNKS
+from gaia_grpc.services.progress import Progress
 from gaia_grpc.state.base.commands import SETS_LEVEL
 from gaia_grpc.state.base.topics import classroom_answers
 
@@ -44,28 +45,25 @@ async def watch_answers(
     ingress: Ingress, request: answer_pb2.WatchAnswersRequest
 ) -> AsyncIterator[answer_pb2.WatchAnswersResponse]:
     """Yields the messages of a watch, without end."""
-    log, topic = ingress.log, classroom_answers(request.classroom_id)
+    topic = classroom_answers(request.classroom_id)
+    progress = Progress(ingress.log, topic, round(INTERVAL_S * 1000))
     loop = asyncio.get_running_loop()
     sent, whole_s = Picture({}, {}, {}), 0.0
     # The first picture holds all that the caller has written.
-    consistency, due_s = ReadConsistency.LINEARIZABLE, 0.0
+    consistency = ReadConsistency.LINEARIZABLE
     while True:
-        version = log.topic_version(topic)
         if is_whole := loop.time() >= whole_s:
             whole_s = loop.time() + INTERVAL_S
         found, count = await _read_all(ingress, request, consistency, None if is_whole else sent)
         messages = list(_changes(sent, found))
-        # A peer without contact to the cluster falls silent, so its clients move to another one.
-        if not messages and loop.time() >= due_s and (not due_s or log.status().writable):
+        begins_empty = consistency is ReadConsistency.LINEARIZABLE and not messages
+        if progress.is_due(has_news=bool(messages)) or begins_empty:
             messages.append(answer_pb2.WatchAnswersResponse())
         for place, message in enumerate(messages, 1):
             message.more = place < len(messages)
             yield message
-        if messages or loop.time() >= due_s:
-            due_s = loop.time() + INTERVAL_S
         sent, consistency = found, ReadConsistency.LOCAL
-        await asyncio.sleep(max(LEAST_PAUSE_S, PAUSE_A_RECORD_S * count))
-        await log.wait_topic(topic, version, timeout_s=max(due_s - loop.time(), 0.0))
+        await progress.wait(max(LEAST_PAUSE_S, PAUSE_A_RECORD_S * count))
 
 
 async def _read_all(

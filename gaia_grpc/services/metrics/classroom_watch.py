@@ -21,9 +21,9 @@ from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.port.answer_size import divide
+from gaia_grpc.services.progress import Progress
 from gaia_grpc.state.base.topics import classroom_metrics
 
-DEFAULT_INTERVAL_MS = 5_000
 LEAST_PAUSE_S = 0.002
 """Pause between updates, so that changes of one moment are sent together."""
 READ_SHARE = 0.25
@@ -68,34 +68,26 @@ class ClassroomWatch:
         self._ingress = ingress
         self._request = request
         self._budget = budget
-        self._topic = classroom_metrics(request.timeline_id, request.classroom_id)
-        self._interval_s = (request.interval_ms or DEFAULT_INTERVAL_MS) / 1000
+        topic = classroom_metrics(request.timeline_id, request.classroom_id)
+        self._progress = Progress(ingress.log, topic, request.interval_ms)
         self._sent: dict[_Key, int] | None = None
-        self._sent_at_s = 0.0
-        self._version = 0
         self._restored_index = 0
         self._applied_index = 0
         """Index of the last complete update."""
 
     async def next_update(self) -> list[metrics_pb2.WatchClassroomResponse]:
         """Waits for a change, at most for the interval; returns the first update at once."""
-        log = self._ingress.log
-        loop = asyncio.get_running_loop()
         first = self._sent is None
-        if not first:
-            await asyncio.sleep(min(self._budget.pause_s(), self._interval_s))
         while True:
             if not first:
-                remaining_s = self._sent_at_s + self._interval_s - loop.time()
-                await log.wait_topic(self._topic, self._version, timeout_s=max(remaining_s, 0.0))
-            self._version = log.topic_version(self._topic)
-            status = log.status()
+                await self._progress.wait(self._budget.pause_s())
+            status = self._ingress.log.status()
             replaced = not first and status.restored_index != self._restored_index
             self._restored_index = status.restored_index
             changed, resync = await self._changed(replaced)
-            if first or resync or changed or loop.time() >= self._sent_at_s + self._interval_s:
+            has_news = first or resync or bool(changed)
+            if self._progress.is_due(has_news=has_news) or has_news:
                 break
-        self._sent_at_s = loop.time()
         messages = [
             metrics_pb2.WatchClassroomResponse(aggregates=part, applied_index=self._applied_index)
             for part in divide(changed)

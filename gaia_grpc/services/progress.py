@@ -1,0 +1,45 @@
+"""The rule of all streams that follow this peer's state: when to read, and when to send progress.
+
+`Calls` (port/calls.py) ends them.
+"""
+
+from __future__ import annotations
+
+import asyncio
+
+from gaia_grpc.node.api import ReplicatedLog
+
+DEFAULT_INTERVAL_MS = 5_000
+
+
+class Progress:
+    """A stream makes one before its first read. After each read it calls `is_due`, then `wait`."""
+
+    def __init__(self, log: ReplicatedLog, topic: str, interval_ms: int = 0) -> None:
+        self._log = log
+        self._topic = topic
+        self._version = log.topic_version(topic)
+        self._interval_s = (interval_ms or DEFAULT_INTERVAL_MS) / 1000
+        self._now_s = asyncio.get_running_loop().time
+        self._due_s = self._now_s() + self._interval_s
+
+    def is_due(self, *, has_news: bool) -> bool:
+        """Returns whether the stream must say that nothing has happened for an interval.
+
+        A peer without a quorum can't know that.
+        """
+        if not has_news and (self._now_s() < self._due_s or not self._log.status().writable):
+            return False
+        self._due_s = self._now_s() + self._interval_s
+        return not has_news
+
+    async def wait(self, pause_s: float = 0.0) -> None:
+        """Waits for a change since the last read began, or until progress is due."""
+        left_s = self._due_s - self._now_s()
+        # Progress that an election held back must come before the client gives up on this peer.
+        until_s = self._now_s() + (left_s if left_s > 0 else self._interval_s / 10)
+        if pause_s:
+            await asyncio.sleep(min(pause_s, self._interval_s))
+        timeout_s = max(until_s - self._now_s(), 0.0)
+        await self._log.wait_topic(self._topic, self._version, timeout_s=timeout_s)
+        self._version = self._log.topic_version(self._topic)
