@@ -17,12 +17,12 @@ from grpc import ChannelConnectivity as State
 
 from gaia_grpc import __version__
 from gaia_grpc.common.addresses import find_hosts, split_address
-from gaia_grpc.http2.choice import Options
 from gaia_grpc.http2.client_call import ClientCall
 from gaia_grpc.http2.connection import REFUSED_STREAM, Connection
 from gaia_grpc.http2.headers import Header
 from gaia_grpc.http2.limits import Limits
 from gaia_grpc.http2.tls import ClientTls, TlsSession, client_context
+from gaia_grpc.http2.types import Options
 
 WINDOW_BYTES: Final = 1 << 20
 BACKOFF_FACTOR: Final = 1.6

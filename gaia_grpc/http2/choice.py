@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Collection, Sequence
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, Final, Protocol, cast
+from typing import TYPE_CHECKING, Any, Final, cast
 
 from gaia_grpc.errors import ConfigError
+from gaia_grpc.http2.types import FlatPath, Options
 
 if TYPE_CHECKING:  # the command line reads the names, and must show its help at once
     import grpc
@@ -18,42 +18,6 @@ GRPCIO: Final = "grpcio"
 NGHTTP2: Final = "nghttp2"
 TRANSPORTS: Final = (GRPCIO, NGHTTP2)
 VARIABLE: Final = "GAIA_TRANSPORT"
-
-Options = Sequence[tuple[str, Any]]
-"""gRPC's channel arguments. Both transports take their numbers from these."""
-
-
-Trailers = tuple[tuple[str, Any], ...]
-
-
-class PlainCall(Protocol):
-    """A call with one request and one response, which a server has handed to a `FlatPath`."""
-
-    on_leave: Callable[[], None] | None
-    """The server calls this if the client leaves first."""
-
-    def invocation_metadata(self) -> Any: ...
-
-    def peer(self) -> str: ...
-
-    def time_remaining(self) -> float | None: ...
-
-    def answer(self, response: bytes, trailers: Trailers) -> None: ...
-
-    def end_with(self, code: grpc.StatusCode, text: str, trailers: Trailers) -> None: ...
-
-    def go_on(self) -> None:
-        """Gives the call to its handler after all."""
-
-
-class FlatPath(Protocol):
-    """Serves calls of some methods without their handler's task, and keeps their deadlines."""
-
-    @property
-    def methods(self) -> Collection[str]: ...
-
-    def take(self, method: str, request: bytes, call: PlainCall) -> bool:
-        """Returns False if the call needs its handler."""
 
 
 def choose_transport(name: str | None = None, source: str = "transport") -> str:

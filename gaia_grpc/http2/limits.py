@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from gaia_grpc.http2.choice import Options
+from gaia_grpc.http2.types import Options
 
 
 @dataclass(frozen=True, slots=True)

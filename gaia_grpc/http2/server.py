@@ -17,12 +17,12 @@ import structlog
 
 from gaia_grpc.common.addresses import is_wildcard, split_address
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.http2.choice import FlatPath
 from gaia_grpc.http2.headers import Metadata
 from gaia_grpc.http2.limits import Limits
 from gaia_grpc.http2.pacing import Pacer
 from gaia_grpc.http2.server_connection import ServerConnection
 from gaia_grpc.http2.tls import ServerTls
+from gaia_grpc.http2.types import FlatPath
 
 BACKLOG: Final = 4_096
 ACCEPTS: Final = 32

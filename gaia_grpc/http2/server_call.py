@@ -13,7 +13,6 @@ import grpc
 import structlog
 from grpc import StatusCode
 
-from gaia_grpc.http2.choice import Trailers
 from gaia_grpc.http2.connection import NO_ERROR, REFUSED_STREAM
 from gaia_grpc.http2.headers import (
     Header,
@@ -27,6 +26,7 @@ from gaia_grpc.http2.headers import (
 )
 from gaia_grpc.http2.messages import ENCODINGS
 from gaia_grpc.http2.stream import Stream
+from gaia_grpc.http2.types import Trailers
 
 if TYPE_CHECKING:
     from gaia_grpc.http2.server_connection import ServerConnection

@@ -19,7 +19,7 @@ import grpc
 from gaia.batch.v1 import batch_pb2
 
 from gaia_grpc.common.credentials import HEADER
-from gaia_grpc.http2.choice import PlainCall
+from gaia_grpc.http2.types import PlainCall
 from gaia_grpc.services.access.caller import SCHOOL_KEY
 from gaia_grpc.services.batches.merging import MOST_CALLS, Group, Merger, SmallCall
 from gaia_grpc.services.batches.single import CallContext, Result

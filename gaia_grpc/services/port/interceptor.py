@@ -11,7 +11,7 @@ from typing import Any, TypeAlias
 
 import grpc
 
-from gaia_grpc.http2.choice import FlatPath, Trailers
+from gaia_grpc.http2.types import FlatPath, Trailers
 from gaia_grpc.services.port.calls import Calls, StreamCall, UnaryCall
 from gaia_grpc.services.port.error_table import STATUS_DETAILS_KEY, CallFailed
 from gaia_grpc.services.port.reading import Deserializer, deferring, tolerant

@@ -1,0 +1,45 @@
+"""The types that both transports share with their users."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Sequence
+from typing import TYPE_CHECKING, Any, Protocol
+
+if TYPE_CHECKING:
+    import grpc
+
+Options = Sequence[tuple[str, Any]]
+"""gRPC's channel arguments. Both transports take their numbers from these."""
+
+
+Trailers = tuple[tuple[str, Any], ...]
+
+
+class PlainCall(Protocol):
+    """A call with one request and one response, which a server has handed to a `FlatPath`."""
+
+    on_leave: Callable[[], None] | None
+    """The server calls this if the client leaves first."""
+
+    def invocation_metadata(self) -> Any: ...
+
+    def peer(self) -> str: ...
+
+    def time_remaining(self) -> float | None: ...
+
+    def answer(self, response: bytes, trailers: Trailers) -> None: ...
+
+    def end_with(self, code: grpc.StatusCode, text: str, trailers: Trailers) -> None: ...
+
+    def go_on(self) -> None:
+        """Gives the call to its handler after all."""
+
+
+class FlatPath(Protocol):
+    """Serves calls of some methods without their handler's task, and keeps their deadlines."""
+
+    @property
+    def methods(self) -> Collection[str]: ...
+
+    def take(self, method: str, request: bytes, call: PlainCall) -> bool:
+        """Returns False if the call needs its handler."""
