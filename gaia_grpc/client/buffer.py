@@ -24,8 +24,8 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import gaps
 from gaia_grpc.client.account import Account
-from gaia_grpc.client.calls._answers import ONE_ANSWER, RIGHT, WRONG, Answers, answer_kind
 from gaia_grpc.client.calls._arguments import Seconds, check_argument, to_seconds
+from gaia_grpc.client.calls._right_or_wrong import ONE_ANSWER, RIGHT, WRONG, Answers, answer_kind
 from gaia_grpc.client.calls._text import counted
 from gaia_grpc.client.clock import Clock, wall_clock_ms
 from gaia_grpc.client.counters import MetricsCounters

@@ -19,11 +19,7 @@
     reported_together.py  gives the answers of a quiz that come at once times of their own
     spreadsheets.py writes CSV in which text stays text, and reads such a cell back
     lesson_tables.py  the rows of lessons, for such a file
-    question_sets.py  reads a set of questions from a file, and writes one
-    question_drafts.py  checks one question; why it is left out
-    question_tables.py  questions in a table, also Kahoot's
-    gift.py         questions in Moodle's GIFT
-    markup.py       the text of a question in HTML
+    questions/      sets of questions
     cells.py        reads the file with the addresses of all cells
     sorting.py      sorts more than fits into memory
 

@@ -7,7 +7,7 @@ import asyncio
 import pytest
 
 from gaia_grpc.client import connect_blocking
-from gaia_grpc.client.calls._answers import SPELLINGS, answer_kind
+from gaia_grpc.client.calls._right_or_wrong import SPELLINGS, answer_kind
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.state.detector.channels import ERROR_TYPES
 from gaia_grpc.state.windows.spellings import WORDS, name_of

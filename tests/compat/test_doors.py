@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from gaia.answer.v1.answer_pb2 import Question
 
-from gaia_grpc.files.question_sets import ImportedSet, read_set
+from gaia_grpc.files.questions.sets import ImportedSet, read_set
 from tests.compat.calls import Peer, differences
 from tests.compat.doors import meaning_of, open_doors, shape_of
 from tests.compat.interface import unpack

@@ -11,9 +11,9 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from gaia_grpc.errors import InvalidArgumentError
-from gaia_grpc.files import question_sets
-from gaia_grpc.files.question_drafts import KINDS, LEFT_OUT, NOTES
-from gaia_grpc.files.question_sets import read_set, write_set
+from gaia_grpc.files.questions import sets as question_sets
+from gaia_grpc.files.questions.drafts import KINDS, LEFT_OUT, NOTES
+from gaia_grpc.files.questions.sets import read_set, write_set
 from tests.support.saved_files import saved_forms, to_workbook, to_zip
 
 GIFT = r"""// Made for this test.

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from gaia.answer.v1.answer_pb2 import GetSetResponse, Question, QuestionSet
 
     from gaia_grpc.client import Client
-    from gaia_grpc.files.question_sets import ImportedSet
+    from gaia_grpc.files.questions.sets import ImportedSet
 
 Result = TypeVar("Result")
 MAX_SETS = 1_000
@@ -82,7 +82,7 @@ def import_set(
 
 
 def _read(file: Path) -> ImportedSet:
-    from gaia_grpc.files.question_sets import MAX_FILE_BYTES, read_set
+    from gaia_grpc.files.questions.sets import MAX_FILE_BYTES, read_set
     from gaia_grpc.files.sources import one_source
 
     try:
@@ -142,7 +142,7 @@ def export_set(
     json_output: JsonOption = False,
 ) -> None:
     """Print a set as CSV, from which `gaia sets import` makes the same set."""
-    from gaia_grpc.files.question_sets import write_set
+    from gaia_grpc.files.questions.sets import write_set
 
     text = write_set(_get(cluster, classroom, set_id))
     if json_output:

@@ -2,7 +2,7 @@
 
 groups.py       names of version 0.2.0
 pages.py        one list over many RPCs
-_answers.py     right and wrong answers among the metrics that an app records
+_right_or_wrong.py  right and wrong answers among the metrics that an app records
 _arguments.py   durations, and errors that name an argument of a wrong type
 _carrier.py     which calls travel on a stream, and the streams of a client
 _responses.py   ids on responses

@@ -11,7 +11,7 @@ from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.client import Client
 from gaia_grpc.errors import InvalidArgumentError
-from gaia_grpc.files import question_sets
+from gaia_grpc.files.questions import sets as question_sets
 from gaia_grpc.files.spreadsheets import csv_text
 from gaia_grpc.web.messages import MAX_JOINED, MAX_TEXT, Request, plain_all
 from gaia_grpc.web.signin.names import Names

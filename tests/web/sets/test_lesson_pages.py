@@ -22,8 +22,8 @@ from gaia.answer.v1.answer_pb2 import Question
 from playwright.async_api import expect
 
 from gaia_grpc.errors import NotFoundError
-from gaia_grpc.files.question_drafts import LEFT_OUT, NOTES
-from gaia_grpc.files.question_sets import write_set
+from gaia_grpc.files.questions.drafts import LEFT_OUT, NOTES
+from gaia_grpc.files.questions.sets import write_set
 from gaia_grpc.testing import Cluster, WebProcess
 from gaia_grpc.web.access import load_tokens
 from gaia_grpc.web.join.codes import scan_path

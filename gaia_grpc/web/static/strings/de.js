@@ -775,7 +775,7 @@ export const sets = {
   trueFalse: { true: "Wahr", false: "Falsch" },
   lineLeftOut: (line, why) => `Zeile ${line} ist ausgelassen: ${why}.`,
   lineNote: (line, why) => `${line ? `Zeile ${line}` : "Hinweis"}: ${why}.`,
-  // By the codes of files/question_drafts.py.
+  // By the codes of files/questions/drafts.py.
   remarks: {
     no_text: "die Frage fehlt",
     no_right: "die richtige Antwort fehlt",

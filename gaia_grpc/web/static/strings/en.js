@@ -790,7 +790,7 @@ export const sets = {
   trueFalse: { true: "True", false: "False" },
   lineLeftOut: (line, why) => `Line ${line} is left out: ${why}.`,
   lineNote: (line, why) => `${line ? `Line ${line}` : "Note"}: ${why}.`,
-  // By the codes of files/question_drafts.py.
+  // By the codes of files/questions/drafts.py.
   remarks: {
     no_text: "it has no question",
     no_right: "it has no right answer",

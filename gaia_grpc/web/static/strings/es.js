@@ -776,7 +776,7 @@ export const sets = {
   trueFalse: { true: "Verdadero", false: "Falso" },
   lineLeftOut: (line, why) => `Se omite la línea ${line}: ${why}.`,
   lineNote: (line, why) => `${line ? `Línea ${line}` : "Nota"}: ${why}.`,
-  // By the codes of files/question_drafts.py.
+  // By the codes of files/questions/drafts.py.
   remarks: {
     no_text: "falta la pregunta",
     no_right: "falta la respuesta correcta",

@@ -13,9 +13,9 @@ from gaia.answer.v1 import answer_pb2
 from gaia_grpc.common.bounded import size_text
 from gaia_grpc.common.question_limits import MAX_SET_SIZE, MAX_TITLE_CHARACTERS
 from gaia_grpc.errors import InvalidArgumentError
-from gaia_grpc.files.gift import read_gift
-from gaia_grpc.files.question_drafts import Draft, Remark, UnfitError, make_question
-from gaia_grpc.files.question_tables import QuestionTable, write_table
+from gaia_grpc.files.questions.drafts import Draft, Remark, UnfitError, make_question
+from gaia_grpc.files.questions.gift import read_gift
+from gaia_grpc.files.questions.tables import QuestionTable, write_table
 from gaia_grpc.files.sources import Source, bytes_source, refuse_other_kinds
 from gaia_grpc.files.tables import MissingColumnError
 from gaia_grpc.files.text import UnknownEncodingError, find_encoding, open_text

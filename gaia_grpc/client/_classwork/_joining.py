@@ -7,7 +7,7 @@ from typing import Final
 
 from gaia.join.v1 import join_pb2
 
-from gaia_grpc.client._answers._watch import read_waiting
+from gaia_grpc.client._classwork._watch import read_waiting
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from gaia.answer.v1 import answer_pb2
 
-from gaia_grpc.client._answers._watch import AnswerView, watch_answers
+from gaia_grpc.client._classwork._watch import AnswerView, watch_answers
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls._usage import Usage, optional_usage
 from gaia_grpc.client.calls.pages import pages

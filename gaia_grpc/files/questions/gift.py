@@ -14,8 +14,8 @@ from decimal import Decimal
 from fractions import Fraction
 from typing import Final, NamedTuple
 
-from gaia_grpc.files.markup import plain_text
-from gaia_grpc.files.question_drafts import Draft, Remark, UnfitError, value_of, without_exponent
+from gaia_grpc.files.questions.drafts import Draft, Remark, UnfitError, value_of, without_exponent
+from gaia_grpc.files.questions.markup import plain_text
 from gaia_grpc.files.text import tidy
 
 MAX_ANSWERS: Final = 100

@@ -6,7 +6,7 @@ from collections.abc import AsyncGenerator, AsyncIterator, Sequence
 
 from gaia.answer.v1 import answer_pb2
 
-from gaia_grpc.client._answers._watch import SetView, read_waiting, watch_sets
+from gaia_grpc.client._classwork._watch import SetView, read_waiting, watch_sets
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection

@@ -11,7 +11,7 @@ from typing import Final
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.common import question_limits as limits
-from gaia_grpc.files.question_drafts import (
+from gaia_grpc.files.questions.drafts import (
     FORMS,
     KINDS,
     Draft,
