@@ -20,7 +20,8 @@ from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.base.work import ENTRY_US, Backlog
 from gaia_grpc.state.joining.holds import switched_off
 from gaia_grpc.state.joining.names import Names
-from gaia_grpc.state.schools.classrooms import Classroom, ClassroomTable
+from gaia_grpc.state.schools.classrooms import ClassroomTable
+from gaia_grpc.state.schools.roster import Classroom
 
 MAX_CLASSES: Final = 20
 """Own classes of one teacher."""

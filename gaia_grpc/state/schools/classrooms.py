@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import islice
 from typing import Final, TypeAlias
 
@@ -20,13 +20,17 @@ from gaia_grpc.state.base import page_tokens, refusal, topics
 from gaia_grpc.state.base.commands import LMS_LEVEL, ROSTERS_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
-from gaia_grpc.state.base.timestamps import timestamp
 from gaia_grpc.state.schools.groups import Entries, Groups
+from gaia_grpc.state.schools.roster import (
+    Classroom,
+    check_expected,
+    checked_members,
+    encode,
+    record_of,
+)
 from gaia_grpc.state.schools.seats import Seats
 from gaia_grpc.state.schools.table import SchoolTable
 
-PIECE_MEMBERS: Final = 500
-"""Members in one record of a snapshot: about 50 us."""
 PAGE_MEMBERS: Final = 20_000
 """A page of classrooms ends after this many members, with a token for the next one: about 2 ms."""
 
@@ -34,37 +38,6 @@ Index: TypeAlias = dict[str, tuple[str] | list[str]]
 """Person -> ids of the person's classrooms, sorted. Its keys have no fixed order.
 
 People with one classroom share a tuple, so that a large import makes no object for each."""
-
-
-@dataclass(frozen=True, slots=True)
-class Classroom:
-    """One classroom; its members are sorted, without duplicates."""
-
-    classroom_id: str
-    name: str
-    teacher_ids: tuple[str, ...]
-    student_ids: tuple[str, ...]
-    update_ms: int
-    school_id: str = ""
-
-    @property
-    def size(self) -> int:
-        """Number of teachers and students."""
-        return len(self.teacher_ids) + len(self.student_ids)
-
-    def ids_of(self, role: str) -> tuple[str, ...]:
-        """Returns the members who are a `teacher`, or a `student`."""
-        return self.teacher_ids if role == "teacher" else self.student_ids
-
-    def message(self) -> classroom_pb2.Classroom:
-        return classroom_pb2.Classroom(
-            classroom_id=self.classroom_id,
-            name=self.name,
-            teacher_ids=self.teacher_ids,
-            student_ids=self.student_ids,
-            update_time=timestamp(self.update_ms),
-            school_id=self.school_id,
-        )
 
 
 class ClassroomTable:
@@ -189,7 +162,7 @@ class ClassroomTable:
 
     def put(self, body: command_pb2.PutClassroom) -> command_pb2.CommandResult:
         """Creates a classroom, or replaces it as a whole."""
-        return self._put(_record(body))
+        return self._put(record_of(body))
 
     def change(self, body: command_pb2.ChangeClassroom) -> command_pb2.CommandResult:
         """Adds and removes members; all others stay."""
@@ -204,8 +177,8 @@ class ClassroomTable:
         students = {*known.student_ids, *body.add_student_ids} - {*body.remove_student_ids}
         record = replace(
             known,
-            teacher_ids=_members("add_teacher_ids", sorted(teachers), MAX_TEACHERS),
-            student_ids=_members("add_student_ids", sorted(students), MAX_STUDENTS),
+            teacher_ids=checked_members("add_teacher_ids", sorted(teachers), MAX_TEACHERS),
+            student_ids=checked_members("add_student_ids", sorted(students), MAX_STUDENTS),
         )
         result = self._put(record)
         has_groups = body.student_groups or body.limit_teachers or body.unlimit_teacher_ids
@@ -258,13 +231,13 @@ class ClassroomTable:
         keeps_apart = context.feature_level >= SHARES_LEVEL
         changes: dict[str, Classroom | None] = {}
         for item in body.classrooms:
-            record = _record(item)
+            record = record_of(item)
             if record.classroom_id in changes:
                 raise refusal.invalid("classrooms", f"{record.classroom_id!r} is there twice")
             known = self._records.get(record.classroom_id)
             # The caller can't have read a classroom that is hidden from it.
             if context.sees(record.classroom_id) or item.expected_update_time.ByteSize():
-                _check_expected(item, known)
+                check_expected(item, known)
             record = self._successor(known, record)
             changes[record.classroom_id] = None if item.delete else record
         self._check_room(changes)
@@ -475,7 +448,7 @@ class ClassroomTable:
 
     def _freeze(self) -> Iterator[bytes]:
         # Copied now and not in the generator's first step: the table may have changed by then.
-        return _encode([self._records[classroom_id] for classroom_id in self._ids])
+        return encode([self._records[classroom_id] for classroom_id in self._ids])
 
     def _load(self, data: bytes) -> None:
         stored = snapshot_pb2.ClassroomRecord.FromString(data)
@@ -546,61 +519,3 @@ def _entries(given: Sequence[classroom_pb2.MemberGroups], members: set[str]) -> 
         for each in given
         if each.member_id in members
     }
-
-
-def _record(body: command_pb2.PutClassroom | classroom_pb2.ClassroomImport) -> Classroom:
-    if not body.classroom_id:
-        raise refusal.invalid("classroom_id", "classroom_id is empty")
-    teachers = _members("teacher_ids", body.teacher_ids, MAX_TEACHERS)
-    students = _members("student_ids", body.student_ids, MAX_STUDENTS)
-    return Classroom(body.classroom_id, body.name, teachers, students, 0)
-
-
-def _check_expected(item: classroom_pb2.ClassroomImport, known: Classroom | None) -> None:
-    """Raises `Refused` if the classroom is not as the caller has read it."""
-    found = timestamp(0 if known is None else known.update_ms)
-    if item.HasField("expected_update_time") and item.expected_update_time != found:
-        raise refusal.refused(
-            refusal.FAILED_PRECONDITION,
-            "CLASSROOM_CHANGED",
-            f"the classroom {item.classroom_id!r} has changed since it was read",
-            details={"classroom": item.classroom_id},
-        )
-    if item.delete and known is None:
-        raise refusal.not_found("classroom", item.classroom_id)
-
-
-def _members(field: str, ids: Sequence[str], most: int) -> tuple[str, ...]:
-    if len(ids) > most:
-        raise refusal.invalid(field, f"{field} has {len(ids)} items, at most {most} are allowed")
-    members = tuple(sorted(set(ids)))
-    if members[:1] == ("",):
-        raise refusal.invalid(field, f"{field} has an empty item")
-    return members
-
-
-def _encode(records: Sequence[Classroom]) -> Iterator[bytes]:
-    """Yields the `ClassroomRecord` messages: one for each classroom, more if it is large."""
-    for record in records:
-        stored = snapshot_pb2.ClassroomRecord(
-            classroom_id=record.classroom_id,
-            name=record.name,
-            update_ms=record.update_ms,
-            school_id=record.school_id,
-        )
-        room = PIECE_MEMBERS
-        for field, members in (
-            ("teacher_ids", record.teacher_ids),
-            ("student_ids", record.student_ids),
-        ):
-            first = 0
-            while first < len(members):
-                if not room:
-                    yield stored.SerializeToString(deterministic=True)
-                    stored = snapshot_pb2.ClassroomRecord(further_piece=True)
-                    room = PIECE_MEMBERS
-                taken = members[first : first + room]
-                getattr(stored, field).extend(taken)
-                first += len(taken)
-                room -= len(taken)
-        yield stored.SerializeToString(deterministic=True)
