@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from gaia_grpc.errors import GaiaError
-from gaia_grpc.evaluation.data import DEFAULT_FOLDER, VARIABLE, answers_folder, data_folder
+from gaia_grpc.evaluation.data import VARIABLE, answers_folder, data_folder
 
 REPORT_FOLDER = "build/evaluation"
 FAILED, NO_DATA = 1, 2
@@ -17,9 +17,7 @@ def main() -> int:
     """0: done, and every target met; 1: a target is missed, or the fit is no better; 2: no data."""
     parser = argparse.ArgumentParser(prog="gaia_grpc.evaluation", description=__doc__)
     parser.add_argument("command", choices=("fit", "evaluate", "fit-grader"))
-    parser.add_argument(
-        "--data", default="", help=f"folder of the logs; default {VARIABLE} or {DEFAULT_FOLDER}"
-    )
+    parser.add_argument("--data", default="", help=f"folder of the logs; default {VARIABLE}")
     parser.add_argument("--report", default=REPORT_FOLDER, help="folder of the report")
     parser.add_argument(
         "--cluster", default="", help="fit: peers of the school's cluster; default GAIA_CLUSTER"

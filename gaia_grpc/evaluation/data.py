@@ -12,7 +12,6 @@ from pathlib import Path
 from gaia_grpc.errors import ConfigError
 
 VARIABLE = "GAIA_DATA"
-DEFAULT_FOLDER = "../shared/data"
 COGNITIVE_TUTOR = "cognitive_tutor_algebra_2006_07_sample.tsv.gz"
 ASSISTMENTS = "assistments_2009_10_table.csv.gz"
 SWELL = "swell_kw_keyboard_frustration_per_minute.csv.gz"
@@ -25,9 +24,15 @@ STEP_TABLES = (
 TIME_FORMAT = "%Y-%m-%d %H:%M:%S.%f"
 
 
+def _named_folder() -> str:
+    if not os.environ.get(VARIABLE):
+        raise ConfigError(f"name the folder of the data with --data or {VARIABLE}")
+    return os.environ[VARIABLE]
+
+
 def data_folder(option: str = "") -> Path:
     """The folder of the logs; raises `ConfigError` if one of them is missing."""
-    folder = Path(option or os.environ.get(VARIABLE, "") or DEFAULT_FOLDER)
+    folder = Path(option or _named_folder())
     absent = [
         name
         for name in (COGNITIVE_TUTOR, ASSISTMENTS, SWELL, FREIHAUT, *STEP_TABLES)
@@ -43,7 +48,7 @@ def data_folder(option: str = "") -> Path:
 
 def answers_folder(option: str = "") -> Path:
     """The folder of the marked answers; raises `ConfigError` if there is none."""
-    folder = Path(option or Path(os.environ.get(VARIABLE, "") or DEFAULT_FOLDER, "answers"))
+    folder = Path(option or Path(_named_folder(), "answers"))
     if not folder.exists():
         raise ConfigError(
             f"there are no marked answers in {folder}; name their folder with --data, or the one"
