@@ -12,10 +12,13 @@ from collections.abc import AsyncIterator, Iterable, Sequence
 from contextlib import asynccontextmanager
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
+from gaia.access.v1 import access_pb2
 
+from gaia_grpc.cli.ask import ask, ask_all
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption, run_async
 from gaia_grpc.cli.output import (
@@ -38,7 +41,9 @@ from gaia_grpc.cli.secure.handing_over import (
     hand_over,
     page_of,
 )
+from gaia_grpc.cli.secure.last_uses import add_last_uses
 from gaia_grpc.cli.upkeep.people import wide_door_text
+from gaia_grpc.client import Client
 from gaia_grpc.common.credentials import (
     Credentials,
     find_credentials,
@@ -46,11 +51,6 @@ from gaia_grpc.common.credentials import (
     read_credentials,
 )
 from gaia_grpc.errors import AlreadyExistsError, ConfigError, GaiaError, NotFoundError
-
-if TYPE_CHECKING:
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.client import Client
 
 RETIRE = "7d"
 """Time for which the old tokens of a renewed principal still work."""
@@ -122,8 +122,6 @@ def add(
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Add a person or program; print its credentials: `gaia access add kim ... > kim.json`."""
-    from gaia.access.v1 import access_pb2
-
     if role not in ROLES:
         raise ConfigError(f"--role: {role!r} is not one of {', '.join(ROLES)}")
     if count and folder is None:
@@ -170,10 +168,6 @@ def list_principals(
     json_output: JsonOption = False,
 ) -> None:
     """List people and programs, or the access tokens of one."""
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     if name:
         _with_client(cluster, partial(_show_tokens, name, json_output))
         return
@@ -227,7 +221,6 @@ def set_classrooms(
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Give an app other classrooms, or a door other prefixes and rights. Its tokens stay."""
-    from gaia.access.v1 import access_pb2
 
     async def run(client: Client) -> None:
         known = await _existing(client, name)
@@ -263,8 +256,6 @@ def renew(
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Rotate access tokens: make a new one, and let the old ones expire."""
-    from gaia.access.v1 import access_pb2
-
     if bool(name) == bool(created_by):
         raise ConfigError("give either NAME or --created-by NAME")
     if created_by and folder is None:
@@ -294,7 +285,6 @@ def revoke(
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Revoke one access token, e.g. of a lost device. `gaia access list NAME` shows them."""
-    from gaia.access.v1 import access_pb2
 
     async def run(client: Client) -> None:
         known = await _existing(client, name)
@@ -318,10 +308,6 @@ def revoke(
 @app.command("remove")
 def remove(name: NameArgument, cluster: ClusterOption = DEFAULT_CLUSTER) -> None:
     """Remove a person or a program at once, with all tokens and sessions."""
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = access_pb2.DeletePrincipalRequest(principal_id=name)
     removed = ask(cluster, lambda peer: peer.access.DeletePrincipal, request).principal
     print(f"removed {name}")
@@ -340,7 +326,6 @@ app.command("ca")(recovery.make_authority)
 
 def _with_client(cluster: str, work: Any) -> None:
     """Runs `work` with a client of the cluster."""
-    from gaia_grpc.cli.connect import connect
 
     async def run() -> None:
         async with connect(cluster) as client:
@@ -357,8 +342,6 @@ async def _find(client: Client, name: str) -> access_pb2.Principal | None:
 
 
 async def _existing(client: Client, name: str) -> access_pb2.Principal:
-    from gaia.access.v1 import access_pb2
-
     request = access_pb2.GetPrincipalRequest(principal_id=name)
     return (await client.call(lambda peer: peer.access.GetPrincipal, request)).principal
 
@@ -366,8 +349,6 @@ async def _existing(client: Client, name: str) -> access_pb2.Principal:
 @asynccontextmanager
 async def _removed_on_failure(client: Client, name: str) -> AsyncIterator[None]:
     """Removes a new principal that gets no credentials, so that the command can be repeated."""
-    from gaia.access.v1 import access_pb2
-
     try:
         yield
     except (GaiaError, OSError):
@@ -385,8 +366,6 @@ def _numbered(name: str, count: int) -> list[str]:
 
 
 async def _advise(client: Client, added: access_pb2.PutPrincipalRequest) -> None:
-    from gaia.access.v1 import access_pb2
-
     name = added.principal_id
     if added.role == access_pb2.ROLE_TEACHER:
         await _warn_if_on_no_roster(client, name, added.teacher_id or name)
@@ -405,8 +384,6 @@ async def _warn_if_on_no_roster(client: Client, name: str, teacher_id: str) -> N
 
 async def _with_tokens_of(client: Client, creator: str) -> Sequence[str]:
     """Returns the names of all who have a token that `creator` has issued, but not its own."""
-    from gaia.access.v1 import access_pb2
-
     names: list[str] = []
     request = access_pb2.ListPrincipalsRequest()
     while True:
@@ -443,8 +420,6 @@ def _reach(principal: access_pb2.Principal) -> list[str]:
 
 
 async def _show_tokens(name: str, json_output: bool, client: Client) -> None:
-    from gaia_grpc.cli.secure.last_uses import add_last_uses
-
     found = await _existing(client, name)
     silent = await add_last_uses(client, found)
     if json_output:

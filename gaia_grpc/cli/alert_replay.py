@@ -5,7 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Annotated
 
 import typer
+from gaia.alert.v1 import alert_pb2
+from gaia.alert.v1 import alert_pb2 as alert_messages
+from gaia.cluster.v1 import cluster_pb2
+from gaia.metrics.v1 import metrics_pb2
 
+from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
 from gaia_grpc.cli.output import (
@@ -19,8 +24,6 @@ from gaia_grpc.cli.output import (
 from gaia_grpc.errors import ConfigError
 
 if TYPE_CHECKING:
-    from gaia.alert.v1 import alert_pb2 as alert_messages
-
     from gaia_grpc.what_if import Difference
 
 MOST_WINDOWS = 1_000_000
@@ -44,10 +47,6 @@ def replay_alerts(
 
     Uses the stored input of the detector, in steps of 5 s. Nothing in the cluster changes.
     """
-    from gaia.cluster.v1 import cluster_pb2
-    from gaia.metrics.v1 import metrics_pb2
-
-    from gaia_grpc.cli.ask import ask, ask_all
     from gaia_grpc.what_if import differences
 
     pairs = [_parse_setting(change) for change in changes or ()]
@@ -101,8 +100,6 @@ def _row(difference: Difference) -> tuple[str, ...]:
 
 
 def _alert_text(alert: alert_messages.Alert | None) -> str:
-    from gaia.alert.v1 import alert_pb2
-
     if alert is None:
         return "-"
     return f"{alert.pattern} {enum_word(alert_pb2.Severity.Name, alert.severity, 'SEVERITY')}"

@@ -3,11 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import AsyncGenerator
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.alert.v1 import alert_pb2
+from gaia.alert.v1 import alert_pb2 as alert_messages
 
 from gaia_grpc.cli.alert_replay import replay_alerts
+from gaia_grpc.cli.ask import ask, ask_all
+from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     ClusterOption,
@@ -25,11 +30,7 @@ from gaia_grpc.cli.output import (
     print_note,
     print_table,
 )
-
-if TYPE_CHECKING:
-    from gaia.alert.v1 import alert_pb2 as alert_messages
-
-    from gaia_grpc.client import AlertListener
+from gaia_grpc.client import AlertListener
 
 NOTICE_INTERVAL_S = 0.5
 FIRST_INTERVAL_S = 0.05
@@ -77,10 +78,6 @@ def list_alerts(
     RISK is the chance that the student stays stuck for the next 5 minutes (`confidence` in JSON).
     USUAL is that chance for any student of the app.
     """
-    from gaia.alert.v1 import alert_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = alert_pb2.ListAlertsRequest(
         filter=alert_pb2.AlertFilter(
             classroom_id=classroom,
@@ -139,7 +136,6 @@ def watch_alerts(
 
     If a peer fails, the command continues at another one.
     """
-    from gaia_grpc.cli.connect import connect
 
     async def follow() -> None:
         async with connect(cluster) as client:
@@ -176,10 +172,6 @@ def acknowledge_alert(
     json_output: JsonOption = False,
 ) -> None:
     """Record that a teacher has seen an alert."""
-    from gaia.alert.v1 import alert_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = alert_pb2.AcknowledgeAlertRequest(alert_id=alert_id, teacher_id=teacher)
     alert = ask(cluster, lambda peer: peer.alerts.AcknowledgeAlert, request).alert
     _print_alert(alert, json_output)
@@ -194,11 +186,6 @@ def snooze_alert(
     json_output: JsonOption = False,
 ) -> None:
     """Mute an alert for some time. If it is still open then, teachers get it again."""
-    from gaia.alert.v1 import alert_pb2
-
-    from gaia_grpc.cli.ask import ask
-    from gaia_grpc.cli.durations import parse_duration
-
     request = alert_pb2.SnoozeAlertRequest(
         alert_id=alert_id, teacher_id=teacher, duration=parse_duration("--for", length)
     )
@@ -227,10 +214,6 @@ def intervene(
     json_output: JsonOption = False,
 ) -> None:
     """Record how a teacher helped a student. With --alert, this acknowledges the alert too."""
-    from gaia.alert.v1 import alert_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = alert_pb2.RecordInterventionRequest(
         kind=kind,
         student_id=student,
@@ -261,10 +244,6 @@ def list_interventions(
 
     BEFORE and AFTER show the student's errors in the 5 minutes before and after.
     """
-    from gaia.alert.v1 import alert_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = alert_pb2.ListInterventionsRequest(
         student_id=student, alert_id=alert_id, teacher_id=teacher, classroom_id=classroom
     )
@@ -303,18 +282,12 @@ def resolve_alert(
     json_output: JsonOption = False,
 ) -> None:
     """Close an alert."""
-    from gaia.alert.v1 import alert_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = alert_pb2.ResolveAlertRequest(alert_id=alert_id, teacher_id=teacher, note=note)
     alert = ask(cluster, lambda peer: peer.alerts.ResolveAlert, request).alert
     _print_alert(alert, json_output)
 
 
 def _print_operational(found: alert_messages.ListAlertsResponse) -> None:
-    from gaia.alert.v1 import alert_pb2
-
     print_table(
         ("ALERT", "PATTERN", "SUBJECT", "SEVERITY", "STATE", "COUNT", "WHY"),
         (
@@ -335,8 +308,6 @@ def _print_operational(found: alert_messages.ListAlertsResponse) -> None:
 
 
 def _kind(operational: bool) -> alert_messages.AlertKind.ValueType:
-    from gaia.alert.v1 import alert_pb2
-
     if operational:
         return alert_pb2.ALERT_KIND_OPERATIONAL
     return alert_pb2.ALERT_KIND_UNSPECIFIED
@@ -373,8 +344,6 @@ async def _with_notes(
 
 
 def _print_event(event: alert_messages.AlertEvent) -> None:
-    from gaia.alert.v1 import alert_pb2
-
     alert = event.alert
     change = enum_word(alert_pb2.AlertChange.Name, event.change, "ALERT_CHANGE")
     severity = enum_word(alert_pb2.Severity.Name, alert.severity, "SEVERITY")
@@ -387,8 +356,6 @@ def _print_event(event: alert_messages.AlertEvent) -> None:
 
 
 def _print_alert(alert: alert_messages.Alert, json_output: bool) -> None:
-    from gaia.alert.v1 import alert_pb2
-
     if json_output:
         print_json(alert)
     else:

@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated
+import asyncio
+from collections.abc import Mapping
+from typing import Annotated
 
+import grpc
 import typer
+from gaia.access.v1 import access_pb2
 
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption, run_async
 from gaia_grpc.cli.output import LOG_TIME, print_json, print_note, print_table, time_text
+from gaia_grpc.client import Client
+from gaia_grpc.client.rpc_errors import to_gaia_error
 from gaia_grpc.common.durations import parse_duration_ms
 from gaia_grpc.errors import ConfigError, UnavailableError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.client import Client
 
 PAGE_SIZE = 1_000
 TIMEOUT_S = 10.0
@@ -40,8 +40,6 @@ def audit(
 
     Each peer logs the calls that it served.
     """
-    from gaia.access.v1 import access_pb2
-
     try:
         since_ms = parse_duration_ms(since)
     except ValueError as error:
@@ -68,10 +66,6 @@ async def collect_events(
     cluster: str, request: access_pb2.ListAuditEventsRequest, since_ms: int, limit: int
 ) -> tuple[dict[str, access_pb2.ListAuditEventsResponse], list[str]]:
     """Returns each peer's events by its name, and the addresses of those that did not answer."""
-    import asyncio
-
-    from gaia_grpc.cli.connect import connect
-
     async with connect(cluster) as client:
         statuses = await client.cluster.statuses()
         living = {
@@ -91,11 +85,6 @@ async def _read(
     client: Client, address: str, wanted: access_pb2.ListAuditEventsRequest, limit: int
 ) -> access_pb2.ListAuditEventsResponse:
     """Reads one peer until there are more events than the limit."""
-    import grpc
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.client.rpc_errors import to_gaia_error
-
     request = access_pb2.ListAuditEventsRequest()
     request.CopyFrom(wanted)
     found = access_pb2.ListAuditEventsResponse()

@@ -9,6 +9,7 @@ from typing import Annotated
 import typer
 
 from gaia_grpc.cli.options import JsonOption, TransportOption, run_async, use_transport
+from gaia_grpc.cli.output import print_table
 from gaia_grpc.cli.secure.credentials import use_none
 
 
@@ -31,7 +32,6 @@ def bench(
     Each run starts its own clusters of three peers.
     """
     from gaia_grpc.benchmarks.run import number, run_benchmarks, verdict, write_report
-    from gaia_grpc.cli.output import print_table
 
     def tell(name: str) -> None:
         print(f"measuring {name} ...", file=sys.stderr, flush=True)

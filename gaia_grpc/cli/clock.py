@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.cluster.v1 import cluster_pb2
 
+from gaia_grpc.cli.ask import ask
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
 from gaia_grpc.cli.output import ListByDefault, counted, moment_text, print_json
 from gaia_grpc.errors import ConfigError, FailedPreconditionError
-
-if TYPE_CHECKING:
-    from gaia.cluster.v1 import cluster_pb2
 
 app = typer.Typer(
     help="Log time: see its skips, confirm them, or take them back.",
@@ -76,10 +75,6 @@ def _held_text(skip: cluster_pb2.HeldSkip, clock: cluster_pb2.ClockStatus) -> st
 
 def _status(cluster: str) -> cluster_pb2.GetStatusResponse:
     """Returns the status of a peer that has applied all that is committed."""
-    from gaia.cluster.v1 import cluster_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     # A read waits for a leader that has compared the clocks.
     ask(cluster, lambda peer: peer.cluster.GetSettings, cluster_pb2.GetSettingsRequest())
     status = ask(cluster, lambda peer: peer.cluster.GetStatus, cluster_pb2.GetStatusRequest())
@@ -121,10 +116,6 @@ def confirm(
     recorded since gets its true date. Otherwise all skips count at once, and data that is past its
     retention by them is erased.
     """
-    from gaia.cluster.v1 import cluster_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     status = _status(cluster)
     clock, now = status.clock, moment_text(status.wall_ms)
     if clock.behind_ms:
@@ -164,10 +155,6 @@ def take_back(
     What was recorded since the wrong skip gets its true date. The cluster serves no call meanwhile,
     for up to a minute.
     """
-    from gaia.cluster.v1 import cluster_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = cluster_pb2.TakeBackSkipsRequest(since_ms=_parse_ms(since) if since else 0)
     status = _status(cluster)
     clock, now = status.clock, moment_text(status.wall_ms)

@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.task.v1 import task_pb2
+from gaia.task.v1 import task_pb2 as task_messages
 
+from gaia_grpc.cli.ask import ask
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     ClusterOption,
@@ -25,12 +29,8 @@ from gaia_grpc.cli.output import (
     time_text,
 )
 from gaia_grpc.cli.task_view import show_task
-from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from gaia.task.v1 import task_pb2 as task_messages
-
-    from gaia_grpc.client import Client
+from gaia_grpc.client import Client
+from gaia_grpc.errors import ConfigError, DomainError
 
 TypeOption = Annotated[str, typer.Option("--type", help="Only tasks of this type.")]
 ErrorTypeOption = Annotated[
@@ -49,8 +49,6 @@ def list_dead(
 
     `gaia tasks get ID` shows the history of one, `gaia tasks requeue --failed` tries them again.
     """
-    from gaia.task.v1 import task_pb2
-
     dead = run_async(_find_dead_letters(cluster, task_type, error_type, limit + 1))
     shown = dead[:limit]
     if json_output:
@@ -96,12 +94,8 @@ def requeue_tasks(
         raise ConfigError("name the tasks, or all dead letters with --failed (not both)")
     if not failed and (task_type or error_type):
         raise ConfigError("--type and --error-type go with --failed")
-    from gaia_grpc.cli.ask import ask
-
     named = task_ids or []
     if len(named) == 1:
-        from gaia.task.v1 import task_pb2
-
         request = task_pb2.RequeueTaskRequest(task_id=named[0], include_dependents=with_dependents)
         answer = ask(cluster, lambda peer: peer.tasks.RequeueTask, request)
         show_task(answer.task, json_output)
@@ -118,8 +112,6 @@ def requeue_tasks(
 async def _find_dead_letters(
     cluster: str, task_type: str, error_type: str, most: int
 ) -> list[task_messages.Task]:
-    from gaia_grpc.cli.connect import connect
-
     async with connect(cluster) as client:
         return await _list_dead_letters(client, task_type, error_type, most)
 
@@ -127,8 +119,6 @@ async def _find_dead_letters(
 async def _list_dead_letters(
     client: Client, task_type: str, error_type: str, most: int | None = None
 ) -> list[task_messages.Task]:
-    from gaia.task.v1 import task_pb2
-
     found: list[task_messages.Task] = []
     async for task in client.tasks.list(state=task_pb2.TASK_STATE_FAILED, task_type=task_type):
         if error_type in ("", task.last_error_type):
@@ -150,9 +140,6 @@ async def _requeue(
 
     It sends one call after the other, so that Ctrl-C leaves the other tasks unchanged.
     """
-    from gaia_grpc.cli.connect import connect
-    from gaia_grpc.errors import DomainError
-
     done: list[str] = []
     refused: dict[str, str] = {}
     dependents = 0

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Callable, Sequence
 from contextlib import AsyncExitStack, suppress
 from dataclasses import asdict
@@ -9,6 +10,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from gaia_grpc.classroom.school import ClassOptions, ClassReport, School
+from gaia_grpc.cli.connect import require_cluster
 from gaia_grpc.cli.options import (
     JsonOption,
     OwnClusterOption,
@@ -22,7 +25,6 @@ from gaia_grpc.cli.secure.credentials import use_none
 from gaia_grpc.errors import ConfigError
 
 if TYPE_CHECKING:
-    from gaia_grpc.classroom.school import ClassOptions, ClassReport
     from gaia_grpc.testing.cluster import Cluster
 
 KILL_ADVICE = "try `kill -9` with one of the pids during class: no number may be wrong"
@@ -54,9 +56,6 @@ def demo(
     Exits with 1 if a number is wrong. The peers are new and deleted at the end, unless --cluster or
     GAIA_CLUSTER names a cluster.
     """
-    from gaia_grpc.classroom.school import ClassOptions
-    from gaia_grpc.cli.connect import require_cluster
-
     for flag, is_given in (("--secure", secure), ("--cells", cells)):
         if is_given and (cluster or web):
             raise ConfigError(
@@ -105,9 +104,6 @@ def _run_cells(options: ClassOptions, json_output: bool) -> int:
 async def _run_class(
     options: ClassOptions, cluster: str, *, secure: bool, quiet: bool
 ) -> ClassReport:
-    import asyncio
-
-    from gaia_grpc.classroom.school import School
     from gaia_grpc.cli.live import LiveView
     from gaia_grpc.testing.cluster import Cluster
 

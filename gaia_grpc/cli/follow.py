@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Iterable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.output import enum_word, print_json, print_note
-
-if TYPE_CHECKING:
-    from gaia_grpc.client import Client, StateWatch
+from gaia_grpc.client import Client, StateWatch
 
 NOTICE_INTERVAL_S = 0.5
 
@@ -31,7 +32,6 @@ def follow(
     `columns` are the headings after INDEX and CHANGE with their widths. `cells` returns the values
     of one record.
     """
-    from gaia_grpc.cli.connect import connect
 
     async def run() -> None:
         async with connect(cluster) as client, start(client) as watch:
@@ -68,8 +68,6 @@ def _lines(
     message: Any, noun: str, columns: Sequence[tuple[str, int]], cells: Cells
 ) -> Iterable[str]:
     """Returns the lines of one message, and prints notes about it."""
-    from gaia.task.v1 import task_pb2
-
     word = enum_word(task_pb2.WatchKind.Name, message.kind, "WATCH_KIND")
     if word == "complete":
         print_note(f"these are all {noun}s; waiting for changes ... (Ctrl-C stops)")

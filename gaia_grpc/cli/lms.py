@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import hashlib
 import secrets
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.access.v1 import access_pb2
 
+from gaia_grpc.cli.ask import ask
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
 from gaia_grpc.cli.output import (
@@ -19,12 +22,9 @@ from gaia_grpc.cli.output import (
     time_text,
 )
 from gaia_grpc.cli.secure.handing_over import PAGES
+from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, FailedPreconditionError
-
-if TYPE_CHECKING:
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.client import Client
+from gaia_grpc.rosters.writer import list_all_classrooms, list_principals
 
 app = typer.Typer(
     help="Moodle, Canvas or another LMS that registers itself.",
@@ -56,9 +56,6 @@ def add(
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Print the address that the LMS's admin pastes. It works once."""
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.cli.connect import connect
     from gaia_grpc.web.config import parse_base
 
     base, secret = parse_base("--pages", pages or PAGES), secrets.token_urlsafe(24)
@@ -85,10 +82,6 @@ def add(
 @app.command("list")
 def list_lms(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False) -> None:
     """List each LMS that has registered or has an address. Those of a doors' file are not here."""
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     found = ask(cluster, lambda peer: peer.access.ListLms, access_pb2.ListLmsRequest())
     if json_output:
         print_json(found)
@@ -112,10 +105,6 @@ def list_lms(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption =
 @app.command("remove")
 def remove(name: NameArgument, cluster: ClusterOption = DEFAULT_CLUSTER) -> None:
     """Remove the registration and the address of an LMS, so that nobody comes from it any more."""
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     ask(cluster, lambda peer: peer.access.DeleteLms, access_pb2.DeleteLmsRequest(lms_id=name))
     print(f"removed {name}; its classrooms stay, and tokens and passes last until their end")
 
@@ -124,10 +113,6 @@ async def _doors_to_widen(
     client: Client, prefix: str, named: list[str]
 ) -> list[access_pb2.Principal]:
     """Returns the doors that must get the prefix. Raises `ConfigError` if that is not clear."""
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.rosters.writer import list_all_classrooms, list_principals
-
     try:
         doors = await list_principals(client, access_pb2.ROLE_DOOR)
     except FailedPreconditionError as error:
@@ -155,8 +140,6 @@ async def _doors_to_widen(
 
 
 async def _widen(client: Client, door: access_pb2.Principal, prefix: str) -> None:
-    from gaia.access.v1 import access_pb2
-
     request = access_pb2.PutPrincipalRequest(
         principal_id=door.principal_id, role=door.role, id_prefixes=[*door.id_prefixes, prefix]
     )

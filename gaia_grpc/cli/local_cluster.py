@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import BinaryIO
 
+from gaia_grpc.cli.connect import find_leader
 from gaia_grpc.cli.output import counted
 from gaia_grpc.common.addresses import split_address
 from gaia_grpc.common.credentials import VARIABLE as CREDENTIALS
@@ -146,8 +147,6 @@ class LocalCluster:
         Raises:
             StartupError: a peer ended, or there is no leader in time.
         """
-        from gaia_grpc.cli.connect import find_leader
-
         deadline = time.monotonic() + timeout_s
         while time.monotonic() < deadline:
             if stopping():

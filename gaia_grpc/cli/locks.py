@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import Annotated
 
 import typer
+from gaia.lock.v1 import lock_pb2
 
+from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
 from gaia_grpc.cli.output import (
     LOG_TIME,
@@ -27,10 +29,6 @@ def list_locks(
     json_output: JsonOption = False,
 ) -> None:
     """List the locks that are held, by name."""
-    from gaia.lock.v1 import lock_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = lock_pb2.ListLocksRequest(holder=holder)
     found = ask_all(cluster, lambda peer: peer.locks.ListLocks, request, "locks", limit)
     if json_output:
@@ -61,10 +59,6 @@ def get_lock(
     json_output: JsonOption = False,
 ) -> None:
     """Show one lock."""
-    from gaia.lock.v1 import lock_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = lock_pb2.GetLockRequest(name=name)
     lock = ask(cluster, lambda peer: peer.locks.GetLock, request).lock
     if json_output:
@@ -102,10 +96,6 @@ def release_lock(
 
     Holder and token must be the current ones, so that a newer holder can't lose the lock.
     """
-    from gaia.lock.v1 import lock_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = lock_pb2.ReleaseLockRequest(name=name, holder=holder, fencing_token=token)
     lock = ask(cluster, lambda peer: peer.locks.ReleaseLock, request).lock
     if json_output:

@@ -1,6 +1,7 @@
 """Runs a command, and turns errors into one line and an exit code.
 
-Commands import gRPC and the SDK only when they run, so that help is fast.
+This file and its imports load neither gRPC nor the SDK, so that `gaia --help` is fast. A command's
+module imports inside a function only what is slow to load, needs an extra, or fails on Windows.
 """
 
 from __future__ import annotations
@@ -39,9 +40,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
     try:
         with credentials.restored():
-            name = next((word for word in given if not word.startswith("-")), "")
-            # A shell that completes a line gives its words in variables.
-            command = make_program(None if "_GAIA_COMPLETE" in os.environ else name)
+            command = make_program(_first_word(given))
             credentials.add_option(command)
             # What its options note, such as the school, ends with the command.
             outcome = copy_context().run(
@@ -57,6 +56,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     except Exception as error:
         return _handle(error)
     return outcome if isinstance(outcome, int) else 0
+
+
+def _first_word(words: Sequence[str]) -> str:
+    if "_GAIA_COMPLETE" in os.environ:  # a shell that completes a line gives it in a variable
+        line = os.environ.get("COMP_WORDS") or os.environ.get("_TYPER_COMPLETE_ARGS", "")
+        words = line.split()[1:]
+    return next((word for word in words if not word.startswith("-")), "")
 
 
 def _spare_collections() -> None:

@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.metrics.v1 import metrics_pb2
+from gaia.metrics.v1 import metrics_pb2 as metric_messages
 
+from gaia_grpc.cli.ask import ask, ask_all
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     ClusterOption,
@@ -21,9 +25,6 @@ from gaia_grpc.cli.output import (
     print_json,
     print_table,
 )
-
-if TYPE_CHECKING:
-    from gaia.metrics.v1 import metrics_pb2 as metric_messages
 
 app = typer.Typer(help="Metrics of students, in windows of 5 minutes.", rich_markup_mode=None,
                   cls=ListByDefault)  # fmt: skip
@@ -46,10 +47,6 @@ def list_aggregates(
     json_output: JsonOption = False,
 ) -> None:
     """Show the last 5 minutes of a classroom."""
-    from gaia.metrics.v1 import metrics_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = metrics_pb2.ListAggregatesRequest(classroom_id=classroom_id, timeline_id=timeline)
     found = ask_all(cluster, lambda peer: peer.metrics.ListAggregates, request, "aggregates", limit)
     if json_output:
@@ -70,10 +67,6 @@ def get_aggregate(
     json_output: JsonOption = False,
 ) -> None:
     """Show the last 5 minutes of one student in one app."""
-    from gaia.metrics.v1 import metrics_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = metrics_pb2.GetAggregateRequest(
         student_id=student_id, app_name=app_name, timeline_id=timeline
     )
@@ -97,10 +90,6 @@ def get_history(
 
     A window is listed when it has ended. REVISION counts the batches that added late metrics.
     """
-    from gaia.metrics.v1 import metrics_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = metrics_pb2.GetHistoryRequest(
         student_id=student_id, app_name=app_name, timeline_id=timeline
     )
@@ -131,7 +120,6 @@ def watch_classroom(
     json_output: JsonOption = False,
 ) -> None:
     """Show the metrics of a classroom whenever they change, until Ctrl-C."""
-    from gaia_grpc.cli.connect import connect
 
     async def follow() -> None:
         async with connect(cluster) as client:

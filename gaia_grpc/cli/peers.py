@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.cluster.v1 import cluster_pb2
+from gaia.cluster.v1 import cluster_pb2 as cluster_messages
 
-from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
+from gaia_grpc.cli.ask import ask
+from gaia_grpc.cli.connect import peer_statuses, require_peer
+from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, parse_cluster
 from gaia_grpc.cli.output import ListByDefault, counted, print_json, print_table
 from gaia_grpc.cli.upkeep.peers import release_of
-from gaia_grpc.common.credentials import VARIABLE
+from gaia_grpc.common.credentials import VARIABLE, find_credentials
 from gaia_grpc.errors import ConfigError, NotFoundError, UnavailableError
-
-if TYPE_CHECKING:
-    from gaia.cluster.v1 import cluster_pb2 as cluster_messages
 
 CHANGE_TIMEOUT_S = 60.0
 NO_LEADER = "no leader with a majority of the peers"
@@ -41,10 +42,6 @@ def add_peer(
     json_output: JsonOption = False,
 ) -> None:
     """Add a peer that runs with `gaia serve --join`. It gets a vote when it has caught up."""
-    from gaia.cluster.v1 import cluster_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     node_id, _, address = peer.partition("=")
     if not node_id or not address:
         raise ConfigError(f"{peer!r} is not ID=HOST:PORT")
@@ -65,7 +62,6 @@ def invite_peers(
 ) -> None:
     """Print a line with which other machines join within an hour."""
     from gaia_grpc.cli.secure.invitation import end_invitations, invite
-    from gaia_grpc.common.credentials import find_credentials
 
     credentials = find_credentials(None)
     if credentials is None:
@@ -90,10 +86,6 @@ def remove_peer(
     json_output: JsonOption = False,
 ) -> None:
     """Remove a peer. A leader hands over first. The peer's data directory is not deleted."""
-    from gaia.cluster.v1 import cluster_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     status = _leader_status(cluster)
     _require_leader(status)
     members = {member.node_id: member for member in status.peers}
@@ -124,9 +116,6 @@ def remove_peer(
 
 def _leader_status(cluster: str) -> cluster_messages.GetStatusResponse:
     """Returns the leader's status; without a leader, that of the peer that knows most members."""
-    from gaia_grpc.cli.connect import peer_statuses, require_peer
-    from gaia_grpc.cli.options import parse_cluster
-
     addresses = parse_cluster(cluster)
     answers = peer_statuses(addresses, 2.0)
     found = [answer for answer in answers.values() if answer is not None]

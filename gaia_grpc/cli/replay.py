@@ -2,26 +2,28 @@
 
 from __future__ import annotations
 
+import asyncio
+import dataclasses
 import time
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import AsyncExitStack
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
+from gaia.alert.v1 import alert_pb2
 
+from gaia_grpc.classroom.observe import quantiles
+from gaia_grpc.classroom.recordings import Recording, RecordingFormat, read_recording
+from gaia_grpc.classroom.replay import ReplayCounts, Replayer, cut
+from gaia_grpc.classroom.staff import describe
+from gaia_grpc.cli.connect import require_cluster
 from gaia_grpc.cli.options import JsonOption, OwnClusterOption, parse_cluster, run_async
-from gaia_grpc.cli.output import counted, moment_text, print_note
+from gaia_grpc.cli.output import counted, moment_text, print_note, print_plain_json, print_table
 from gaia_grpc.cli.secure.credentials import use_none
+from gaia_grpc.client import AlertListener, Client
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
-
-if TYPE_CHECKING:
-    from gaia.alert.v1 import alert_pb2
-
-    from gaia_grpc.classroom.recordings import Recording
-    from gaia_grpc.classroom.replay import ReplayCounts
-    from gaia_grpc.client import AlertListener
 
 REPORT_INTERVAL_S = 1.0
 ALERTS_TIMEOUT_S = 15.0
@@ -53,9 +55,6 @@ def replay(
     correct, response_time, ...), value, event_time_ms (as in 2026-03-02 09:30:00, in UTC if there
     is no zone, or seconds or milliseconds since 1970). A workbook will do, too.
     """
-    from gaia_grpc.classroom.recordings import RecordingFormat, read_recording
-    from gaia_grpc.cli.connect import require_cluster
-
     if log_format not in FORMATS:
         raise ConfigError(f"--format must be one of {', '.join(FORMATS)}")
     try:
@@ -98,10 +97,6 @@ class _Outcome:
 
 
 async def _replay(recording: Recording, cluster: str, speed: float, *, quiet: bool) -> _Outcome:
-    import asyncio
-
-    from gaia_grpc.classroom.replay import Replayer, cut
-    from gaia_grpc.client import Client
     from gaia_grpc.testing.cluster import Cluster
 
     async with AsyncExitStack() as stack:
@@ -143,10 +138,6 @@ async def _replay(recording: Recording, cluster: str, speed: float, *, quiet: bo
 
 
 async def _follow(listener: AlertListener, outcome: _Outcome, *, quiet: bool) -> None:
-    from gaia.alert.v1 import alert_pb2
-
-    from gaia_grpc.classroom.staff import describe
-
     async for event in listener:
         outcome.sequences.append(event.sequence)
         if event.change == alert_pb2.ALERT_CHANGE_OPENED:
@@ -157,8 +148,6 @@ async def _follow(listener: AlertListener, outcome: _Outcome, *, quiet: bool) ->
 
 async def _wait_for_events(listener: AlertListener, alerts: Sequence[alert_pb2.Alert]) -> None:
     """Waits until the stream has sent the events of all listed alerts, or ALERTS_TIMEOUT_S."""
-    import asyncio
-
     through = max((alert.last_sequence for alert in alerts), default=0)
     deadline_s = time.monotonic() + ALERTS_TIMEOUT_S
     while True:
@@ -219,9 +208,6 @@ def _print_summary(
     *,
     lasting: bool,
 ) -> None:
-    from gaia_grpc.classroom.observe import quantiles
-    from gaia_grpc.cli.output import print_table
-
     counts = outcome.counts
     print()
     print_table(
@@ -265,10 +251,6 @@ def _print_summary(
 def _print_json(
     recording: Recording, outcome: _Outcome, rows: Sequence[tuple[str, str, str, bool]]
 ) -> None:
-    import dataclasses
-
-    from gaia_grpc.cli.output import print_plain_json
-
     counts = dataclasses.asdict(outcome.counts)
     counts.pop("call_seconds")
     print_plain_json(

@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import Annotated
 
 import typer
+from gaia.cluster.v1 import cluster_pb2
 
+from gaia_grpc.cli.ask import ask
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, parse_pairs
 from gaia_grpc.cli.output import ListByDefault, print_json, print_table
 from gaia_grpc.common.durations import is_same_value
@@ -19,10 +21,6 @@ def list_settings(
     cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False
 ) -> None:
     """List all settings, with the defaults of those that were changed."""
-    from gaia.cluster.v1 import cluster_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     found = ask(
         cluster, lambda peer: peer.cluster.GetSettings, cluster_pb2.GetSettingsRequest()
     ).settings
@@ -66,10 +64,6 @@ def get_setting(
     json_output: JsonOption = False,
 ) -> None:
     """Print the value of one setting."""
-    from gaia.cluster.v1 import cluster_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     found = ask(
         cluster, lambda peer: peer.cluster.GetSettings, cluster_pb2.GetSettingsRequest()
     ).settings
@@ -89,10 +83,6 @@ def set_settings(
     json_output: JsonOption = False,
 ) -> None:
     """Change settings. If one is invalid, none of them changes."""
-    from gaia.cluster.v1 import cluster_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     pairs = parse_pairs("set", changes)
     request = cluster_pb2.UpdateSettingsRequest(
         changes=[cluster_pb2.SettingChange(name=name, value=value) for name, value in pairs]

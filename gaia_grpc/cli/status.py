@@ -5,10 +5,13 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.cluster.v1 import cluster_pb2
+from gaia.cluster.v1 import cluster_pb2 as cluster_messages
 
+from gaia_grpc.cli.connect import cell_addresses, peer_statuses, require_peer
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     CellsOption,
@@ -18,16 +21,11 @@ from gaia_grpc.cli.options import (
     run_async,
 )
 from gaia_grpc.cli.output import counted, enum_word, print_plain_json, print_table
-from gaia_grpc.cli.status_view import are_replicas, find_writer, peers_as_json, who_writes
+from gaia_grpc.cli.schools.overview import show_cells
+from gaia_grpc.cli.status_view import Answers, are_replicas, find_writer, peers_as_json, who_writes
 from gaia_grpc.common.addresses import is_loopback
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import ConfigError, UnavailableError
-
-if TYPE_CHECKING:
-    from gaia.cluster.v1 import cluster_pb2 as cluster_messages
-
-    from gaia_grpc.cli.status_view import Answers
-
 
 LOOK_S = 0.5
 
@@ -46,11 +44,7 @@ def status(
     json_output: JsonOption = False,
 ) -> int:
     """Show every peer. Exits with 1 if nobody accepts writes, or if --wait ends too early."""
-    from gaia_grpc.cli.connect import cell_addresses, peer_statuses, require_peer
-
     if all_cells or cells:
-        from gaia_grpc.cli.schools.overview import show_cells
-
         if wait:
             raise ConfigError("--wait is for one cell, not for --all")
         return run_async(show_cells(cluster, cells, timeout, json_output))
@@ -142,8 +136,6 @@ def _print_unknown(answers: Answers) -> None:
 
 
 def _print_table(answers: Answers) -> None:
-    from gaia.cluster.v1 import cluster_pb2
-
     columns = ["PEER", "CLIENTS", "ROLE", "TERM", "LEADER", "COMMIT", "APPLIED", "STATE HASH"]
     if are_replicas([answer for answer in answers.values() if answer]):
         columns[3:5] = ["WRITES"]  # they hold no elections

@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from gaia.cluster.v1 import cluster_pb2 as cluster_messages
+from gaia.cluster.v1 import cluster_pb2 as cluster_messages
+from gaia.cluster.v1.cluster_pb2 import PEER_ROLE_REPLICA
+from google.protobuf import json_format
 
-    Answers = Mapping[str, cluster_messages.GetStatusResponse | None]
+Answers = Mapping[str, cluster_messages.GetStatusResponse | None]
 
 
 def are_replicas(living: Sequence[cluster_messages.GetStatusResponse]) -> bool:
-    from gaia.cluster.v1.cluster_pb2 import PEER_ROLE_REPLICA
-
     return any(answer.role == PEER_ROLE_REPLICA for answer in living)
 
 
@@ -40,8 +38,6 @@ def find_writer(living: Sequence[cluster_messages.GetStatusResponse]) -> str:
 
 def peers_as_json(answers: Answers) -> list[dict[str, object]]:
     """Returns the peers as `--json` prints them."""
-    from google.protobuf import json_format
-
     return [
         {"address": address, "reachable": answer is not None}
         | (json_format.MessageToDict(answer) if answer else {})

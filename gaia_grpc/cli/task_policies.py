@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.task.v1 import task_pb2
+from gaia.task.v1 import task_pb2 as task_messages
 
+from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import duration_text, parse_duration
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
@@ -19,9 +22,6 @@ from gaia_grpc.cli.output import (
     print_json,
     print_table,
 )
-
-if TYPE_CHECKING:
-    from gaia.task.v1 import task_pb2 as task_messages
 
 app = typer.Typer(help="Retry rules of task types.", cls=ListByDefault, rich_markup_mode=None)
 
@@ -39,10 +39,6 @@ def list_policies(
     json_output: JsonOption = False,
 ) -> None:
     """List the policies by type. For `-` the task settings apply."""
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = task_pb2.ListTaskPoliciesRequest()
     found = ask_all(cluster, lambda peer: peer.tasks.ListTaskPolicies, request, "policies", limit)
     if json_output:
@@ -88,10 +84,6 @@ def put_policy(
 
     For options that are missing, the task settings apply (task.max_retries, task.retry_base, ...).
     """
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     policy = task_pb2.TaskPolicy(
         task_type=task_type,
         max_retries=max_retries,
@@ -117,10 +109,6 @@ def delete_policy(
     json_output: JsonOption = False,
 ) -> None:
     """Delete the policy of a type; the task settings apply again."""
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = task_pb2.DeleteTaskPolicyRequest(task_type=task_type)
     deleted = ask(cluster, lambda peer: peer.tasks.DeleteTaskPolicy, request).policy
     if json_output:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from gaia.common.v1.common_pb2 import Usage
+from gaia.task.v1 import task_pb2
+from gaia.task.v1 import task_pb2 as task_messages
 
 from gaia_grpc.cli.output import (
     LOG_TIME,
@@ -15,15 +17,9 @@ from gaia_grpc.cli.output import (
     time_text,
 )
 
-if TYPE_CHECKING:
-    from gaia.common.v1.common_pb2 import Usage
-    from gaia.task.v1 import task_pb2 as task_messages
-
 
 def show_task(task: task_messages.Task, json_output: bool) -> None:
     """Prints a task, and its history if the answer has one."""
-    from gaia.task.v1 import task_pb2
-
     if json_output:
         print_json(task)
         return

@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import sys
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.task.v1 import task_pb2
+from gaia.task.v1 import task_pb2 as task_messages
 
 from gaia_grpc.cli import task_policies
+from gaia_grpc.cli.ask import ask, ask_all
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.dead_letters import list_dead, requeue_tasks
 from gaia_grpc.cli.durations import parse_duration
+from gaia_grpc.cli.follow import follow
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     ClusterOption,
@@ -30,10 +35,8 @@ from gaia_grpc.cli.output import (
     printable,
 )
 from gaia_grpc.cli.task_view import retries_text, show_task, usage_text
+from gaia_grpc.client.task_results import result_of
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from gaia.task.v1 import task_pb2 as task_messages
 
 app = typer.Typer(help="The task queue.", cls=ListByDefault, rich_markup_mode=None)
 app.add_typer(task_policies.app, name="policy")
@@ -57,10 +60,6 @@ def list_tasks(
     json_output: JsonOption = False,
 ) -> None:
     """List tasks by id."""
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = task_pb2.ListTasksRequest(task_type=task_type, state=_state(state))
     found = ask_all(cluster, lambda peer: peer.tasks.ListTasks, request, "tasks", limit)
     if json_output:
@@ -100,8 +99,6 @@ def watch_tasks(
 
     If a peer fails, the command continues at another one.
     """
-    from gaia_grpc.cli.follow import follow
-
     chosen = _state(state)
     follow(
         cluster,
@@ -128,10 +125,6 @@ def explain_assignment(
 
     The session that fits best comes first.
     """
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = task_pb2.ExplainAssignmentRequest(task_id=task_id, page_size=min(limit, 1_000))
     found = ask(cluster, lambda peer: peer.tasks.ExplainAssignment, request)
     if json_output:
@@ -165,10 +158,6 @@ def get_task(
     json_output: JsonOption = False,
 ) -> None:
     """Show one task with its history."""
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = task_pb2.GetTaskRequest(task_id=task_id)
     task = ask(cluster, lambda peer: peer.tasks.GetTask, request).task
     show_task(task, json_output)
@@ -204,10 +193,6 @@ def enqueue_task(
     json_output: JsonOption = False,
 ) -> None:
     """Add one task."""
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = task_pb2.EnqueueTaskRequest(
         task_type=task_type,
         payload=payload.encode(),
@@ -236,10 +221,6 @@ def cancel_task(
     json_output: JsonOption = False,
 ) -> None:
     """Cancel a task."""
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = task_pb2.CancelTaskRequest(task_id=task_id, reason=reason)
     show_task(ask(cluster, lambda peer: peer.tasks.CancelTask, request).task, json_output)
 
@@ -255,8 +236,6 @@ def wait_for_task(
 
     Ctrl-C and --timeout stop the waiting, not the task.
     """
-    from gaia_grpc.cli.connect import connect
-    from gaia_grpc.client.task_results import result_of
 
     async def wait() -> task_messages.Task:
         async with connect(cluster) as client:
@@ -277,10 +256,6 @@ app.command("requeue")(requeue_tasks)
 @app.command("stats")
 def queue_stats(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False) -> None:
     """Count tasks by state."""
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     stats = ask(cluster, lambda peer: peer.tasks.GetQueueStats, task_pb2.GetQueueStatsRequest())
     if json_output:
         print_json(stats)
@@ -292,8 +267,6 @@ def queue_stats(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOptio
 
 def _state(word: str) -> task_messages.TaskState.ValueType:
     """Returns the value of `--state`; without a word, that for any."""
-    from gaia.task.v1 import task_pb2
-
     try:
         return task_pb2.TaskState.Value(f"TASK_STATE_{(word or 'unspecified').upper()}")
     except ValueError as error:
@@ -301,8 +274,6 @@ def _state(word: str) -> task_messages.TaskState.ValueType:
 
 
 def _watched_cells(task: task_messages.Task) -> tuple[object, ...]:
-    from gaia.task.v1 import task_pb2
-
     retained = task.state != task_pb2.TASK_STATE_UNSPECIFIED
     return (
         task.task_id,

@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+import secrets
 from dataclasses import replace
+from importlib.util import find_spec
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
+import structlog
 import typer
 
+from gaia_grpc.cli.connect import tls_mismatch
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, parse_cluster, run_async
+from gaia_grpc.common.credentials import find_credentials
+from gaia_grpc.common.logs import configure_logs
 from gaia_grpc.errors import ConfigError, StartupError
 
 if TYPE_CHECKING:
@@ -76,9 +82,6 @@ def web(
     room: Room = "",
 ) -> None:
     """Serve the web pages and the HTTP API until Ctrl-C."""
-    from gaia_grpc.cli.connect import tls_mismatch
-    from gaia_grpc.common.credentials import find_credentials
-    from gaia_grpc.common.logs import configure_logs
     from gaia_grpc.web.access import Tokens, load_tokens
     from gaia_grpc.web.config import (
         OWN_TOKEN,
@@ -139,10 +142,6 @@ def _doors(file: Path | None, secret_file: Path, *, secure: bool) -> DoorsConfig
 
 def _pass_key(secret_file: Path, own_token: str) -> str:
     """Returns the key of the passes of a secure cluster, whose pages need no secret file."""
-    import secrets
-
-    import structlog
-
     from gaia_grpc.web.access import PASS_KEY, derive, load_tokens
 
     try:
@@ -158,7 +157,5 @@ def _pass_key(secret_file: Path, own_token: str) -> str:
 
 def has_extra() -> bool:
     """Returns whether the packages of the extra `web` are installed. Does not load them."""
-    from importlib.util import find_spec
-
     names = ("connectrpc", "httptools", "httpx", "joserfc", "starlette", "uvicorn", "websockets")
     return all(find_spec(name) for name in names)

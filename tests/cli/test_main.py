@@ -84,7 +84,7 @@ def test_the_help_has_each_command_with_its_own_words(capsys: pytest.CaptureFixt
     )
 
 
-@pytest.mark.parametrize("arguments", [["--help"], ["demo", "--help"], ["tasks", "--help"]])
+@pytest.mark.parametrize("arguments", [["--help"], ["serve", "--help"]])
 def test_help_does_not_load_grpc(arguments: list[str]) -> None:
     code = (
         "import sys\n"

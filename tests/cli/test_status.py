@@ -80,7 +80,7 @@ def test_among_replicas_nobody_leads(
         )
         for name in ("n1", "n2")
     }
-    monkeypatch.setattr("gaia_grpc.cli.connect.peer_statuses", lambda *_: answers)
+    monkeypatch.setattr("gaia_grpc.cli.status.peer_statuses", lambda *_: answers)
     assert main(["status"]) == code
     text = capsys.readouterr().out
     assert verdict in text

@@ -5,13 +5,14 @@ from __future__ import annotations
 import json
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+from google.protobuf.message import Message
 
 from gaia_grpc.common.bounded import parse_json
+from gaia_grpc.common.json_requests import NotBase64Error, parse_request
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from google.protobuf.message import Message
+from gaia_grpc.files.text import decode_text, read_text
 
 MAX_REQUEST_BYTES = 128 << 20
 MAX_REQUEST_VALUES = 10_000_000
@@ -20,8 +21,6 @@ MAX_REQUEST_VALUES = 10_000_000
 
 def read_json(data: str) -> Any:
     """Returns the value of the JSON argument, also from @FILE or stdin (`-`)."""
-    from gaia_grpc.files.text import decode_text, read_text
-
     if data == "-":
         given = sys.stdin.buffer.read(MAX_REQUEST_BYTES + 1)
         data = decode_text(given, "the standard input", MAX_REQUEST_BYTES)
@@ -40,8 +39,6 @@ def read_json(data: str) -> Any:
 
 def to_message(value: Any, request_type: type[Message]) -> Message:
     """Returns the request, or raises `ConfigError` if the JSON does not fit its type."""
-    from gaia_grpc.common.json_requests import NotBase64Error, parse_request
-
     if not isinstance(value, dict):
         raise ConfigError(f"the request is not a JSON object: {json.dumps(value)[:60]}")
     try:

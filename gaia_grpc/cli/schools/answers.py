@@ -4,10 +4,15 @@ from __future__ import annotations
 
 import json
 from enum import StrEnum
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
+from gaia.answer.v1 import answer_pb2
+from gaia.answer.v1.answer_pb2 import Answer, Mark
+from google.protobuf.json_format import MessageToDict
 
+from gaia_grpc.cli.ask import ask, ask_all
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption, run_async
 from gaia_grpc.cli.output import (
     counted,
@@ -25,12 +30,9 @@ from gaia_grpc.cli.schools.lessons import (
     print_rows,
 )
 from gaia_grpc.cli.schools.questions import MAX_QUESTIONS, QuestionArgument
-
-if TYPE_CHECKING:
-    from gaia.answer.v1.answer_pb2 import Answer, Mark
-
-    from gaia_grpc.client import HandIn
-    from gaia_grpc.files.lesson_tables import Cells
+from gaia_grpc.client import HandIn
+from gaia_grpc.files.lesson_tables import Cells
+from gaia_grpc.files.spreadsheets import Verbatim
 
 COLUMNS = ("answer", "question", "student", "state", "verdict", "marked_by", "proposal", "text")
 CSV_COLUMNS = (*COLUMNS, "hint", "app", "time_utc")
@@ -70,10 +72,6 @@ def list_answers(
     csv_output: CsvOption = False,
 ) -> None:
     """List the answers of a classroom, oldest first. Open ones wait for the teacher."""
-    from gaia.answer.v1 import answer_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     check_form(json_output, csv_output)
     request = answer_pb2.ListAnswersRequest(
         classroom_id=classroom,
@@ -139,9 +137,6 @@ def submit_answer(
     json_output: JsonOption = False,
 ) -> None:
     """Hand in an answer as an app does, and print its mark."""
-    from google.protobuf.json_format import MessageToDict
-
-    from gaia_grpc.cli.connect import connect
 
     async def hand_in() -> tuple[HandIn, Mark]:
         async with connect(cluster) as client:
@@ -159,10 +154,6 @@ def submit_answer(
 
 
 def _mark(cluster: str, json_output: bool, done: str, **fields: Any) -> None:
-    from gaia.answer.v1 import answer_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = answer_pb2.MarkAnswersRequest(**fields)
     answer = ask(cluster, lambda peer: peer.answers.MarkAnswers, request)
     if json_output:
@@ -172,15 +163,11 @@ def _mark(cluster: str, json_output: bool, done: str, **fields: Any) -> None:
 
 
 def _verdict(value: int) -> str | None:
-    from gaia.answer.v1 import answer_pb2
-
     return enum_word(answer_pb2.Verdict.Name, value, "VERDICT") if value else None
 
 
 def mark_words(mark: Mark) -> tuple[str, str | None, str | None]:
     """Returns the state, the verdict and the marker as words."""
-    from gaia.answer.v1 import answer_pb2
-
     return (
         enum_word(answer_pb2.AnswerState.Name, mark.state, "ANSWER_STATE"),
         _verdict(mark.verdict),
@@ -193,8 +180,6 @@ def proposal_text(answer: Answer) -> str | None:
 
     A verdict of the embedded grader without a chance is a mere guess, and no proposal.
     """
-    from gaia.answer.v1 import answer_pb2
-
     proposal = answer.proposal
     has_grounds = proposal.sure or proposal.HasField("chance_micro")
     if proposal.marker == answer_pb2.MARKER_EMBEDDED and not has_grounds:
@@ -204,10 +189,6 @@ def proposal_text(answer: Answer) -> str | None:
 
 
 def _question_cells(cluster: str, classroom: str) -> dict[str, Cells]:
-    from gaia.answer.v1 import answer_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = answer_pb2.ListQuestionsRequest(classroom_id=classroom)
     found = ask_all(
         cluster, lambda peer: peer.answers.ListQuestions, request, "questions", MAX_QUESTIONS
@@ -224,8 +205,6 @@ def _question_cells(cluster: str, classroom: str) -> dict[str, Cells]:
 
 
 def _row(answer: Answer) -> Cells:
-    from gaia_grpc.files.spreadsheets import Verbatim
-
     return (
         answer.answer_id, answer.question_id, answer.student_id, *mark_words(answer.mark),
         proposal_text(answer), answer.text, answer.mark.hint, answer.app_name,

@@ -4,10 +4,23 @@ from __future__ import annotations
 
 import time
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
+import grpc
 import typer
+from gaia.classroom.v1 import classroom_pb2
+from gaia.classroom.v1.classroom_pb2 import (
+    ChangeClassroomRequest,
+    ChangeClassroomResponse,
+    DeleteStudentDataResponse,
+    PutClassroomResponse,
+)
+from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
+from gaia.join.v1 import join_pb2
+from google.protobuf.json_format import MessageToDict
 
+from gaia_grpc.cli.ask import ask, ask_all
+from gaia_grpc.cli.connect import cell_addresses, peer_statuses
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
 from gaia_grpc.cli.output import (
     LOG_TIME,
@@ -20,6 +33,7 @@ from gaia_grpc.cli.output import (
     print_table,
     time_text,
 )
+from gaia_grpc.cli.rpc import open_channel, to_command_error
 from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.schools.roster_import import import_rosters
 from gaia_grpc.cli.schools.student_export import export_student
@@ -33,14 +47,7 @@ from gaia_grpc.errors import (
     UnavailableError,
     UnimplementedError,
 )
-
-if TYPE_CHECKING:
-    from gaia.classroom.v1.classroom_pb2 import (
-        ChangeClassroomRequest,
-        ChangeClassroomResponse,
-        DeleteStudentDataResponse,
-        PutClassroomResponse,
-    )
+from gaia_grpc.rosters.overlaps import CONSEQUENCE
 
 REACH_TIMEOUT_S = 5.0
 COMPACT_TIMEOUT_S = 60.0
@@ -70,10 +77,6 @@ def list_classrooms(
     json_output: JsonOption = False,
 ) -> None:
     """List classrooms by id."""
-    from gaia.classroom.v1 import classroom_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = classroom_pb2.ListClassroomsRequest(teacher_id=teacher)
     found = ask_all(
         cluster, lambda peer: peer.classrooms.ListClassrooms, request, "classrooms", limit
@@ -105,11 +108,6 @@ def show_classroom(
     json_output: JsonOption = False,
 ) -> None:
     """Show the teachers and students of one classroom, and the names that a teacher has typed."""
-    from gaia.classroom.v1 import classroom_pb2
-    from google.protobuf.json_format import MessageToDict
-
-    from gaia_grpc.cli.ask import ask
-
     request = classroom_pb2.GetClassroomRequest(classroom_id=classroom)
     room = ask(cluster, lambda peer: peer.classrooms.GetClassroom, request).classroom
     typed = _typed_names(cluster, classroom)
@@ -135,10 +133,6 @@ def show_classroom(
 
 def _typed_names(cluster: str, classroom: str) -> dict[str, str]:
     """Returns them by id. An older cluster has none, and some who see a roster may not see them."""
-    from gaia.join.v1 import join_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = join_pb2.GetJoinRequest(classroom_id=classroom)
     try:
         members = ask(cluster, lambda peer: peer.joining.GetJoin, request).members
@@ -161,10 +155,6 @@ def put_classroom(
     json_output: JsonOption = False,
 ) -> None:
     """Create or replace a classroom. People who are not named here are removed from it."""
-    from gaia.classroom.v1 import classroom_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = classroom_pb2.PutClassroomRequest(
         classroom_id=classroom,
         name=name,
@@ -184,8 +174,6 @@ def add_members(
     json_output: JsonOption = False,
 ) -> None:
     """Add people to a classroom, which is created if it does not exist. All others stay."""
-    from gaia.classroom.v1 import classroom_pb2
-
     request = classroom_pb2.ChangeClassroomRequest(
         classroom_id=classroom, add_teacher_ids=teachers or (), add_student_ids=students or ()
     )
@@ -201,8 +189,6 @@ def remove_members(
     json_output: JsonOption = False,
 ) -> None:
     """Remove people from a classroom. All others stay, and so does what was measured."""
-    from gaia.classroom.v1 import classroom_pb2
-
     request = classroom_pb2.ChangeClassroomRequest(
         classroom_id=classroom, remove_teacher_ids=teachers or (), remove_student_ids=students or ()
     )
@@ -210,8 +196,6 @@ def remove_members(
 
 
 def _change(cluster: str, request: ChangeClassroomRequest, json_output: bool) -> None:
-    from gaia_grpc.cli.ask import ask
-
     if len(request.ListFields()) == 1:
         raise ConfigError("name somebody: --teacher ID or --student ID")
     answer = ask(cluster, lambda peer: peer.classrooms.ChangeClassroom, request)
@@ -230,10 +214,6 @@ def delete_classroom(
     Its apps keep their tokens, but lose the right to send for this classroom. Records of its
     lessons stay until their retention ends.
     """
-    from gaia.classroom.v1 import classroom_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     if not yes:
         raise ConfigError(f"this deletes {classroom} with its data and can't be undone: add --yes")
     request = classroom_pb2.DeleteClassroomRequest(classroom_id=classroom)
@@ -268,10 +248,6 @@ def forget_student(
 
     Older backups and other copies still hold the data. Exits with 1 if a peer's disk does, too.
     """
-    from gaia.classroom.v1 import classroom_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     if not yes:
         raise ConfigError(f"this deletes all data of {student} and can't be undone: add --yes")
     hint = prefix_hint(cluster, student)
@@ -323,8 +299,6 @@ def _print_deletion(student: str, answer: DeleteStudentDataResponse, json_output
 
 def _compact(cluster: str, through_index: int) -> list[str]:
     """Makes every member take a snapshot at or after an entry; returns the failures."""
-    from gaia_grpc.cli.connect import cell_addresses, peer_statuses
-
     answers = peer_statuses(cell_addresses(cluster), REACH_TIMEOUT_S)
     members = {member.node_id for answer in answers.values() if answer for member in answer.peers}
     addresses = {answer.node_id: address for address, answer in answers.items() if answer}
@@ -338,11 +312,6 @@ def _compact(cluster: str, through_index: int) -> list[str]:
 
 def _take_snapshot(address: str, through_index: int, deadline_s: float) -> str:
     """Repeats the request while the peer is behind; returns the reason of a failure, or nothing."""
-    import grpc
-    from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
-
-    from gaia_grpc.cli.rpc import open_channel, to_command_error
-
     if not address:
         return "it does not answer; add its client address to --cluster if it runs"
     request = cluster_pb2.TakeSnapshotRequest()
@@ -361,8 +330,6 @@ def _take_snapshot(address: str, through_index: int, deadline_s: float) -> str:
 def _print_change(
     answer: PutClassroomResponse | ChangeClassroomResponse, json_output: bool
 ) -> None:
-    from gaia_grpc.rosters.overlaps import CONSEQUENCE
-
     shared = [f"teacher {each}" for each in answer.shared.teacher_ids]
     if shared := [*shared, *(f"student {each}" for each in answer.shared.student_ids)]:
         named = name_first(shared)

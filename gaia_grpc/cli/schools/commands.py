@@ -3,10 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.school.v1.school_pb2 import (
+    CloseSchoolResponse,
+    ListSchoolsRequest,
+    PutSchoolResponse,
+    School,
+)
 
+from gaia_grpc.cli.ask import DEFAULT_TIMEOUT_S, ask_all
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     CellsOption,
@@ -25,13 +33,10 @@ from gaia_grpc.cli.output import (
     print_table,
     time_text,
 )
+from gaia_grpc.cli.schools.move import move_school
 from gaia_grpc.cli.schools.roster_import import SameOption
+from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from gaia.school.v1.school_pb2 import CloseSchoolResponse, PutSchoolResponse, School
-
-    from gaia_grpc.client import Client
 
 app = typer.Typer(help="Schools and their cells.", cls=ListByDefault, rich_markup_mode=None)
 
@@ -46,10 +51,6 @@ def list_schools(
     json_output: JsonOption = False,
 ) -> None:
     """List the schools of this cell, also those that have left it."""
-    from gaia.school.v1.school_pb2 import ListSchoolsRequest
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = ListSchoolsRequest()
     found = ask_all(cluster, lambda peer: peer.schools.ListSchools, request, "schools", limit)
     if json_output:
@@ -120,7 +121,6 @@ def move(
     History, alerts and tasks stay here. If the command is interrupted, run it again.
     """
     from gaia_grpc.cli.schools.cells import check_target, door_to, doors_in, doors_known_to
-    from gaia_grpc.cli.schools.move import move_school
 
     async def work(client: Client) -> int:
         await check_target(client, to)
@@ -135,9 +135,6 @@ def move(
 
 
 def _run(cluster: str, work: Callable[[Client], Awaitable[Result]]) -> Result:
-    from gaia_grpc.cli.ask import DEFAULT_TIMEOUT_S
-    from gaia_grpc.cli.connect import connect
-
     async def run() -> Result:
         async with connect(cluster, timeout=DEFAULT_TIMEOUT_S) as client:
             return await work(client)

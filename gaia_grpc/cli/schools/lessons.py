@@ -5,10 +5,14 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Annotated, Any
+from datetime import UTC, datetime
+from typing import Annotated, Any
 
 import typer
+from gaia.lesson.v1 import lesson_pb2
+from gaia.lesson.v1.lesson_pb2 import ListLessonsResponse
 
+from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
 from gaia_grpc.cli.output import (
@@ -19,11 +23,8 @@ from gaia_grpc.cli.output import (
     print_table,
 )
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from gaia.lesson.v1.lesson_pb2 import ListLessonsResponse
-
-    from gaia_grpc.files.lesson_tables import Cells
+from gaia_grpc.files.lesson_tables import Cells, lesson_table, state_text, student_table
+from gaia_grpc.files.spreadsheets import csv_text
 
 app = typer.Typer(help="What each student did in each lesson.", rich_markup_mode=None)
 
@@ -82,8 +83,6 @@ def show_lesson(
     found = _read(cluster, 1, classroom_id=classroom, end_ms=_at_ms(at) if at else 0)
     found.ClearField("next_page_token")
     if found.lessons and not json_output and not csv_output:
-        from gaia_grpc.files.lesson_tables import state_text
-
         lesson = found.lessons[0]
         times = f"{moment_text(lesson.start_ms)} to {moment_text(lesson.end_ms)} UTC"
         print(f"{lesson.classroom_id}: {times}, {state_text(lesson)}")
@@ -122,10 +121,6 @@ def end_lesson(
     json_output: JsonOption = False,
 ) -> None:
     """End the running lesson of a classroom, and close its open alerts."""
-    from gaia.lesson.v1 import lesson_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = lesson_pb2.EndLessonRequest(classroom_id=classroom)
     answer = ask(cluster, lambda peer: peer.lessons.EndLesson, request)
     if json_output:
@@ -147,8 +142,6 @@ def _since_ms(since: str | None) -> int:
 
 def _at_ms(text: str) -> int:
     """Returns the end of the second, minute or day that a time names."""
-    from datetime import UTC, datetime
-
     try:
         moment = datetime.fromisoformat(text)
     except ValueError:
@@ -159,10 +152,6 @@ def _at_ms(text: str) -> int:
 
 
 def _read(cluster: str, limit: int, **selection: Any) -> ListLessonsResponse:
-    from gaia.lesson.v1 import lesson_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = lesson_pb2.ListLessonsRequest(**selection)
     return ask_all(cluster, lambda peer: peer.lessons.ListLessons, request, "lessons", limit)
 
@@ -175,8 +164,6 @@ def _print(
     students: bool,
     lone_work: bool = False,
 ) -> None:
-    from gaia_grpc.files.lesson_tables import lesson_table, student_table
-
     table = student_table if students else lesson_table
     columns, rows = table(found.lessons, with_lone_work=lone_work)
     if json_output:
@@ -194,8 +181,6 @@ def _print(
 
 def print_rows(columns: Sequence[str], rows: Sequence[Cells], empty: str, *, as_csv: bool) -> None:
     """Prints a table for people, or CSV."""
-    from gaia_grpc.files.spreadsheets import csv_text
-
     if as_csv:
         sys.stdout.buffer.write(csv_text(columns, rows).encode())
     else:

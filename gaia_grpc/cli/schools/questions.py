@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import Annotated
 
 import typer
+from gaia.answer.v1 import answer_pb2
 
+from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
 from gaia_grpc.cli.output import counted, print_json
 from gaia_grpc.cli.schools.lessons import ClassroomArgument, CsvOption, check_form, print_rows
@@ -45,10 +47,6 @@ def put_question(
     json_output: JsonOption = False,
 ) -> None:
     """Create or replace a question. Its text can't change once it has answers."""
-    from gaia.answer.v1 import answer_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = answer_pb2.PutQuestionRequest(
         classroom_id=classroom,
         question_id=question,
@@ -75,10 +73,6 @@ def list_questions(
     csv_output: CsvOption = False,
 ) -> None:
     """List the questions of a classroom, and count their answers. --json has the references."""
-    from gaia.answer.v1 import answer_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     check_form(json_output, csv_output)
     request = answer_pb2.ListQuestionsRequest(classroom_id=classroom)
     found = ask_all(
@@ -108,10 +102,6 @@ def delete_question(
     json_output: JsonOption = False,
 ) -> None:
     """Delete a question with its answers. It can't be undone."""
-    from gaia.answer.v1 import answer_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     if not yes:
         raise ConfigError(
             f"this deletes {question} with its answers and can't be undone: add --yes"

@@ -5,10 +5,24 @@ from __future__ import annotations
 import sys
 from collections.abc import Awaitable, Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, TypeVar
+from typing import Annotated, TypeVar
 
 import typer
+from gaia.answer.v1 import answer_pb2
+from gaia.answer.v1.answer_pb2 import SET_STATE_CLOSED as CLOSED
+from gaia.answer.v1.answer_pb2 import (
+    SET_STATE_OPEN,
+    GetSetResponse,
+    PutSetResponse,
+    Question,
+    QuestionKind,
+    QuestionSet,
+    SetState,
+)
+from google.protobuf.json_format import MessageToDict
 
+from gaia_grpc.cli.ask import DEFAULT_TIMEOUT_S, ask, ask_all
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
 from gaia_grpc.cli.output import (
     LOG_TIME,
@@ -22,13 +36,10 @@ from gaia_grpc.cli.output import (
     printable,
 )
 from gaia_grpc.cli.schools.lessons import ClassroomArgument
+from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
-
-if TYPE_CHECKING:
-    from gaia.answer.v1.answer_pb2 import GetSetResponse, Question, QuestionSet
-
-    from gaia_grpc.client import Client
-    from gaia_grpc.files.questions.sets import ImportedSet
+from gaia_grpc.files.questions.sets import MAX_FILE_BYTES, ImportedSet, read_set, write_set
+from gaia_grpc.files.sources import one_source
 
 Result = TypeVar("Result")
 MAX_SETS = 1_000
@@ -52,10 +63,6 @@ def import_set(
     json_output: JsonOption = False,
 ) -> None:
     """Make a draft from a file, and name each line that is left out."""
-    from google.protobuf.json_format import MessageToDict
-
-    from gaia_grpc.cli.ask import ask
-
     found = _read(file)
     if not json_output or not found.questions:
         for remark in sorted([*found.left_out, *found.notes], key=lambda each: each.line):
@@ -82,9 +89,6 @@ def import_set(
 
 
 def _read(file: Path) -> ImportedSet:
-    from gaia_grpc.files.questions.sets import MAX_FILE_BYTES, read_set
-    from gaia_grpc.files.sources import one_source
-
     try:
         source = one_source(file, MAX_FILE_BYTES)
         return read_set(source.name, source.read(MAX_FILE_BYTES))
@@ -99,10 +103,6 @@ def list_sets(
     json_output: JsonOption = False,
 ) -> None:
     """List the sets of a classroom, oldest first."""
-    from gaia.answer.v1 import answer_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = answer_pb2.ListSetsRequest(classroom_id=classroom)
     found = ask_all(cluster, lambda peer: peer.answers.ListSets, request, "sets", MAX_SETS)
     if json_output:
@@ -142,8 +142,6 @@ def export_set(
     json_output: JsonOption = False,
 ) -> None:
     """Print a set as CSV, from which `gaia sets import` makes the same set."""
-    from gaia_grpc.files.questions.sets import write_set
-
     text = write_set(_get(cluster, classroom, set_id))
     if json_output:
         print_plain_json({"csv": text})
@@ -159,8 +157,6 @@ def open_set(
     json_output: JsonOption = False,
 ) -> None:
     """Let the students see a set and answer."""
-    from gaia.answer.v1.answer_pb2 import SET_STATE_OPEN
-
     changed = _run(cluster, lambda client: client.sets.set_state(classroom, set_id, SET_STATE_OPEN))
     _print_set(changed, json_output)
 
@@ -173,8 +169,6 @@ def close_set(
     json_output: JsonOption = False,
 ) -> None:
     """Take no more answers to a set. Those that it has stay."""
-    from gaia.answer.v1.answer_pb2 import SET_STATE_CLOSED as CLOSED
-
     changed = _run(cluster, lambda client: client.sets.set_state(classroom, set_id, CLOSED))
     _print_set(changed, json_output)
 
@@ -203,10 +197,6 @@ def delete_set(
     json_output: JsonOption = False,
 ) -> None:
     """Delete a set with its questions and their answers. It can't be undone."""
-    from gaia.answer.v1 import answer_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     if not yes:
         raise ConfigError(f"this deletes {set_id} with its answers and can't be undone: add --yes")
     request = answer_pb2.DeleteSetRequest(classroom_id=classroom, set_id=set_id)
@@ -218,18 +208,11 @@ def delete_set(
 
 
 def _get(cluster: str, classroom: str, set_id: str) -> GetSetResponse:
-    from gaia.answer.v1 import answer_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = answer_pb2.GetSetRequest(classroom_id=classroom, set_id=set_id)
     return ask(cluster, lambda peer: peer.answers.GetSet, request)
 
 
 def _run(cluster: str, work: Callable[[Client], Awaitable[Result]]) -> Result:
-    from gaia_grpc.cli.ask import DEFAULT_TIMEOUT_S
-    from gaia_grpc.cli.connect import connect
-
     async def run() -> Result:
         async with connect(cluster, timeout=DEFAULT_TIMEOUT_S) as client:
             return await work(client)
@@ -238,14 +221,10 @@ def _run(cluster: str, work: Callable[[Client], Awaitable[Result]]) -> Result:
 
 
 def _state(found: QuestionSet) -> str:
-    from gaia.answer.v1.answer_pb2 import SetState
-
     return enum_word(SetState.Name, found.state, "SET_STATE")
 
 
 def _print_set(found: QuestionSet, json_output: bool) -> None:
-    from gaia.answer.v1.answer_pb2 import PutSetResponse
-
     if json_output:
         print_json(PutSetResponse(set=found))
         return
@@ -254,8 +233,6 @@ def _print_set(found: QuestionSet, json_output: bool) -> None:
 
 
 def _print_questions(questions: list[Question]) -> None:
-    from gaia.answer.v1.answer_pb2 import QuestionKind
-
     def row(question: Question) -> tuple[str, ...]:
         rule = question.number
         right = [" | ".join(question.references), rule.tolerance and f"± {rule.tolerance}"]

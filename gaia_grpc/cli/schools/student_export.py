@@ -8,19 +8,23 @@ import sys
 import time
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
+from gaia.access.v1 import access_pb2
+from gaia.access.v1.access_pb2 import AuditEvent
+from gaia.classroom.v1.student_data_pb2 import StudentData
+from google.protobuf.json_format import MessageToDict
 
+from gaia_grpc.cli.audit import collect_events
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, run_async
 from gaia_grpc.cli.output import moment_text, print_note
 from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.schools.student_id import prefix_hint
+from gaia_grpc.cli.schools.student_page import page_of
 from gaia_grpc.errors import ConfigError, FailedPreconditionError, UnavailableError
-
-if TYPE_CHECKING:
-    from gaia.access.v1.access_pb2 import AuditEvent
-    from gaia.classroom.v1.student_data_pb2 import StudentData
+from gaia_grpc.rosters.writer import list_all_classrooms
 
 
 def export_student(
@@ -39,10 +43,6 @@ def export_student(
 
     In a secure cluster this includes who has read it. Exits with 1 if a peer does not answer.
     """
-    from google.protobuf.json_format import MessageToDict
-
-    from gaia_grpc.cli.schools.student_page import page_of
-
     hint = prefix_hint(cluster, student)
     data, events, silent, owners = run_async(_read(cluster, student))
     is_in_other_roster = data.id_is_shared
@@ -105,12 +105,6 @@ async def _read(
 
     With `--school`, the last item has the school of each classroom, by its target in an event.
     """
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.cli.audit import collect_events
-    from gaia_grpc.cli.connect import connect
-    from gaia_grpc.rosters.writer import list_all_classrooms
-
     async with connect(cluster) as client:
         data = await client.classrooms.export_student_data(student)
         rooms = await list_all_classrooms(client) if SCHOOL.get() else []

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.school_option import SCHOOL
 
@@ -20,8 +21,6 @@ def prefix_hint(cluster: str, student: str) -> str:
 
 
 async def _lacks_prefix(cluster: str, school_id: str, student: str) -> bool:
-    from gaia_grpc.cli.connect import connect
-
     async with connect(cluster) as client:
         prefixed = [each.school_id async for each in client.schools.list() if each.prefixed_ids]
         if school_id not in prefixed:

@@ -7,10 +7,12 @@ from collections.abc import Iterable
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
+from gaia_grpc.common.credentials import Credentials
+from gaia_grpc.common.tls_look import shown_certificate
+
 if TYPE_CHECKING:
     from cryptography import x509
 
-    from gaia_grpc.common.credentials import Credentials
 
 LOOK_TIMEOUT_S = 2.0
 
@@ -18,8 +20,6 @@ LOOK_TIMEOUT_S = 2.0
 async def shown_certificates(addresses: Iterable[str]) -> dict[str, x509.Certificate]:
     """Returns the certificate of each address that shows one."""
     from cryptography import x509
-
-    from gaia_grpc.common.tls_look import shown_certificate
 
     looks = {address: shown_certificate(address, LOOK_TIMEOUT_S) for address in set(addresses)}
     shown = await asyncio.gather(*looks.values(), return_exceptions=True)

@@ -5,16 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.access.v1 import access_pb2
 
 from gaia_grpc.common.credentials import Credentials, to_text, write_credentials
 from gaia_grpc.common.private_files import FOLDER_MODE
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from gaia.access.v1 import access_pb2
 
 PAGES = "http://127.0.0.1:8080"
 """Address of `gaia web` if it is given none."""

@@ -3,21 +3,24 @@
 from __future__ import annotations
 
 import hashlib
+import ssl
 import sys
 import threading
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING
+
+import grpc
+from gaia.access.v1 import access_pb2, access_pb2_grpc
+from google.protobuf.duration_pb2 import Duration
 
 from gaia_grpc.cli.options import run_async
-from gaia_grpc.common.credentials import read_credentials
+from gaia_grpc.cli.rpc import to_command_error
+from gaia_grpc.common.channels import CONNECT_OPTIONS
+from gaia_grpc.common.credentials import Credentials, open_channel, read_credentials
+from gaia_grpc.common.peer_names import CLUSTER
+from gaia_grpc.common.tls_look import shown_certificate
+from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import GaiaError, UnavailableError
-
-if TYPE_CHECKING:
-    from gaia.access.v1 import access_pb2
-
-    from gaia_grpc.common.credentials import Credentials
-    from gaia_grpc.config import PeerConfig
 
 LIFETIME_S = 3_600
 TIMEOUT_S = 10.0
@@ -29,14 +32,8 @@ def invite(address: str, credentials: Credentials) -> str:
 
     Raises `GaiaError`, also if somebody else answers at the address.
     """
-    import ssl
-
     from cryptography import x509
-    from gaia.access.v1 import access_pb2
-    from google.protobuf.duration_pb2 import Duration
 
-    from gaia_grpc.common.peer_names import CLUSTER
-    from gaia_grpc.common.tls_look import shown_certificate
     from gaia_grpc.tls.certificates import is_issued_by, load
     from gaia_grpc.tls.join_token import make_token
 
@@ -56,19 +53,10 @@ def invite(address: str, credentials: Credentials) -> str:
 
 def end_invitations(address: str, credentials: Credentials) -> None:
     """Ends all join tokens; raises `GaiaError`."""
-    from gaia.access.v1 import access_pb2
-
     _send(address, credentials, access_pb2.InvitePeerRequest(end_all=True))
 
 
 def _send(address: str, credentials: Credentials, request: access_pb2.InvitePeerRequest) -> None:
-    import grpc
-    from gaia.access.v1 import access_pb2_grpc
-
-    from gaia_grpc.cli.rpc import to_command_error
-    from gaia_grpc.common.channels import CONNECT_OPTIONS
-    from gaia_grpc.common.credentials import open_channel
-
     calls, channel = open_channel(address, CONNECT_OPTIONS, credentials)
     try:
         access_pb2_grpc.AccessServiceStub(calls).InvitePeer(request, timeout=TIMEOUT_S)

@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING
+
+from gaia.access.v1 import access_pb2
 
 from gaia_grpc.common.addresses import own_host_towards
 from gaia_grpc.common.private_files import make_private_folder
+from gaia_grpc.config import PeerConfig
 from gaia_grpc.config.loading import given_options, load_peer_config
 from gaia_grpc.config.saved import DATA_DIR, derive_options, find_saved, reached_at, save_options
 from gaia_grpc.errors import StartupError
-
-if TYPE_CHECKING:
-    from gaia_grpc.config import PeerConfig
 
 
 async def join(flags: Mapping[str, object], config_file: Path | None) -> PeerConfig:
@@ -21,8 +20,6 @@ async def join(flags: Mapping[str, object], config_file: Path | None) -> PeerCon
 
     Raises `StartupError` or `UnavailableError` if the cluster does not let it in.
     """
-    from gaia.access.v1 import access_pb2
-
     from gaia_grpc.tls import folder
     from gaia_grpc.tls.certificates import Pair
     from gaia_grpc.tls.join_token import JoinToken

@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from gaia.access.v1 import access_pb2
+import grpc
+from gaia.access.v1 import access_pb2
+from gaia.common.v1 import common_pb2
 
-    from gaia_grpc.client import Client
+from gaia_grpc.client import Client
 
 TIMEOUT_S = 2.0
 
 
 async def add_last_uses(client: Client, principal: access_pb2.Principal) -> list[str]:
     """Fills in the newest use of each token; returns the addresses of peers that do not answer."""
-    import grpc
-    from gaia.access.v1 import access_pb2
-    from gaia.common.v1 import common_pb2
-
     request = access_pb2.GetPrincipalRequest(
         principal_id=principal.principal_id, consistency=common_pb2.CONSISTENCY_LOCAL
     )

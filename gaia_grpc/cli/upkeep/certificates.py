@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.upkeep.finding import Finding
+from gaia_grpc.common.credentials import Credentials
 
 if TYPE_CHECKING:
     from cryptography import x509
 
-    from gaia_grpc.common.credentials import Credentials
 
 MIN_DAYS = 30
 

@@ -7,10 +7,12 @@ from collections.abc import Iterable, Iterator
 from dataclasses import asdict
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.cluster.v1 import cluster_pb2
 
+from gaia_grpc.cli.connect import peer_statuses
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     ClusterOption,
@@ -33,9 +35,6 @@ from gaia_grpc.cli.upkeep.peers import check_peers
 from gaia_grpc.cli.upkeep.people import check_people
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from gaia.cluster.v1 import cluster_pb2
 
 
 def doctor(
@@ -80,8 +79,6 @@ def _check_all(
     pages: str,
     timeout_s: float,
 ) -> Iterator[Finding]:
-    from gaia_grpc.cli.connect import peer_statuses
-
     began_ms = time.time_ns() // 1_000_000
     answers = peer_statuses(addresses, timeout_s)
     ended_ms, now = time.time_ns() // 1_000_000, datetime.now(UTC)

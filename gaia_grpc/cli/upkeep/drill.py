@@ -8,6 +8,9 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import grpc
+from grpc_health.v1 import health_pb2, health_pb2_grpc
+
 from gaia_grpc.errors import StartupError
 
 if TYPE_CHECKING:
@@ -45,9 +48,6 @@ def run_drill(file: Path, passphrase: bytes) -> tuple[Recovered, float]:
 
 def _wait_for_writes(peer: Any, until_s: float) -> None:
     """Asks the health service, which needs no credential, also in a secure cluster."""
-    import grpc
-    from grpc_health.v1 import health_pb2, health_pb2_grpc
-
     ca = peer.data_dir / "tls" / "ca.pem"
     if ca.exists():
         trust = grpc.ssl_channel_credentials(ca.read_bytes())

@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
+
+from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.clock import length_text, troubles
 from gaia_grpc.cli.upkeep.finding import Finding
 
-if TYPE_CHECKING:
-    from gaia.cluster.v1 import cluster_pb2
-
-    Answers = Mapping[str, cluster_pb2.GetStatusResponse | None]
-    Living = Sequence[cluster_pb2.GetStatusResponse]
+Answers = Mapping[str, cluster_pb2.GetStatusResponse | None]
+Living = Sequence[cluster_pb2.GetStatusResponse]
 
 CLOCKS_APART_MS = 2_000
 LOG_TIME_APART_MS = 300_000

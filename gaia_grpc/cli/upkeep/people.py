@@ -7,19 +7,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
+from gaia.access.v1.access_pb2 import Principal
+from gaia.classroom.v1.classroom_pb2 import Classroom
+
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.upkeep.finding import Finding
+from gaia_grpc.client import Client
 from gaia_grpc.common.ids import SIGNED_IN
 from gaia_grpc.errors import FailedPreconditionError, GaiaError, PermissionDeniedError
-
-if TYPE_CHECKING:
-    from gaia.access.v1.access_pb2 import Principal
-    from gaia.classroom.v1.classroom_pb2 import Classroom
-
-    from gaia_grpc.client import Client
+from gaia_grpc.rosters.overlaps import CONSEQUENCE, describe, find_shared
+from gaia_grpc.rosters.writer import list_principals
 
 
 def check_people(
@@ -41,9 +41,6 @@ def check_people(
 async def _read(
     addresses: Sequence[str], timeout_s: float
 ) -> tuple[list[Classroom], list[Principal], bool]:
-    from gaia_grpc.cli.connect import connect
-    from gaia_grpc.rosters.writer import list_principals
-
     principals = []
     async with connect(addresses, timeout=timeout_s) as client:
         with suppress(FailedPreconditionError):  # an open cluster has none
@@ -59,8 +56,6 @@ async def takes_codes(client: Client) -> bool:
 
 
 def _check_schools(rooms: Sequence[Classroom]) -> Iterator[Finding]:
-    from gaia_grpc.rosters.overlaps import CONSEQUENCE, describe, find_shared
-
     schools = {room.school_id for room in rooms} - {""}
     if shared := find_shared(rooms):
         text = (

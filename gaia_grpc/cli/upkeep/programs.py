@@ -15,6 +15,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 from urllib.parse import urlsplit
 
+from gaia.session.v1 import session_pb2
+
+from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.upkeep.certificates import check_web_certificate
@@ -137,9 +140,6 @@ def check_grader(
 
 async def _count_grading(addresses: Sequence[str], timeout_s: float) -> tuple[int, int]:
     """Returns the number of healthy graders, and that of the answers that wait for one."""
-    from gaia.session.v1 import session_pb2
-
-    from gaia_grpc.cli.connect import connect
     from gaia_grpc.grading.handlers import GRADE
 
     async with connect(addresses, timeout=timeout_s) as client:

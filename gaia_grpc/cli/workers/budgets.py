@@ -4,10 +4,14 @@ from __future__ import annotations
 
 from contextlib import suppress
 from decimal import Decimal, InvalidOperation
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.session.v1 import session_pb2
+from gaia.task.v1 import task_pb2
+from gaia.task.v1 import task_pb2 as task_messages
 
+from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import duration_text, parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
 from gaia_grpc.cli.output import (
@@ -23,9 +27,6 @@ from gaia_grpc.cli.output import (
 )
 from gaia_grpc.common.usage_bounds import MICROS, MOST_BUDGETS, MOST_CAP_MICROS
 from gaia_grpc.errors import ConfigError, GaiaError
-
-if TYPE_CHECKING:
-    from gaia.task.v1 import task_pb2 as task_messages
 
 app = typer.Typer(
     help="Caps on what the tasks of an account may cost.", cls=ListByDefault, rich_markup_mode=None
@@ -68,10 +69,6 @@ def set_budget(
     CAP is money, such as 20 or 0.50, in the currency in which the workers report. An existing
     budget keeps what it has spent, and without --per its period. A new one then never renews.
     """
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     cap_micros = _micros("CAP", cap)
     period = None if per == NEVER else parse_duration("--per", per)
     if per is None:
@@ -96,10 +93,6 @@ def correct_budget(
 
     SPENT is money, such as 3.20. The cap, the period and the reserved money stay as they are.
     """
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = task_pb2.CorrectBudgetRequest(account=account, spent_micros=_micros("SPENT", spent))
     corrected = ask(cluster, lambda peer: peer.tasks.CorrectBudget, request).budget
     _show(corrected, json_output=json_output)
@@ -112,10 +105,6 @@ def remove_budget(
     json_output: JsonOption = False,
 ) -> None:
     """Remove the budget of an account, so that its tasks may cost anything."""
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = task_pb2.DeleteBudgetRequest(account=account)
     removed = ask(cluster, lambda peer: peer.tasks.DeleteBudget, request).budget
     if json_output:
@@ -133,10 +122,6 @@ def _show(budget: task_messages.Budget, *, json_output: bool) -> None:
 
 def _tell_of_free_models(cluster: str) -> None:
     """Notes running workers that seem to call a provider, and that no budget can stop."""
-    from gaia.session.v1 import session_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = session_pb2.ListSessionsRequest(health=session_pb2.HEALTH_HEALTHY)
     with suppress(GaiaError):  # the budget is set
         found = ask_all(
@@ -163,10 +148,6 @@ def _micros(name: str, text: str) -> int:
 
 
 def _read(cluster: str, most: int) -> task_messages.ListBudgetsResponse:
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = task_pb2.ListBudgetsRequest()
     return ask_all(cluster, lambda peer: peer.tasks.ListBudgets, request, "budgets", most)
 

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
+from gaia.task.v1 import task_pb2
+from gaia.task.v1 import task_pb2 as task_messages
 
+from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
 from gaia_grpc.cli.output import (
     ListByDefault,
@@ -16,9 +19,6 @@ from gaia_grpc.cli.output import (
     printable,
 )
 from gaia_grpc.common.usage_bounds import MOST_LIMITS, MOST_PER_MINUTE, MOST_RUNNING
-
-if TYPE_CHECKING:
-    from gaia.task.v1 import task_pb2 as task_messages
 
 app = typer.Typer(
     help="Rates and pauses that AI workers share.", cls=ListByDefault, rich_markup_mode=None
@@ -67,10 +67,6 @@ def set_limit(
 
     A bound that is not given stays as it is; 0 removes it.
     """
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     known = (each for each in _read(cluster, MOST_LIMITS).limits if each.name == name)
     wanted = next(known, task_pb2.Limit(name=name))
     for field, value in (
@@ -94,10 +90,6 @@ def remove_limit(
     name: NameArgument, cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False
 ) -> None:
     """Remove a limit that no running worker names."""
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = task_pb2.DeleteLimitRequest(name=name)
     removed = ask(cluster, lambda peer: peer.tasks.DeleteLimit, request).limit
     if json_output:
@@ -107,10 +99,6 @@ def remove_limit(
 
 
 def _read(cluster: str, most: int) -> task_messages.ListLimitsResponse:
-    from gaia.task.v1 import task_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-
     request = task_pb2.ListLimitsRequest()
     return ask_all(cluster, lambda peer: peer.tasks.ListLimits, request, "limits", most)
 

@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import sys
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
+from gaia.session.v1 import session_pb2
+from gaia.session.v1 import session_pb2 as session_messages
 
+from gaia_grpc.cli.ask import ask, ask_all
+from gaia_grpc.cli.follow import follow
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     ClusterOption,
@@ -24,10 +28,8 @@ from gaia_grpc.cli.output import (
     time_text,
 )
 from gaia_grpc.cli.task_view import usage_text
+from gaia_grpc.client.resources import session_labels
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from gaia.session.v1 import session_pb2 as session_messages
 
 app = typer.Typer(help="Sessions of AI workers.", cls=ListByDefault, rich_markup_mode=None)
 
@@ -53,11 +55,6 @@ def list_sessions(
     json_output: JsonOption = False,
 ) -> None:
     """List sessions by id."""
-    from gaia.session.v1 import session_pb2
-
-    from gaia_grpc.cli.ask import ask_all
-    from gaia_grpc.client.resources import session_labels
-
     request = session_pb2.ListSessionsRequest(
         provider=provider,
         health=_health(health),
@@ -119,8 +116,6 @@ def watch_sessions(
 
     If a peer fails, the command continues at another one.
     """
-    from gaia_grpc.cli.follow import follow
-
     chosen = _health(health)
     chosen_tier = _tier(tier)
     labels = _labels(label)
@@ -149,10 +144,6 @@ def get_session(
     json_output: JsonOption = False,
 ) -> None:
     """Show one session."""
-    from gaia.session.v1 import session_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = session_pb2.GetSessionRequest(session_id=session_id)
     session = ask(cluster, lambda peer: peer.sessions.GetSession, request).session
     if json_output:
@@ -191,10 +182,6 @@ def score_sessions(
 
     The best one comes first. The other columns are the parts of its score.
     """
-    from gaia.session.v1 import session_pb2
-
-    from gaia_grpc.cli.ask import ask
-
     request = session_pb2.ScoreSessionsRequest(affinity=affinity, page_size=min(limit, 1_000))
     found = ask(cluster, lambda peer: peer.sessions.ScoreSessions, request)
     if json_output:
@@ -236,8 +223,6 @@ def _labels(words: list[str] | None) -> dict[str, str]:
 
 def _health(word: str) -> session_messages.Health.ValueType:
     """Returns the value of `--health`; without a word, that for any."""
-    from gaia.session.v1 import session_pb2
-
     try:
         return session_pb2.Health.Value(f"HEALTH_{(word or 'unspecified').upper()}")
     except ValueError as error:
@@ -246,8 +231,6 @@ def _health(word: str) -> session_messages.Health.ValueType:
 
 def _tier(word: str) -> session_messages.Tier.ValueType:
     """Returns the value of `--tier`; without a word, that for any."""
-    from gaia.session.v1 import session_pb2
-
     try:
         return session_pb2.Tier.Value(f"TIER_{(word or 'unspecified').upper()}")
     except ValueError as error:
@@ -255,8 +238,6 @@ def _tier(word: str) -> session_messages.Tier.ValueType:
 
 
 def _watched_cells(session: session_messages.Session) -> tuple[object, ...]:
-    from gaia.session.v1 import session_pb2
-
     return (
         session.session_id,
         enum_word(session_pb2.Health.Name, session.health, "HEALTH"),
