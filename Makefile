@@ -83,6 +83,7 @@ js-tools: ## install the tools for js/ and the clients that tests use, from npm
 # --- contracts -------------------------------------------------------------------------------------
 
 proto: ## write generated/ from protos/
+	@$(NEED_PYTHON)
 	@"$(PYTHON)" protos/generate.py
 
 proto-check: ## check that generated/ is up to date

@@ -3,7 +3,8 @@
     python protos/generate.py            write generated/
     python protos/generate.py --check    list outdated files; exit with 1 if there are any
 
-It needs only the standard library. The first run installs the generator into its own environment.
+It needs only the standard library. The first run installs the extra `proto` of pyproject.toml into
+an environment of its own.
 
 The generator's version is old on purpose. The generated code works with this version of grpcio and
 protobuf and with newer ones, but not with older ones. So users may install any of these.
@@ -20,16 +21,13 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import tomllib
 from pathlib import Path
 
-PINS = (
-    "grpcio-tools==1.76.0",
-    "grpcio==1.76.0",
-    "mypy-protobuf==5.1.0",
-    "protobuf==6.33.6",
-    "setuptools==80.9.0",
-)
 ROOT = Path(__file__).resolve().parent.parent
+PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+GENERATOR = PROJECT["optional-dependencies"]["proto"]
+PINS = (*GENERATOR, "grpcio==1.76.0", "protobuf==6.33.6", "setuptools==80.9.0")
 SERVICE = re.compile(r"^\s*service\s+\w+\s*\{", re.MULTILINE)
 GRPC_OUTPUT = "quiet,generate_concrete_servicer_stubs"
 
@@ -47,7 +45,7 @@ def generator_python(cache: Path) -> Path:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if stamp.exists() and stamp.read_text() == wanted and python.exists():
             return python
-        print(f"installing the proto generator ({PINS[0]}, {PINS[2]}) ...", flush=True)
+        print(f"installing the proto generator ({', '.join(GENERATOR)}) ...", flush=True)
         shutil.rmtree(environment, ignore_errors=True)
         subprocess.run([sys.executable, "-m", "venv", str(environment)], check=True)
         pip = [str(python), "-m", "pip", "install", "--quiet", "--disable-pip-version-check"]

@@ -1,8 +1,4 @@
-"""Fixtures for all tests, and the settings of `make race`.
-
-pytest-grpc serves servicers from a thread pool; ours are asyncio ones. The two fixtures below take
-the place of its own: the same sync stub then talks to our servicer on a loop of its own.
-"""
+"""Fixtures for all tests, and the settings of `make race`."""
 
 from __future__ import annotations
 
@@ -11,17 +7,13 @@ import gc
 import os
 import random
 import sys
-import threading
-from collections.abc import Callable, Generator, Iterator, Mapping
+from collections.abc import Callable, Generator, Mapping
 from typing import Any
 
 import coverage
-import grpc
 import hypothesis
 import pytest
 from hypothesis.internal.conjecture import providers
-
-from tests.support.patience import PATIENCE_S
 
 pytest_plugins = [
     "gaia_grpc.testing.plugin",
@@ -56,41 +48,15 @@ RACE_SEED = os.environ.get("GAIA_RACE_SEED", "")
 
 
 @pytest.fixture(scope="module")
-def grpc_interceptors() -> tuple[grpc.aio.ServerInterceptor, ...]:
-    """Server interceptors of a module's pytest-grpc server; override it in the module."""
-    return ()
+def grpc_server(gaia_module_cluster):
+    """Three real peers take the place of pytest-grpc's server."""
+    return gaia_module_cluster(3)
 
 
 @pytest.fixture(scope="module")
-def grpc_server(
-    grpc_add_to_server: Callable[[Any, grpc.aio.Server], None],
-    grpc_servicer: Any,
-    grpc_interceptors: tuple[grpc.aio.ServerInterceptor, ...],
-) -> Iterator[str]:
-    """A grpc.aio server for `grpc_servicer` on a thread with its own loop; yields its address."""
-    loop = asyncio.new_event_loop()
-    thread = threading.Thread(target=loop.run_forever, name="pytest-grpc", daemon=True)
-    thread.start()
-
-    async def start() -> tuple[grpc.aio.Server, int]:
-        server = grpc.aio.server(interceptors=grpc_interceptors)
-        grpc_add_to_server(grpc_servicer, server)
-        port = server.add_insecure_port("127.0.0.1:0")
-        await server.start()
-        return server, port
-
-    server, port = asyncio.run_coroutine_threadsafe(start(), loop).result(PATIENCE_S)
-    yield f"127.0.0.1:{port}"
-    asyncio.run_coroutine_threadsafe(server.stop(None), loop).result(PATIENCE_S)
-    loop.call_soon_threadsafe(loop.stop)
-    thread.join(PATIENCE_S)
-    loop.close()
-
-
-@pytest.fixture(scope="module")
-def grpc_addr(grpc_server: str) -> str:
-    """Address of the server; pytest-grpc's own fixture leaks a socket."""
-    return grpc_server
+def grpc_addr(grpc_server):
+    """pytest-grpc's `grpc_channel` and `grpc_stub` call a follower, which forwards writes."""
+    return grpc_server.address(grpc_server.follower())
 
 
 def pytest_configure(config: pytest.Config) -> None:
