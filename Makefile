@@ -37,14 +37,13 @@ PARALLEL = $(if $(filter-out 1,$(WORKERS)),-n $(WORKERS) --dist loadfile --no-lo
 NPM_RUN = PATH="$$PATH:$(CURDIR)/.cache/node/bin" npm --prefix js run --silent
 NO_JS_TOOLS = [ ! -d js/node_modules ]
 ALL_TESTS = -m pytest --all $(PARALLEL)
-ON_NGHTTP2 := tests/services tests/transport tests/e2e tests/client tests/server tests/compat/test_upgrade.py tests/web
 
 export PIP_DISABLE_PIP_VERSION_CHECK := 1
 # gRPC's C core prints a line for each broken connection. Tests break many on purpose.
 export GRPC_VERBOSITY ?= NONE
 
 .PHONY: help setup setup-run setup-quick js-tools js proto proto-check proto-image reference demo up \
-        test check format suite gates race coverage long transports bench sim chaos fuzz mutants fit \
+        test check format suite gates race coverage long bench sim chaos fuzz mutants fit \
         fit-grader evaluate evaluation-tools report screenshots llama clean
 
 help: ## show this list
@@ -155,14 +154,8 @@ race: setup ## run the tests in Python's debug mode, with very frequent thread s
 	@PYTHONDEVMODE=1 PYTHONWARNINGS=error PYTHONASYNCIODEBUG=1 GAIA_RACE_SEED=$(or $(RACE_SEED),1) \
 	  PYTHONPATH="$(CURDIR)/tests/support/race" $(PY) -X dev -W error $(ALL_TESTS) $(ARGS)
 
-long: setup ## run the long versions of tests, which do not fit into CI
-	@GAIA_LONG=1 $(PY) $(ALL_TESTS) $$(grep -rlE --include='test_*.py' --exclude-dir=services 'GAIA_LONG|mark\.long|import few' tests | sort) \
-	  tests/services $(ARGS)
-	@$(if $(ARGS),,$(MAKE) transports)
-
-transports: setup js-tools ## run all tests of ports, real peers and the SDK on nghttp2, and chaos on each transport
-	@GAIA_TRANSPORT=nghttp2 $(PY) $(ALL_TESTS) -m "not long" $(ON_NGHTTP2) $(ARGS)
-	@$(if $(ARGS),,for name in grpcio nghttp2 mixed; do $(MAKE) chaos ARGS="--transport $$name"; done)
+long: setup js-tools evaluation-tools ## run the same tests with more seeds, minutes and days (ARGS=...)
+	@GAIA_LONG=1 $(PY) $(ALL_TESTS) $(ARGS)
 
 sim: setup ## simulate clusters in memory with random faults (SEEDS=how many, SEED=n for one)
 	@$(PY) -m tests.sim $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(ARGS)

@@ -66,6 +66,10 @@ def pytest_configure(config: pytest.Config) -> None:
     starts_workers = config.getoption("numprocesses", None) and not hasattr(config, "workerinput")
     if not starts_workers:
         os.environ.pop(COUNT_IN_CHILDREN, None)
+    if hasattr(config, "workerinput") and os.environ.get("CI"):
+        # Linux shares the cores among sessions, and each peer has one. So all workers and their
+        # browsers together would get no more than one peer. In a terminal, Ctrl-C must reach them.
+        os.setsid()
 
 
 def pytest_collection_finish() -> None:

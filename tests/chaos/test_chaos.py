@@ -1,4 +1,4 @@
-"""Two short runs on real peers, and runs against peers with a bug, which must be found.
+"""Short runs on real peers of both transports, and on peers with a bug, which must be found.
 
 For long runs: `make chaos MINUTES=n` (`SEED=k` repeats the schedule of one). Only those judge how
 long nobody can write.
@@ -7,7 +7,6 @@ long nobody can write.
 from __future__ import annotations
 
 import asyncio
-import os
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -16,8 +15,9 @@ import pytest
 from gaia_grpc.testing.process import PROGRAM
 from tests.chaos.nemesis import BY_KIND, possible_faults
 from tests.chaos.report import describe
-from tests.chaos.run import Outcome, Run, broken_program
+from tests.chaos.run import MIXED, Outcome, Run, broken_program
 from tests.chaos.stream_faults import STREAM_FAULTS
+from tests.support.quick_run import few
 
 pytestmark = [pytest.mark.chaos, pytest.mark.uncounted]
 
@@ -26,6 +26,9 @@ BROKEN_SECONDS = 9.0
 RESULTS = Path(".cache/chaos")
 NETWORK = ("kill", "pause", "isolate", "one-way out", "cut pair", "lost replies", "delay")
 DISKS = ("kill all", "terminate", "slow fsync", "failed fsync", "full disk", "flipped bytes")
+STREAM_KINDS = [
+    *dict.fromkeys(("kill server", "cut replica", "kill all", *(at.kind for at in STREAM_FAULTS)))
+]
 
 
 async def run_once(
@@ -49,11 +52,11 @@ async def run_once(
         program=program,
         snapshots=snapshots,
         judges_time=bug is not None,
+        transport=MIXED,
     )
     return await run.execute(directory)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("seed", "kinds"), [(101, NETWORK), (202, DISKS)], ids=["network", "disks"]
 )
@@ -70,11 +73,7 @@ async def test_histories_under_faults_are_what_was_promised(
     assert outcome.passed, f"history, logs and report are in {directory}\n{text}"
 
 
-@pytest.mark.long
-@pytest.mark.parametrize(
-    "kind",
-    [each.kind for each in STREAM_FAULTS] if os.environ.get("GAIA_LONG") else ["kill server"],
-)
+@pytest.mark.parametrize("kind", few(STREAM_KINDS, 3))
 async def test_histories_over_jetstream_are_what_was_promised(kind: str, tmp_path: Path) -> None:
     seconds = BY_KIND[kind].hold_s[1] + 2.6  # the longest wait and hold of one fault
     run = Run(1, seconds, kinds=[kind], snapshots=True, judges_time=False, engine="jetstream")
@@ -83,7 +82,6 @@ async def test_histories_over_jetstream_are_what_was_promised(kind: str, tmp_pat
     assert outcome.passed
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("bug", "kinds", "finders"),
     [

@@ -43,7 +43,6 @@ def test_the_guides_class_has_exactly_6000_metrics_in_5_minutes(seed: int) -> No
 
 @pytest.mark.uncounted
 @pytest.mark.parametrize("seed", SEEDS)
-@pytest.mark.long
 def test_every_student_uses_three_apps(seed: int) -> None:
     plan = plan_class(seed=seed, students=30, minutes=5, bursts=5)
     for student in plan.students:

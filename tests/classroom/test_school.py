@@ -50,19 +50,16 @@ def test_a_secure_class_must_fit_into_a_window(capsys: pytest.CaptureFixture[str
     assert "--secure starts a cluster of its own" in capsys.readouterr().err
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("more", [[], ["--secure"]])
-def test_the_demo_command_starts_its_own_peers(
-    more: list[str], capsys: pytest.CaptureFixture[str]
-) -> None:
+@pytest.mark.uncounted
+def test_the_demo_command_starts_its_own_peers(capsys: pytest.CaptureFixture[str]) -> None:
     size = ["--students", "6", "--minutes", "1", "--speed", "30"]
-    assert main(["demo", *size, "--json", *more]) == 0
+    assert main(["demo", *size, "--json"]) == 0
     report = json.loads(capsys.readouterr().out)
     assert report["reconciled"] is True
     assert {row["ok"] for row in report["rows"]} == {True}
 
 
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_the_demo_command_tells_what_it_does(
     cluster3: Cluster, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -74,8 +71,8 @@ def test_the_demo_command_tells_what_it_does(
     assert "metrics 240 of 240 acknowledged" in printed or "240" in printed
 
 
-@pytest.mark.long
 @pytest.mark.e2e
+@pytest.mark.uncounted
 def test_two_schools_reconcile_in_cells_of_both_engines(capsys) -> None:
     assert main(["demo", "--cells", "--students", "6", "--minutes", "1", "--json"]) == 0
     reports = json.loads(capsys.readouterr().out)

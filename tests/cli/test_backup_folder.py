@@ -282,7 +282,7 @@ def test_what_root_adds_belongs_to_the_owner_of_the_folder(gaia, tmp_path, setup
     assert strangers == ([tmp_path / "other.txt"] if os.geteuid() == 0 else [])
 
 
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_keep_waits_until_a_skip_of_log_time_is_confirmed(tmp_path):
     def back_up(day):
         assert main(["backup", str(tmp_path), "--keep", "1", *own]) == 0

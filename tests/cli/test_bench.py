@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 import socket
 from pathlib import Path
@@ -91,7 +90,7 @@ def test_the_report_is_a_page_and_data(tmp_path: Path) -> None:
 
 
 @pytest.mark.benchmark
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_the_load_scenarios_lose_nothing_and_another_case_may_fail(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -152,7 +151,7 @@ def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_pat
 
 
 @pytest.mark.benchmark
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_path):
     only = ["--only", "long-lesson", "--only", "reconnect"]
     assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 0
@@ -177,7 +176,6 @@ def test_each_browser_sends_its_batches_and_each_stuck_student_reaches_the_board
 
 
 @pytest.mark.benchmark
-@pytest.mark.skipif(not os.environ.get("GAIA_LONG"), reason="two secure clusters: `make long`")
 def test_a_school_grows_and_each_new_students_alert_reaches_the_own_board(tmp_path):
     assert main(["bench", "--quick", "--only", "capacity", "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
@@ -187,7 +185,7 @@ def test_a_school_grows_and_each_new_students_alert_reaches_the_own_board(tmp_pa
 
 
 @pytest.mark.benchmark
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_ten_expensive_passes_cost_no_request_for_help_no_leader_and_no_past_lesson(tmp_path):
     assert main(["bench", "--quick", "--only", "passes", "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]

@@ -112,7 +112,7 @@ def test_sessions(gaia: Gaia) -> None:
     assert err.count("\n") == 1
 
 
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_any_stream_takes_the_output(gaia: Gaia) -> None:
     name = "Señora Ñandú \u2013 5b"
     assert gaia("classrooms", "put", "latin-1", "--name", name, "--students", "ana")[0] == 0
@@ -571,7 +571,7 @@ def test_call_reads_a_file_and_streams_both_ways(gaia: Gaia, tmp_path: Path) -> 
     assert out.count("BATCH_STATUS_ACCEPTED") == 2
 
 
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_a_stream_ends_quietly_at_the_timeout_or_the_count(gaia: Gaia) -> None:
     code, out, err = gaia("call", "ClusterService/WatchStatus", "{}", "--timeout", "5")
     assert (code, err) == (0, "")
@@ -588,7 +588,7 @@ def test_call_goes_to_a_peer_that_answers(gaia: Gaia, cluster3: Cluster) -> None
     assert stats["nodeId"] == "n2"
 
 
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_a_watch_tells_when_its_connection_is_lost_and_back(gaia: Gaia, cluster3: Cluster) -> None:
     publish_errors(gaia, "cli-class-3", "cli-lost")
     arguments = ["alerts", "watch", "--student", "cli-lost", "--after", "0", "--count", "2"]
@@ -618,7 +618,7 @@ def test_a_peer_port_is_told(gaia: Gaia, cluster3: Cluster) -> None:
         assert err.startswith(f"error: not a client port: {address} ")
 
 
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_reads_without_a_majority_say_nothing_of_changes(gaia: Gaia, cluster3: Cluster) -> None:
     cluster3.kill("n1", "n2")
     code, _, err = gaia("tasks")

@@ -88,7 +88,7 @@ def names_at(link: str, classroom_id: str) -> dict:
 
 
 @pytest.mark.usefixtures("ctrl_c")
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_a_demo_holds_a_class_until_it_is_stopped(cluster3: Cluster) -> None:
     with subprocess.Popen(
         [

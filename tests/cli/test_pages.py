@@ -40,7 +40,6 @@ pytestmark = pytest.mark.e2e
 PAGES = {name_of(page): page for page in pages() if examples(page.read_text(encoding="utf-8"))}
 
 SECURE = ("docs/operators/security.md",)
-LONG = ("docs/apps/test-your-app.md", "docs/background/alerts.md")
 GRPCURL = shutil.which("grpcurl")
 VARYING = (
     (r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?", "TIME"),
@@ -52,9 +51,7 @@ VARYING = (
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize(
-    "name", [pytest.param(each, marks=[pytest.mark.long] * (each in LONG)) for each in PAGES]
-)
+@pytest.mark.parametrize("name", PAGES)
 def test_examples_of_a_page_print_its_output(name: str, tmp_path: Path) -> None:
     of_page = examples(PAGES[name].read_text(encoding="utf-8"))
     if not GRPCURL and any(example.code.startswith("grpcurl ") for example in of_page):

@@ -39,7 +39,7 @@ def run(capsys: pytest.CaptureFixture[str]) -> Run:
     return command
 
 
-@pytest.mark.long
+@pytest.mark.uncounted
 async def test_an_operator_moves_a_school(
     run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -154,7 +154,7 @@ async def test_two_schools_count_their_people_from_1(run, tmp_path, monkeypatch)
         assert "1 unchanged, 1 not in the files" in await run(export("elm", 20))
 
 
-@pytest.mark.long
+@pytest.mark.uncounted
 async def test_two_schools_count_their_classes_from_1_too(run, tmp_path, monkeypatch):
     def files(name, *students):
         (folder := tmp_path / name).mkdir(exist_ok=True)
@@ -259,7 +259,7 @@ async def test_an_export_has_no_calls_of_another_school(run, tmp_path, monkeypat
         assert await calls(22) == ({("ExportStudentData", "")}, False)
 
 
-@pytest.mark.long
+@pytest.mark.uncounted
 async def test_a_token_stays_in_its_secure_cell(
     run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -99,7 +99,7 @@ def gaia(cluster: str, *arguments: str) -> str:
 
 
 @pytest.mark.e2e
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_a_second_run_goes_on_with_the_same_data(tmp_path: Path) -> None:
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path / "data"), "--no-web")
@@ -143,7 +143,7 @@ def test_a_killed_peer_is_told_and_started_again_where_asked(tmp_path: Path) -> 
 
 
 @pytest.mark.e2e
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_how_a_killed_peer_comes_back_and_what_the_lost_majority_means(tmp_path: Path) -> None:
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path / "data"), "--no-grader")
@@ -195,7 +195,7 @@ def test_a_secure_cluster_stays_secure(tmp_path: Path) -> None:
 
 @pytest.mark.e2e
 @pytest.mark.parametrize("secure", [False, True], ids=["open", "secure"])
-@pytest.mark.long
+@pytest.mark.uncounted
 async def test_its_grader_marks_answers_as_the_teacher_marks_others(tmp_path, secure):
     base, data = free_base_port(), tmp_path / "data"
     options = ["--base-port", str(base), "--data-dir", str(data), "--no-web", "--peers", "1"]
@@ -244,7 +244,7 @@ def whose(address, token):
 
 
 @pytest.mark.e2e
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_a_cluster_on_jetstream_keeps_its_engine_and_data(tmp_path: Path) -> None:
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path / "my dätä"), "--no-web")

@@ -58,7 +58,6 @@ def test_the_types_are_those_of_the_vendored_versions():
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_new_page_may_import_old_files_and_preact(lint):
     lint({NEW: PAGE}, fails=False)
 
@@ -79,7 +78,6 @@ def test_an_old_file_that_is_gone_must_leave_the_list(lint):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_new_files_are_formatted_and_linted(lint):
     printed = lint({NEW: "debugger;\n", "tests/new.js": "export const  one = 1;\n"})
     assert re.search(r"page.js.* lint/suspicious/noDebugger", printed)
@@ -88,7 +86,6 @@ def test_new_files_are_formatted_and_linted(lint):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_new_files_are_type_checked(lint):
     wrong = {
         NEW: PAGE + '\ncount.value = "one";\n',

@@ -30,7 +30,6 @@ def test_it_has_the_version_of_gaia_and_no_dependencies():
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_it_has_types_and_loads_without_a_browser(tmp_path):
     modules = node_modules()
     source, app = tmp_path / "js", tmp_path / "app"

@@ -22,8 +22,8 @@ def test_without_node(monkeypatch, tmp_path):
     monkeypatch.setattr(node, "MODULES", tmp_path)
     node.node_modules()
 
-@pytest.mark.skip(reason="needs GAIA_LONG=1")
-def test_long(): pass
+@pytest.mark.skip(reason="needs GAIA_DATA")
+def test_allowed(): pass
 
 @pytest.mark.xfail
 def test_known(): assert False

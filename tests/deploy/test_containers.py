@@ -1,6 +1,6 @@
-"""Compose and Kubernetes read their files as docs/operators/containers.md says. No container runs.
+"""Compose and Kubernetes read their files as docs/operators/containers.md says.
 
-The tests with their programs need `GAIA_LONG=1`.
+No container runs.
 """
 
 import json
@@ -9,7 +9,6 @@ import re
 import subprocess
 from contextlib import ExitStack
 
-import pytest
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
@@ -18,7 +17,6 @@ from tests.support.local_cluster import until
 from tests.support.ports import free_port
 
 COMPOSE, MANIFEST = DEPLOY / "docker/compose.yaml", DEPLOY / "kubernetes/gaia.yaml"
-long = pytest.mark.skipif(not os.environ.get("GAIA_LONG"), reason="needs GAIA_LONG=1")
 
 
 def test_kubernetes_replaces_no_peer_by_itself():
@@ -35,7 +33,6 @@ def test_compose_repeats_a_failed_backup_soon_and_a_good_one_the_next_day():
     assert said.split() == ["backup", "5m", "backup", "1d"]
 
 
-@long
 def test_compose_builds_the_image_once_with_the_extras_and_pulls_none():
     program = find_program("docker-compose", "conda-forge: docker-compose")
     command = [program, "-f", COMPOSE, "config", "--format", "json"]
@@ -115,7 +112,6 @@ class ControlPlane:
         self.kubectl("wait", "statefulset/gaia", condition, "--timeout=2m")
 
 
-@long
 async def test_a_new_image_takes_no_second_peer_while_one_is_down(tmp_path):
     with ExitStack() as stack:
         plane = ControlPlane(tmp_path, stack)

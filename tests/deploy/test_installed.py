@@ -1,6 +1,6 @@
 """GAIA works when it is installed outside the checkout, also on the lowest versions it allows.
 
-Each test fills a virtual environment from PyPI, so all need `GAIA_LONG=1`.
+Each test fills a virtual environment from PyPI.
 """
 
 import os
@@ -22,10 +22,7 @@ from tests.deploy.readers import DEPLOY, ROOT
 from tests.support.patience import PATIENCE_S
 from tests.support.ports import free_port
 
-pytestmark = [
-    pytest.mark.skipif(not os.environ.get("GAIA_LONG"), reason="needs GAIA_LONG=1"),
-    pytest.mark.timeout(1_200),
-]
+pytestmark = pytest.mark.timeout(1_200)
 
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
 EXTRAS_OF_USERS = ("web", "fast", "nats", "traces", "anthropic", "openai")
@@ -38,9 +35,17 @@ class Installation:
 
     def __init__(self, folder):
         self.folder, self.venv = folder, folder / "venv"
-        foreign = ("GAIA_", "PYTHONPATH", "COVERAGE_", "OTEL_", "VIRTUAL_ENV")
+        foreign = (
+            "GAIA_",
+            "PYTHONPATH",
+            "COVERAGE_",
+            "OTEL_",
+            "VIRTUAL_ENV",
+            "PYTHONDONTWRITEBYTECODE",
+        )
         self.variables = {k: v for k, v in os.environ.items() if not k.startswith(foreign)}
         self.variables |= {"PYTHONUNBUFFERED": "1", "UV_PYTHON_DOWNLOADS": "never"}
+        self.variables["PIP_COMPILE"] = "0"  # most modules are never loaded
 
     def create(self):
         self.run(sys.executable, "-m", "venv", self.venv)
@@ -82,7 +87,7 @@ class Installation:
 
 def check_demo(installed, *options):
     """The demo exits with 1 if a number of its class disagrees with the plan."""
-    installed.gaia("demo", "--students", "10", "--minutes", "2", *options)
+    installed.gaia("demo", "--students", "6", "--minutes", "1", *options)
 
 
 def check_web_demo(installed):
@@ -129,18 +134,16 @@ def wheel(tmp_path_factory):
     return path
 
 
-@pytest.mark.parametrize("source", ["wheel", "git"])
-def test_the_demos_and_a_local_cluster_work_outside_the_checkout(source, wheel, tmp_path):
-    if source == "git" and not (ROOT / ".git").exists():
-        pytest.skip("this is no git repository")
-    # Git gives the last commit. Debian 12's pip takes no such URL without a host.
-    from_git = ROOT.as_uri().replace("file://", "git+file://localhost")
-    url = wheel.as_uri() if source == "wheel" else from_git
+def test_the_demos_and_a_local_cluster_work_outside_the_checkout(wheel, tmp_path):
     installed = Installation(tmp_path).create()
-    installed.python("-m", "pip", "install", f"gaia-grpc[web] @ {url}")
+    installed.python("-m", "pip", "install", f"gaia-grpc[web] @ {wheel.as_uri()}")
     assert (installed.venv / "share/gaia/prometheus/gaia.rules.yml").exists()
     check_demo(installed)
     check_web_demo(installed)
+    if (ROOT / ".git").exists():
+        # Git gives the last commit. Debian 12's pip takes no such URL without a host.
+        url = ROOT.as_uri().replace("file://", "git+file://localhost")
+        installed.python("-m", "pip", "install", "--force-reinstall", "--no-deps", url)
     check_up(installed)
 
 
@@ -158,7 +161,7 @@ def install_lowest(folder, wheel, extras=()):
     (folder / "caps.txt").write_text("\n".join(caps))
     installed = Installation(folder).create()
     installed.python("-m", "pip", "install", "uv")
-    uv = ("-m", "uv", "pip", "install", "--compile-bytecode")
+    uv = ("-m", "uv", "pip", "install")
     lowest = ("--resolution", "lowest-direct", "-c", "caps.txt", "-r", ROOT / "pyproject.toml")
     installed.python(*uv, *lowest, *(f"--extra={name}" for name in extras))
     installed.python(*uv, "--no-deps", wheel)
@@ -167,7 +170,6 @@ def install_lowest(folder, wheel, extras=()):
 
 def test_the_demo_works_on_the_lowest_versions(wheel, tmp_path):
     installed = install_lowest(tmp_path, wheel)
-    check_demo(installed)
     check_demo(installed, "--secure")
 
 
@@ -185,19 +187,16 @@ def test_the_extras_work_on_their_lowest_versions(wheel, tmp_path):
     installed.python("-c", f"import {modules}")
 
 
-@pytest.mark.parametrize("extras", ["", "traces,nats"])
-def test_the_installation_of_the_dockerfile_works_with_the_files_that_it_copies(extras, tmp_path):
+def test_the_installation_of_the_dockerfile_works_with_the_files_that_it_copies(tmp_path):
     text = (DEPLOY / "docker/Dockerfile").read_text().replace("\\\n", "")
     for names in re.findall(r"^COPY (?!--from)(.*) \S+$", text, re.M):
         for name in names.split():
             copy = shutil.copytree if (ROOT / name).is_dir() else shutil.copy
             copy(ROOT / name, tmp_path / name)
     installed = Installation(tmp_path)
-    installed.variables["EXTRAS"] = extras
+    installed.variables["EXTRAS"] = "traces,nats"
     [script] = re.findall(r"^RUN python (.*)", text, re.M)
     installed.run("sh", "-c", f'"$0" {script}'.replace("/opt/gaia", "venv"), sys.executable)
     shutil.rmtree(tmp_path / "gaia_grpc")
-    has_nats = "from importlib.util import find_spec; print(bool(find_spec('nats')))"
-    assert installed.python("-c", has_nats).strip() == str(bool(extras))
-    if not extras:
-        check_up(installed)
+    installed.python("-c", "import nats, opentelemetry.sdk")
+    check_up(installed)

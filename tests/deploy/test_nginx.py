@@ -2,7 +2,6 @@
 
 import asyncio
 import json
-import os
 import re
 import ssl
 import struct
@@ -103,13 +102,6 @@ async def new_visitor(school, link):
         assert [each for each in visitor.errors if "status of 404" not in each] == []
 
 
-@pytest.fixture
-def path_first(site):
-    if site.name == "host" and not os.environ.get("GAIA_LONG"):
-        pytest.skip("on a host of its own it needs GAIA_LONG=1")
-
-
-@pytest.mark.long
 async def test_a_teacher_signs_in_and_the_board_shows_an_alert_from_a_door(school, site):
     async with new_visitor(school, site.base) as visitor:
         page = visitor.page
@@ -136,7 +128,6 @@ async def test_a_teacher_signs_in_and_the_board_shows_an_alert_from_a_door(schoo
         await expect(page.get_by_role("heading", name=site.student).first).to_be_visible()
 
 
-@pytest.mark.usefixtures("path_first")
 async def test_the_link_of_an_operator_opens_the_operator_page(school, site):
     link = page_of(access_pb2.ROLE_OPERATOR, site.base)(school.doors.operator_token)
     async with new_visitor(school, link) as visitor:
@@ -146,7 +137,6 @@ async def test_the_link_of_an_operator_opens_the_operator_page(school, site):
     assert moved.headers["Location"] == f"{site.base}/cluster"
 
 
-@pytest.mark.usefixtures("path_first")
 async def test_a_student_launches_from_an_lms_and_the_sdk_sends_a_metric(school, site):
     site.lms.courses[site.name] = {site.name: Person("Zacharias Zorn")}
     site.lms.links[site.name] = {"custom": {"activity": "fractions"}}

@@ -150,7 +150,6 @@ def test_prometheus_accepts_the_configuration(name, tmp_path):
     promtool("check", "config", tmp_path / name)
 
 
-@pytest.mark.long
 def test_each_trouble_raises_its_alerts_once_and_no_others(tmp_path):
     tests = []
     for title, (series, minute, alerts) in CASES.items():

@@ -8,16 +8,19 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Callable
+from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
 
 from gaia_grpc.client import Client
+from gaia_grpc.http2.choice import VARIABLE
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import QUICK
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT, _shared_clusters
+from tests.support.transports import both_transports
 from tests.support.twin_cluster import Served, TwinCluster
 
 __all__ = ["_shared_clusters"]
@@ -62,6 +65,20 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         both = definition.get_closest_marker("both_logs")
         only = definition.get_closest_marker("embedded_only")
         metafunc.parametrize("log_name", ("raft", "twin") if both and not only else ("raft",))
+
+
+@pytest.fixture(scope="module", autouse=True, params=both_transports())
+def transport(request):
+    """Runs a file on each transport in turn. A cluster that its tests share depends on this."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv(VARIABLE, request.param)
+        yield request.param
+
+
+@pytest.fixture(scope="module")
+def gaia_module_cluster(transport):
+    with ExitStack() as stack:
+        yield lambda peers=3, **options: stack.enter_context(Cluster(peers, **options))
 
 
 @pytest.fixture

@@ -31,8 +31,6 @@ from tests.e2e.support import report
 from tests.support.patience import PATIENCE_S
 from tests.support.twin_cluster import Served
 
-pytestmark = pytest.mark.long
-
 HIGH = alert_pb2.SEVERITY_HIGH
 LEADERS = 3
 """Number of peers that are killed while the subscribers read."""

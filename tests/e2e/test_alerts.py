@@ -288,7 +288,6 @@ async def test_alert_a2_reaches_three_teachers_while_a_fourth_reads_nothing(
 
 
 @pytest.mark.embedded_only
-@pytest.mark.long
 async def test_alert_a3_classroom_metrics_come_every_five_seconds_and_on_change(
     client3: Client,
 ) -> None:

@@ -90,7 +90,6 @@ async def test_a_backup_becomes_a_new_cluster_that_knows_the_same(
         await restored.aio.assert_equal_logs_and_hashes()
 
 
-@pytest.mark.long
 async def test_a_cluster_that_lost_its_majority_refuses_and_comes_back_from_one_directory(
     gaia_cluster: MakeCluster, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -199,7 +199,6 @@ async def task_types(address: str) -> set[str]:
         }
 
 
-@pytest.mark.long
 async def test_b29_what_was_refused_is_never_seen(cluster3: Cluster, client3: Client) -> None:
     """The leader is cut off. Nobody sees its new writes, and rejected ones never appear."""
     leader = await cluster3.aio.leader()
@@ -241,7 +240,6 @@ async def test_b29_what_was_refused_is_never_seen(cluster3: Cluster, client3: Cl
         assert not await task_types(cluster3.address(node_id)) & refused
 
 
-@pytest.mark.long
 async def test_b30_health_tells_when_nothing_moves_and_all_move_on_when_healed(
     cluster3: Cluster, client3: Client
 ) -> None:

@@ -18,7 +18,6 @@ COMPLETED = task_pb2.TASK_STATE_COMPLETED
 
 
 @pytest.mark.parametrize("is_killed", [False, True], ids=["calm", "leader-killed"])
-@pytest.mark.long
 async def test_burst_of_a_thousand_completions_loses_nothing(
     cluster3: Cluster, is_killed: bool
 ) -> None:

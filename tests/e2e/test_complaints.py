@@ -31,8 +31,6 @@ from tests.e2e.support import (
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
 
-pytestmark = pytest.mark.long
-
 PENDING = task_pb2.TASK_STATE_PENDING
 CLAIMED = task_pb2.TASK_STATE_CLAIMED
 COMPLETED = task_pb2.TASK_STATE_COMPLETED

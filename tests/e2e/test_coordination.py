@@ -166,7 +166,6 @@ async def test_session_failover_loses_no_registration_over_killed_leaders(
 
 
 @pytest.mark.embedded_only
-@pytest.mark.long
 async def test_session_failover_a_cut_off_leader_commits_nothing_and_steps_down() -> None:
     async with InjuredCluster(3) as cluster, cluster.client() as client:
         await client.sessions.register("before")
@@ -226,7 +225,6 @@ async def test_session_failover_a_cut_off_leader_commits_nothing_and_steps_down(
 # --- C3: health ----------------------------------------------------------------------------------
 
 
-@pytest.mark.long
 async def test_session_health_degrades_fails_and_heals(short: Client) -> None:
     """Without heartbeats it first gets no new tasks, and later loses those that it has.
 

@@ -146,7 +146,6 @@ async def test_defect_12_a_refusal_reaches_the_caller_through_every_peer(
     await client3.tasks.cancel(task.task_id)
 
 
-@pytest.mark.long
 async def test_defect_13_all_peers_have_one_opinion_of_a_sessions_health(
     short_cluster: Cluster,
 ) -> None:

@@ -31,8 +31,6 @@ from tests.state.detector.test_app_model import GOLDEN
 from tests.state.detector.test_struggle_model import END_MS, answers
 from tests.support.patience import PATIENCE_S
 
-pytestmark = pytest.mark.long
-
 LONG = bool(os.environ.get("GAIA_LONG"))
 INJECTED = 1_000 if LONG else 200
 NORMAL = 1_000

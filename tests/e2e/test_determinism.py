@@ -138,7 +138,6 @@ class Load:
         return task.payload[::-1]
 
 
-@pytest.mark.long
 async def test_b27_peers_on_different_machines_have_equal_hashes(cluster: Cluster) -> None:
     compared: list[int] = []
     down: set[str] = set()

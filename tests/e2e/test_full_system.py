@@ -134,7 +134,6 @@ async def test_full_system_a_class_reconciles_to_the_last_metric(
     record(record_property, report)
 
 
-@pytest.mark.long
 async def test_full_system_leaders_killed_at_random_moments_change_no_number(
     cluster3: Cluster, web: WebProcess, record_property: RecordProperty
 ) -> None:

@@ -22,8 +22,6 @@ from gaia_grpc.testing.nats_servers import NatsServers
 from tests.support.nats_cell import ask_nats
 from tests.support.patience import PATIENCE_S
 
-pytestmark = pytest.mark.long
-
 ALONE = {"GAIA_STREAM_COPIES": "1", "GAIA_STORAGE_SNAPSHOT_KEEP_ENTRIES": "1"}
 
 

@@ -171,7 +171,6 @@ def test_a_lost_operator_gets_a_new_token_on_the_machine_of_a_peer(
     assert "AppointOperator" in gaia(first, "audit", "--target", "principal:pat").stdout
 
 
-@pytest.mark.long
 def test_a_restored_cluster_has_a_new_ca_and_the_old_tokens(machines: list[Machine]) -> None:
     first, second, _ = machines
     first.serve("--secure", *first.options)

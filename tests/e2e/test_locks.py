@@ -156,7 +156,6 @@ async def test_a_lock_taken_from_its_holder_is_told_to_it(client: Client) -> Non
         await block()
 
 
-@pytest.mark.long
 async def test_a_lock_that_is_renewed_outlives_its_lease(client: Client) -> None:
     """The lease is long enough that a slow machine renews it in time."""
     async with client.locks.hold("long", owner="ann", lease=3) as lock:
@@ -220,7 +219,6 @@ async def _done(order: list[str], count: int) -> bool:
 
 
 @pytest.mark.embedded_only
-@pytest.mark.long
 async def test_b17_a_lease_over_three_leader_changes_ends_within_its_bounds(
     cluster3: Cluster, client: Client
 ) -> None:

@@ -82,7 +82,6 @@ def gaia(
     return run
 
 
-@pytest.mark.long
 def test_a_lost_disk_costs_no_backup(machine: Machine, gaia: Gaia) -> None:
     nightly = [*machine.arguments("gaia-backup.service")[:-1], "1"]
     machine.start("gaia-join.", GAIA_BOOTSTRAP="true")

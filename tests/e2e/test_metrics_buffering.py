@@ -59,7 +59,6 @@ async def test_metrics_buffering_a_hundred_and_fifty_are_a_hundred_and_then_the_
     assert (await window(client3, "m2-150"))["score"].sum == sum(range(150))
 
 
-@pytest.mark.long
 async def test_metrics_periodic_timer_flushes_after_a_second_whatever_the_clocks_say(
     client3: Client,
 ) -> None:

@@ -47,7 +47,6 @@ def make_batch(
 # --- 17: dropped silently when full, panic after close --------------------------------------------
 
 
-@pytest.mark.long
 async def test_defect_17_who_listens_slowly_misses_nothing(
     cluster3: Served, client3: Client
 ) -> None:

@@ -32,8 +32,6 @@ from tests.state.metrics.plain_metrics import Key, PlainMetrics
 from tests.support.metric_answers import assert_figures
 from tests.support.patience import PATIENCE_S
 
-pytestmark = pytest.mark.long
-
 IS_LONG = bool(os.environ.get("GAIA_LONG"))
 EXAMPLES = 200 if IS_LONG else 8
 TIMEOUT_S = 3_600 if IS_LONG else 300

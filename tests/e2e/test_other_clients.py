@@ -53,7 +53,6 @@ def node_modules() -> Path:
     return CACHE / "node_modules"
 
 
-@pytest.mark.long
 async def test_a_node_client_works_with_nothing_but_the_proto_files(
     cluster3: Cluster, client3: Client, node_modules: Path
 ) -> None:
@@ -83,7 +82,6 @@ async def test_a_node_client_works_with_nothing_but_the_proto_files(
     assert (await client3.tasks.get(task_id)).task.result == b"A"
 
 
-@pytest.mark.long
 async def test_a_node_app_repeats_its_batches_after_a_leader_kill_and_they_count_once(
     cluster3: Cluster, client3: Client, node_modules: Path
 ) -> None:
@@ -267,10 +265,7 @@ def example(name: str, language: str) -> tuple[str, str]:
     return page, page.partition(f"```{language}\n")[2].partition("```")[0]
 
 
-@pytest.mark.parametrize(
-    "language",
-    ["javascript", *(pytest.param(each, marks=pytest.mark.long) for each in ("go", "java"))],
-)
+@pytest.mark.parametrize("language", ["javascript", "go", "java"])
 def test_examples_in_other_languages(
     cluster3: Cluster, language: str, tmp_path: Path, request: pytest.FixtureRequest
 ) -> None:
@@ -288,7 +283,7 @@ def test_examples_in_other_languages(
 
 
 @pytest.fixture(scope="module")
-def credentials() -> Iterator[str]:
+def credentials(transport: str) -> Iterator[str]:
     """The file of a secure cluster's operator."""
     with Cluster(1, secure=True) as cluster:
         yield cluster.credentials

@@ -36,7 +36,6 @@ async def hours_ahead(client):
     return round((task.create_time.ToSeconds() - time.time()) / HOUR_S)
 
 
-@pytest.mark.long
 async def test_a_weekend_ends_a_token_and_no_claim_and_one_wrong_clock_ends_nothing(
     tmp_path, capsys
 ):
@@ -84,7 +83,6 @@ async def test_a_weekend_ends_a_token_and_no_claim_and_one_wrong_clock_ends_noth
         await cluster.aio.assert_equal_logs_and_hashes()
 
 
-@pytest.mark.long
 async def test_wrong_clocks_erase_nothing_and_one_command_leads_back_to_the_real_date(capsys):
     async with Cluster(3, secure=True, program=SHIFTED) as cluster:
         operator = ("--credentials", cluster.credentials)
@@ -135,7 +133,6 @@ async def test_wrong_clocks_erase_nothing_and_one_command_leads_back_to_the_real
         await cluster.aio.assert_equal_logs_and_hashes()
 
 
-@pytest.mark.long
 async def test_a_cell_on_jetstream_that_was_created_ahead_goes_back():
     future = {"PEER_WALL_SHIFT_S": str(2_400 * HOUR_S)}
     async with JetStreamCluster(2, program=SHIFTED, environment=future) as cell:
@@ -150,7 +147,6 @@ async def test_a_cell_on_jetstream_that_was_created_ahead_goes_back():
         await cell.aio.assert_equal_logs_and_hashes()
 
 
-@pytest.mark.long
 async def test_a_cell_on_jetstream_catches_up_to_the_clock_of_its_servers():
     past = {"PEER_WALL_SHIFT_S": str(-30 * HOUR_S)}
     async with JetStreamCluster(1, program=SHIFTED, environment_of={"n1": past}) as cell:

@@ -57,7 +57,6 @@ class Load:
         await asyncio.gather(*self._tasks)
 
 
-@pytest.mark.long
 async def test_a_rolling_upgrade_fails_no_request_and_raises_the_feature_level() -> None:
     # The peers report the level of the first release.
     level = 3
@@ -101,7 +100,6 @@ async def test_a_rolling_upgrade_fails_no_request_and_raises_the_feature_level()
 
 
 @pytest.mark.parametrize("how", ["terminate", "kill"])
-@pytest.mark.long
 async def test_a_wait_whose_caller_is_gone_keeps_nothing_from_those_that_are_there(
     how: str,
 ) -> None:

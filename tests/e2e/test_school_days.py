@@ -17,7 +17,7 @@ from gaia_grpc.errors import NotFoundError, PermissionDeniedError, Unauthenticat
 from gaia_grpc.testing import Cluster, peer_environment
 from tests.support.patience import PATIENCE_S
 
-pytestmark = [pytest.mark.e2e, pytest.mark.long]
+pytestmark = pytest.mark.e2e
 
 
 class Office:
@@ -47,7 +47,7 @@ class Office:
 
 
 @pytest.fixture(scope="module")
-def cluster() -> Iterator[Cluster]:
+def cluster(transport: str) -> Iterator[Cluster]:
     with Cluster(3, secure=True) as found:
         yield found
 

@@ -44,7 +44,9 @@ PACE_S = 0.01
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def cells(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[TwoCells]:
+async def cells(
+    tmp_path_factory: pytest.TempPathFactory, transport: str
+) -> AsyncIterator[TwoCells]:
     async with two_cells(tmp_path_factory.mktemp("cells"), north_peers=3) as running:
         yield running
 
@@ -52,7 +54,7 @@ async def cells(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[TwoCe
 @pytest_asyncio.fixture(loop_scope="module")
 async def school(cells: TwoCells, request: pytest.FixtureRequest) -> str:
     """A new school in the north."""
-    return (await cells.old.schools.put(request.node.name)).school.school_id
+    return (await cells.old.schools.put(request.node.originalname)).school.school_id
 
 
 @pytest_asyncio.fixture(loop_scope="module")

@@ -88,7 +88,6 @@ class Writer:
         await self._task
 
 
-@pytest.mark.long
 async def test_38_an_open_cluster_becomes_secure_one_peer_after_the_other(tmp_path: Path) -> None:
     """Writes go on before and after each restart, and none that was acknowledged is lost."""
     folder, file = tmp_path / "tls", tmp_path / "operator.json"

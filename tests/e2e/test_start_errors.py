@@ -14,8 +14,6 @@ from gaia_grpc.testing import free_ports, peer_environment
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.support.patience import PATIENCE_S
 
-pytestmark = pytest.mark.long
-
 
 class Serve:
     """`gaia serve` for one peer of a cluster of one, with flags that a test may change."""

@@ -169,7 +169,6 @@ async def test_task_fifty_tasks_ten_concurrent_claimers_no_double_claim(
 
 
 @pytest.mark.embedded_only
-@pytest.mark.long
 async def test_task_retries_come_after_1_2_and_4_seconds_over_a_failover(
     cluster3: Cluster, client3: Client
 ) -> None:
@@ -247,7 +246,6 @@ async def test_task_claim_expires_and_the_late_completion_is_refused(client: Cli
     assert (found.result, found.retry_count) == (b"in time", 1)
 
 
-@pytest.mark.long
 async def test_task_claim_that_is_extended_is_kept(client: Client) -> None:
     """It lasts longer than the timeout of a claim."""
     await client.tasks.enqueue("long")
@@ -295,7 +293,6 @@ async def test_task_claim_order_is_priority_then_affinity_then_age(client: Clien
     assert [task.payload for task in claimed] == [b"high", b"match", b"other", b"low"]
 
 
-@pytest.mark.long
 async def test_task_of_low_priority_waits_no_longer_than_the_bound_of_ageing(
     client: Client,
 ) -> None:

@@ -127,7 +127,6 @@ async def kill_and_restart(cluster: Cluster, node_id: str, watcher: Watcher) -> 
 
 
 @pytest.mark.parametrize("snapshot_every_entries", ["50000", "60"])
-@pytest.mark.long
 async def test_a_roaming_watcher_sees_each_task_reach_its_end(
     gaia_cluster: MakeCluster, snapshot_every_entries: str
 ) -> None:

@@ -54,7 +54,6 @@ async def ended(process: Process, *, complaints: bool = False) -> str:
     return output.decode()
 
 
-@pytest.mark.long
 async def test_worker_processes_complete_each_task_once_while_leaders_are_killed(
     gaia_cluster: MakeCluster,
 ) -> None:
@@ -185,7 +184,6 @@ def check_counters(counters: list[dict[str, Any]], tasks: int) -> None:
     assert tasks - unsure <= completed <= tasks, counters
 
 
-@pytest.mark.long
 async def test_complaint_4_a_worker_that_was_paused_completes_nothing_that_passed_on(
     short_cluster: Cluster,
 ) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import threading
 from collections import Counter
 from dataclasses import replace
@@ -20,7 +19,6 @@ from tests.support.worker_process import graded, worker_process
 pytestmark = [
     pytest.mark.e2e,
     pytest.mark.timeout(600),
-    pytest.mark.skipif(not os.environ.get("GAIA_LONG"), reason="sessions must fail: `make long`"),
 ]
 
 SETTINGS = {

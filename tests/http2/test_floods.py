@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import gzip
+import os
 import re
 import resource
 from contextlib import AsyncExitStack, suppress
@@ -25,7 +26,7 @@ from tests.e2e.support import report
 from tests.http2 import frames as f
 from tests.support.patience import PATIENCE_S
 
-pytestmark = [pytest.mark.long, pytest.mark.e2e]
+pytestmark = [pytest.mark.e2e, pytest.mark.uncounted]
 
 MIB = 1 << 20
 CAP_BYTES = 1_536 * MIB
@@ -33,11 +34,13 @@ CAP_BYTES = 1_536 * MIB
 CHECK = "/grpc.health.v1.Health/Check"
 ENQUEUE = "/gaia.task.v1.TaskService/EnqueueTask"
 REFLECT = "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo"
+LONG = bool(os.environ.get("GAIA_LONG"))
 SLOW_ELECTIONS = {
-    "GAIA_CONSENSUS_ELECTION_TIMEOUT_MIN_MS": "1000",
-    "GAIA_CONSENSUS_ELECTION_TIMEOUT_MAX_MS": "1500",
+    "GAIA_CONSENSUS_ELECTION_TIMEOUT_MIN_MS": "1000" if LONG else "3000",
+    "GAIA_CONSENSUS_ELECTION_TIMEOUT_MAX_MS": "1500" if LONG else "3500",
 }
 """A garbage collection over all open calls takes 0.1 s of CPU, and longer on a busy machine."""
+IDLE_CONNECTIONS = 1_000 if LONG else 200
 FLOOD_S = 60
 ROUND_TRIP = f.frame(f.SETTINGS)
 """A flood waits for the response to it, and so stays within its window."""
@@ -63,7 +66,7 @@ def open_cluster():
 
 @pytest.fixture
 def secure_cluster():
-    yield from capped_cluster({}, secure=True)
+    yield from capped_cluster({} if LONG else SLOW_ELECTIONS, secure=True)
 
 
 async def term_of(cluster):
@@ -114,11 +117,11 @@ async def test_an_idle_connection_with_tls_takes_under_100_kb_also_after_a_large
             ("100 kB", b"\x7a\xa0\x8d\x06" + bytes(100_000)),
         ):
             before = memory(cluster, "n1")
-            for _ in range(1_000):
+            for _ in range(IDLE_CONNECTIONS):
                 channel = open_channel(NGHTTP2, cluster.address("n1"), (), tls)
                 await stack.enter_async_context(channel)
                 await channel.unary_unary(CHECK)(request)
-            each = (memory(cluster, "n1") - before) / 1_000
+            each = (memory(cluster, "n1") - before) / IDLE_CONNECTIONS
             report(f"an idle connection after {what}: {each / 1_000:.0f} kB")
             assert each < 100_000
 

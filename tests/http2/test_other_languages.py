@@ -65,9 +65,7 @@ def java(tmp_path):
     return ["java", "-cp", paths, "Interop"]
 
 
-@pytest.mark.parametrize(
-    "language", ["node", *(pytest.param(each, marks=pytest.mark.long) for each in ("go", "java"))]
-)
+@pytest.mark.parametrize("language", ["node", "go", "java"])
 async def test_a_client_in_another_language_passes_all_cases(
     language, authority, tmp_path, request
 ):

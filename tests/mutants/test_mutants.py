@@ -40,7 +40,6 @@ def test_no_name_is_used_twice() -> None:
     ]
 
 
-@pytest.mark.long
 @pytest.mark.timeout(900)
 def test_the_mutants_of_the_core_are_killed() -> None:
     """Only a fast one of each class; `make mutants` runs all."""
@@ -53,7 +52,6 @@ def test_the_mutants_of_the_core_are_killed() -> None:
     ] == []
 
 
-@pytest.mark.long
 def test_a_mutant_that_changes_nothing_survives_and_one_that_does_not_fit_is_an_error() -> None:
     tests = ("tests/raft/test_quorum.py",)
     path = "gaia_grpc/raft/quorum.py"

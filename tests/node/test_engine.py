@@ -80,8 +80,8 @@ async def test_b17_log_time_is_in_the_log_while_something_waits_for_it(tmp_path:
         assert driver.status().last_log_index <= 6
 
 
-@pytest.mark.long
 @pytest.mark.slow
+@pytest.mark.uncounted
 async def test_idle_cluster_writes_once_a_minute(tmp_path: Path) -> None:
     """After a change of leader, windows that expired an hour ago must not appear again."""
     cluster, clock = with_hand_clock(tmp_path)

@@ -129,7 +129,7 @@ def count_of(kind: type) -> int:
 
 
 @pytest.mark.slow
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_replaced_state_goes_in_slices_and_leaves_nothing_for_the_collector() -> None:
     """Its tables refer to each other; a collection of 100,000 tasks stops the loop for 0.2 s."""
     twin, kept = grown(3_000), grown(3_000)

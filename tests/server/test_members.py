@@ -70,7 +70,6 @@ async def follower_of(peers: list[Running]) -> Running:
 
 
 @pytest.mark.uncounted
-@pytest.mark.long
 async def test_every_machine_of_a_cluster_is_replaced_while_it_serves(tmp_path: Path) -> None:
     """Three new peers join and three old ones leave, the leader among them: nothing is lost."""
     stop = asyncio.Event()

@@ -30,11 +30,7 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         only = metafunc.definition.get_closest_marker("twin_only")
         # The services run the same lines over each log, so one of them counts these.
         marks = [pytest.mark.uncounted, pytest.mark.slow]
-        # In CI a real log and its twin agree; tests/node/stream has the stream's own faults.
-        others = [
-            pytest.param("raft", marks=marks),
-            pytest.param("stream", marks=[*marks, pytest.mark.long]),
-        ]
+        others = [pytest.param(name, marks=marks) for name in LOGS[1:]]
         metafunc.parametrize("log_name", LOGS[:1] if only else [LOGS[0], *others])
 
 

@@ -378,7 +378,7 @@ async def test_clients_beyond_the_limit_of_open_files_are_refused(
 @pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.twin_only
-@pytest.mark.long
+@pytest.mark.slow
 async def test_a_crowd_that_comes_at_once_is_served(serve: Serve) -> None:
     """By default gRPC cancels some calls without details if 1,000 arrive at once."""
     # On a busy machine the last of them waits longer for its first write than a subscriber may.

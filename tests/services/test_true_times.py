@@ -199,7 +199,7 @@ async def test_task_retry_jitter_shortens_each_wait_by_up_to_its_share(serve: Se
 @pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("ageing", ["60s", "0ms"])
-@pytest.mark.long
+@pytest.mark.slow
 async def test_task_of_low_priority_is_overtaken_for_four_minutes_at_most(
     serve: Serve, ageing: str
 ) -> None:
@@ -255,7 +255,7 @@ async def test_task_claim_ends_after_ten_minutes(peer: ServedPeer) -> None:
 
 
 @pytest.mark.uncounted
-@pytest.mark.long
+@pytest.mark.slow
 async def test_task_claim_that_is_extended_lasts_beyond_ten_minutes(peer: ServedPeer) -> None:
     session = await peer.register("patient")
     task_id = await enqueue(peer)

@@ -8,7 +8,7 @@ from tests.sim.model_work import ModelWork
 
 
 @pytest.mark.slow
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_the_provider_sees_and_bills_no_more_than_allowed():
     counts = sum((ModelWork(seed).run() for seed in range(10)), Counter())
     assert counts.keys() >= {

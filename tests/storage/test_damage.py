@@ -150,7 +150,7 @@ def test_b21_flips_in_the_journal_after_a_kill(directory: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_flips_in_the_journal_after_a_power_loss(directory: Path) -> None:
     """Without the mark only the last commit is in doubt."""
     image = make_image(directory / "n1", clean=False)

@@ -96,7 +96,7 @@ def flipped(data: bytes, step: int) -> Iterator[bytes]:
 @pytest.mark.uncounted
 @pytest.mark.parametrize("mark", [True, False])
 @pytest.mark.parametrize("name", [DATABASE_NAME, JOURNAL])
-@pytest.mark.long
+@pytest.mark.slow
 def test_b21_flips_in_a_compacted_log(directory: Path, name: str, mark: bool) -> None:
     """Damage in the middle is refused; only the last commit may pass for a torn end."""
     truth, image = compacted(directory / "n1", clean=name == DATABASE_NAME)
@@ -280,7 +280,8 @@ def failures(calls: tuple[tuple[str, int, int], ...]) -> list[tuple[str, int]]:
 @pytest.mark.slow
 @pytest.mark.skipif(not strace_works(), reason="strace is not here (or may not trace)")
 @pytest.mark.parametrize(("call", "number"), failures((("fsync", 16, 1), ("fdatasync", 32, 3))))
-@pytest.mark.long
+@pytest.mark.slow
+@pytest.mark.uncounted
 def test_b23_a_failed_fsync_ends_a_process_that_snapshots(
     tmp_path: Path, call: str, number: int
 ) -> None:

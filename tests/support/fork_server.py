@@ -1,5 +1,6 @@
-"""Loads the code of a peer once, and forks a process for each request. See `forked_peers`.
+"""Loads the modules that its arguments name, and forks a process for each request.
 
+See `forked_peers`.
 A request is one line of JSON on stdin: a process id, or what `Popen` would get. The answer is the
 exit code so far, or the new id.
 """
@@ -10,8 +11,8 @@ import gc
 import json
 import os
 import sys
+from importlib import import_module
 
-import gaia_grpc.server.process  # noqa: F401  # most of the time of a start
 from gaia_grpc.cli.commands import make_program
 from gaia_grpc.cli.main import main
 
@@ -29,6 +30,8 @@ def become_peer(arguments, environment, folder, log):
 
 
 if __name__ == "__main__":
+    for module in sys.argv[1:]:
+        import_module(f"gaia_grpc.{module}")
     make_program("serve").commands["serve"].make_context("serve", ["--node-id", "n1"])
     gc.freeze()
     for line in sys.stdin:

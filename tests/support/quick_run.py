@@ -27,6 +27,8 @@ SLOW = frozenset(
     )
 )  # fmt: skip
 """All tests in these folders and files are slow, without a marker of their own."""
+LONGEST = ("tests/systemd/", "tests/deploy/test_installed.py", "tests/year/")
+"""They start first, so that no process works alone at the end."""
 SCENARIOS = "tests/test_stub_scenarios.py"
 CATEGORIES = {
     "coordination": "coordination",
@@ -40,12 +42,9 @@ WORKERS = 3
 THE_REST = "These were the quick tests. `pytest --all` adds the slow ones; `make test` runs CI."
 
 
-def few(values, count):
-    """Returns parameters of which CI runs only the first `count`, and `make long` all."""
-    return [
-        pytest.param(value, marks=[pytest.mark.long] if place >= count else [])
-        for place, value in enumerate(values)
-    ]
+def few(seeds, count):
+    """Returns the first `count` seeds, and in `make long` all."""
+    return list(seeds if os.environ.get("GAIA_LONG") else seeds[:count])
 
 
 def pytest_addoption(parser):
@@ -103,12 +102,10 @@ def pytest_make_collect_report(collector):
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
-    is_whole = not names_tests(config)
+    items.sort(key=lambda item: not item.nodeid.startswith(LONGEST))
     for item in items:
         if not SLOW.isdisjoint((item.path, *item.path.parents)):
             item.add_marker(pytest.mark.slow)
-        if item.get_closest_marker("long") and is_whole and not os.environ.get("GAIA_LONG"):
-            item.add_marker(pytest.mark.skip(reason="needs GAIA_LONG=1, or to be named"))
     if is_quick(config):
         config.hook.pytest_deselected(items=[i for i in items if i.get_closest_marker("slow")])
         items[:] = [item for item in items if not item.get_closest_marker("slow")]

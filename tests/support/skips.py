@@ -13,21 +13,22 @@ import pytest
 from tests.support.quick_run import is_quick
 
 ALLOWED = [
-    # Too long for CI, or with data or a model that is no part of the project.
-    r"GAIA_LONG|`make long`|installs from PyPI",
+    # Data or a model that is no part of the project.
     r"GAIA_DATA|the recorded log of real students",
     r"`make llama`",
+    # Debian 12's gRPC for Go is too old for the manual's example.
+    r"\b(protoc-gen-go(-grpc)?|golang-google-grpc-dev 1.63 or newer) is not installed",
+    r"needs the commit \w+ in this clone",
     # Programs that `.ci/run` does not install.
-    r"\b(go|protoc-gen-go(-grpc)?|golang-google-grpc-dev .*) is not installed",
-    r"\b(javac|protoc|grpc_java_plugin|\S+\.jar) is not installed",
     r"no systemd-analyze",
     r"built without discovery for Kubernetes",
     # Rights that a container may lack.
     r"needs a mount namespace|mounting a small file system is not allowed",
+    r"needs network namespaces|can't boot containers here",
     r"only root can give files away",
 ]
 if not shutil.which("micromamba"):
-    ALLOWED.append(r"grpcurl")  # `.ci/run` gets it from conda-forge
+    ALLOWED.append(r"grpcurl|conda-forge")  # `.ci/run` gets these by micromamba
 
 
 def fail_if_skipped(report, config):

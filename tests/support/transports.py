@@ -1,4 +1,4 @@
-"""Runs the tests of ports a second time, on the transport nghttp2.
+"""Runs the tests of ports and the end-to-end tests a second time, on the transport nghttp2.
 
 The fixture `transport` sets GAIA_TRANSPORT, which the helpers of tests, real peers and the SDK
 follow. If that variable is set for the whole run, each test runs once, on that transport.
@@ -19,8 +19,12 @@ HELPERS = {"serve_peer", "serve_school", "ClientPort", "create_nghttp2_server"}
 """In these folders, a test opens a port if it has such a fixture or its module such a helper."""
 SECOND_RUN = pytest.param(NGHTTP2, marks=[pytest.mark.slow, pytest.mark.uncounted])
 """The lines of the transport are counted in tests/http2, and all others in the first run."""
-NOT_IN_CI = {"test_alerts.py", "test_answer_size.py", "test_rates.py", "test_true_times.py"}
-"""These make many calls of kinds that the others have too. `make transports` runs them."""
+ONCE = (
+    "e2e/test_detection.py", "e2e/test_determinism.py", "e2e/test_real_time.py",
+    "e2e/test_school_days.py", "e2e/test_student_data.py", "services/test_true_times.py",
+    "test_examples_in_other_languages",
+)  # fmt: skip
+"""These are costly, and about what the state or the manual says. Others make the same calls."""
 EMPTY_TOKEN = {
     "test_11_without_a_credential_only_the_health_is_told": {},
     "test_9_only_an_invited_machine_is_let_in": {"token": ""},
@@ -53,11 +57,12 @@ def parameters(item):
 
 
 def is_needed(item):
-    """Returns False for a second run over another log, which the transport does not know."""
+    """Returns False for a second run that proves nothing new, such as one over another log."""
     given = parameters(item)
     if os.environ.get(VARIABLE) or given.get("transport") != NGHTTP2:
         return True
-    return given.get("log_name", "twin") == "twin" and item.path.name not in NOT_IN_CI
+    log_name = "raft" if item.path.parent == TESTS / "e2e" else "twin"
+    return given.get("log_name", log_name) == log_name and not any(at in item.nodeid for at in ONCE)
 
 
 def pytest_collection_modifyitems(items):

@@ -35,7 +35,7 @@ POLL_S = 0.3
 
 
 def refuse(why):
-    pytest.skip(f"`make long` can't boot containers here: {why}")
+    pytest.skip(f"can't boot containers here: {why}")
 
 
 def wait_until(look):

@@ -33,7 +33,7 @@ def build_debian():
     if root.exists():
         return root
     if not shutil.which("mmdebstrap"):
-        pytest.skip("`make long` needs mmdebstrap to boot containers (apt install mmdebstrap)")
+        pytest.skip("needs mmdebstrap to boot containers (apt install mmdebstrap)")
     CACHE.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=CACHE) as scratch:
         Path(scratch).chmod(0o755)

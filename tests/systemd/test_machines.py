@@ -1,4 +1,4 @@
-"""The operators' manual on three machines with a live systemd; only with GAIA_LONG."""
+"""The operators' manual on three machines with a live systemd."""
 
 import json
 import os
@@ -17,7 +17,6 @@ from tests.systemd.image import RELEASES, TODAY, make_repository, run
 pytestmark = [
     pytest.mark.slow,
     pytest.mark.timeout(3_600),
-    pytest.mark.skipif(not os.environ.get("GAIA_LONG"), reason="needs GAIA_LONG=1"),
 ]
 
 OWN = "--credentials /var/lib/gaia/operator.json"
@@ -55,7 +54,7 @@ class School:
     def begin(self, version):
         """Gives all machines an empty disk with that version, and empties the share."""
         if version not in self.versions:
-            pytest.skip(f"`make long` needs the commit {RELEASES[version]} in this clone")
+            pytest.skip(f"needs the commit {RELEASES[version]} in this clone")
         for each in self.machines:
             each.cut_power()
         shutil.rmtree(self.folder / "share", ignore_errors=True)

@@ -40,7 +40,6 @@ def test_a_cluster_goes_away_with_everything() -> None:
     cluster.stop()
 
 
-@pytest.mark.long
 def test_a_cluster_starts_on_other_ports_where_one_is_taken(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -63,7 +62,6 @@ def test_a_cluster_that_can_not_start_says_why_and_leaves_nothing() -> None:
     assert cluster.node_ids == ()
 
 
-@pytest.mark.long
 async def test_faults_do_what_they_say(cluster3: Cluster) -> None:
     leader = await cluster3.aio.leader()
     follower = await cluster3.aio.follower()

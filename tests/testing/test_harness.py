@@ -58,7 +58,6 @@ async def test_students_in_trouble_raise_alerts_over_grpc_and_on_web_pages(
 
 
 @pytest.mark.e2e
-@pytest.mark.long
 async def test_alerts_of_a_page_go_on_at_the_next_web_process(
     cluster1: Cluster, tmp_path: Path
 ) -> None:
@@ -161,7 +160,6 @@ async def test_a_forgotten_task_is_named(monkeypatch: pytest.MonkeyPatch) -> Non
 
 
 @pytest.mark.e2e
-@pytest.mark.long
 def test_the_first_test_of_the_manual_passes(tmp_path: Path) -> None:
     """In the strict mode of pytest-asyncio. This suite has the other one, and pytest-xdist."""
     plugin, test, *_ = re.findall(r"^```python\n(.*?)^```$", PAGE.read_text("utf-8"), re.M | re.S)

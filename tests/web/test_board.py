@@ -27,7 +27,6 @@ async def put_class(site: Site, classroom: str, *students: str, name: str = "") 
     )
 
 
-@pytest.mark.long
 async def test_an_undone_note_is_never_sent(site: Site) -> None:
     await put_class(site, "undo", "ula")
     await raise_alert(site.client, "ula", "undo")
@@ -72,7 +71,6 @@ async def test_text_of_users_stays_text(site: Site) -> None:
         assert await kim.page.title() == wicked
 
 
-@pytest.mark.long
 async def test_a_covered_page_names_nobody(site: Site) -> None:
     await put_class(site, "cover", "cleo", "carl")
     await raise_alert(site.client, "cleo", "cover")
@@ -90,7 +88,6 @@ async def test_a_covered_page_names_nobody(site: Site) -> None:
         await expect(kim.page.locator(".next .first h2")).to_have_text("cleo")
 
 
-@pytest.mark.long
 async def test_taps_without_a_server_are_kept(site: Site, tmp_path: Path) -> None:
     await put_class(site, "kept", "kai")
     await raise_alert(site.client, "kai", "kept")
@@ -124,7 +121,6 @@ async def test_taps_without_a_server_are_kept(site: Site, tmp_path: Path) -> Non
     assert [each.kind for each in found] == ["encouragement"]
 
 
-@pytest.mark.long
 async def test_axe_finds_nothing_serious_on_small_pages_and_in_empty_classes(site: Site) -> None:
     await put_class(site, "nobody")
     async with visit(site.browser, site.link("/")) as visitor:
@@ -142,7 +138,6 @@ async def test_axe_finds_nothing_serious_on_small_pages_and_in_empty_classes(sit
         await check_access(page)
 
 
-@pytest.mark.long
 async def test_axe_finds_nothing_serious_on_the_board(site: Site) -> None:
     await stage.set_stage(site.client)
     async with visit(site.browser, site.link("/class/5b"), "kim") as kim:

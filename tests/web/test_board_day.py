@@ -24,7 +24,7 @@ from tests.web.browser import check_access, open_browser, visit
 from tests.web.lesson import until
 from tests.web.support import raise_alert, work
 
-pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module"), pytest.mark.long]
+pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
 
 # Records what a headless browser can't let anybody hear or feel.
 DEVICE = """

@@ -32,7 +32,6 @@ async def browser() -> AsyncIterator[Browser]:
         yield opened
 
 
-@pytest.mark.long
 async def test_a_teacher_has_classes_in_two_cells(
     browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -82,7 +81,6 @@ async def test_a_teacher_has_classes_in_two_cells(
                 await expect(page.locator("h1")).to_have_text("This page needs its link")
 
 
-@pytest.mark.long
 async def test_one_replica_of_two_is_enough_and_nobody_leads(browser: Browser) -> None:
     async with serve_peer() as peer:
         members = tuple(replace(each, client_address="") for each in peer.node.status().members[:2])

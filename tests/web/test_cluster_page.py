@@ -43,7 +43,6 @@ async def fail_tasks(client: Client, task_type: str, *errors: str) -> None:
         await client.tasks.fail(task, error=error)
 
 
-@pytest.mark.long
 async def test_failures_of_one_kind_are_tried_again_together(site: Site) -> None:
     wicked = "<img src=x onerror=document.title='broken'>"
     await fail_tasks(site.client, "grade", "page is empty", "page is empty", wicked)
@@ -73,7 +72,6 @@ async def test_failures_of_one_kind_are_tried_again_together(site: Site) -> None
     assert states == [task_pb2.TASK_STATE_PENDING] * 3
 
 
-@pytest.mark.long
 async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
     client, wicked = site.client, "<img src=x onerror=document.title='broken'> ü"
     task_id = (await client.tasks.enqueue("essay", wicked.encode(), account="oak")).task_id
@@ -113,7 +111,6 @@ async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
         await expect(page.locator("h1")).to_have_text("There is no task t-000000999999")
 
 
-@pytest.mark.long
 async def test_a_long_pause_and_a_spent_budget_are_to_look_at(site: Site) -> None:
     client = site.client
     await client.limits.put("acme", requests_per_minute=120)

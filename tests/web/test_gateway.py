@@ -123,7 +123,6 @@ async def test_every_rpc_is_served_or_left_out_by_name():
     assert not any(method.client_streaming for method in METHODS.values())
 
 
-@pytest.mark.long
 async def test_connect_web_gets_from_every_rpc_what_grpc_gets(doors, call):
     answered = set()
     for path, method in METHODS.items():

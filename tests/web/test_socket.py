@@ -148,7 +148,6 @@ async def test_alert_a3_a_class_is_told_each_time_it_changes(
             assert news["aggregates"][0]["metrics"][0]["count"] == str(count)
 
 
-@pytest.mark.long
 async def test_alert_a2_reaches_three_teachers_while_a_fourth_reads_nothing(
     cluster3: Cluster, web: WebProcess
 ) -> None:

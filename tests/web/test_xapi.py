@@ -119,7 +119,6 @@ async def run_client(doors, browser, site, script, code, auth, student):
             return result, (await alerts.next(timeout=PATIENCE_S)).alert
 
 
-@pytest.mark.long
 async def test_tincanjs_raises_an_alert_with_a_pass(doors, browser, other_site):
     found = await doors.get_pass(await doors.add_class("1a", "ana", "ben"), "ana", "1a")
     script = "tincanjs/build/tincan-min.js"
@@ -280,7 +279,6 @@ async def test_a_removed_app_is_told_so(doors):
     assert (await send(doors.web, [answer("hal"), answer("hal")], token)).status == 401
 
 
-@pytest.mark.long
 async def test_the_operator_sees_by_app_what_arrived_and_why_not(doors, browser):
     from playwright.async_api import expect
 

@@ -268,7 +268,6 @@ def print_sizes(months):
 
 @pytest.mark.uncounted
 @pytest.mark.timeout(1_200)
-@pytest.mark.long
 async def test_a_school_year_leaves_nothing_behind(tmp_path, monkeypatch):
     year = Year(tmp_path, monkeypatch)
     with structlog.testing.capture_logs():

@@ -178,7 +178,6 @@ class Weeks:
 
 @pytest.mark.uncounted
 @pytest.mark.timeout(1_200)
-@pytest.mark.long
 async def test_wrong_clocks_lose_no_record_and_leave_true_dates(tmp_path, monkeypatch):
     weeks = Weeks(tmp_path, monkeypatch)
     with structlog.testing.capture_logs():

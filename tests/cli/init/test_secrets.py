@@ -53,7 +53,7 @@ def test_a_key_that_is_given_again_must_open_the_folder(machines, quick_keys):
 
 
 @pytest.mark.e2e
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_an_interrupted_adoption_ends_no_token(machines, monkeypatch):
     def fail(*_):
         raise StartupError("no majority")
@@ -80,8 +80,8 @@ def test_a_script_may_bring_its_own_passphrase(machines):
     assert "recovery key" not in said
 
 
-@pytest.mark.long
 @pytest.mark.e2e
+@pytest.mark.uncounted
 def test_a_new_ca_ends_the_old_files(machines):
     machine = machines[0]
     data, own = machine.root / "var/lib/gaia", ("--credentials", f"/{OPERATOR}")
@@ -109,8 +109,8 @@ def test_a_new_ca_ends_the_old_files(machines):
     assert [machine.accepts(each) for each in tried] == [True, False, False]
 
 
-@pytest.mark.long
 @pytest.mark.e2e
+@pytest.mark.uncounted
 def test_an_old_clear_backup_restores_and_encryption_is_offered(machines, monkeypatch, tmp_path):
     machine, folder = machines[0], tmp_path / "share/gaia"
     for each in (folder, tmp_path / "gaia"):

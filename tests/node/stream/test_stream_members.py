@@ -83,7 +83,7 @@ async def test_the_feature_level_rises_once_every_replica_knows_it() -> None:
 
 
 @in_virtual_time
-@pytest.mark.long
+@pytest.mark.uncounted
 async def test_a_replica_that_falls_silent_is_reported_until_it_is_back_or_forgotten(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

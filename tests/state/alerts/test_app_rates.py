@@ -56,7 +56,7 @@ def test_hints_count_as_errors_do() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_a_rate_is_bounded_and_needs_outcomes() -> None:
     lesson = Lesson()
     work(lesson, "only-right", "o", minutes=120)

@@ -115,7 +115,7 @@ def test_the_rules_hold_after_each_step(seed):
     assert len(lesson.automatic) > 2
 
 
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_a_restored_peer_goes_on_like_the_others(seed):
     entries = played(seed).entries
     for begin_at in range(60, len(entries), 90):

@@ -149,7 +149,7 @@ def test_a_restored_machine_goes_on_as_the_other_does(name: str, seed: int) -> N
 
 
 @pytest.mark.slow
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_a_restored_machine_gives_the_same_snapshot_at_each_index() -> None:
     entries = busy_log(9, 80).entries
     machine = StateMachine()

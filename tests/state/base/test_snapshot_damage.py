@@ -67,7 +67,7 @@ def test_bytes_may_come_in_any_pieces() -> None:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.long
+@pytest.mark.slow
 def test_each_cut_is_noticed() -> None:
     data = small()
     for length in range(len(data)):
@@ -79,7 +79,7 @@ def test_each_cut_is_noticed() -> None:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.long
+@pytest.mark.slow
 def test_each_flipped_bit_is_noticed() -> None:
     data = small()
     for place in range(len(data)):

@@ -219,7 +219,7 @@ def test_a_session_that_takes_or_ends_a_task_changed() -> None:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.long
+@pytest.mark.slow
 def test_one_change_among_100_000_tasks_costs_a_few_records(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -94,7 +94,6 @@ def test_the_order_of_arrival_does_not_matter(
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.long
 def test_sums_that_move_on_equal_those_made_anew() -> None:
     """20,000 events, in order, late or ahead, evaluated at any rate, compared with full sums."""
     draw = random.Random(5)

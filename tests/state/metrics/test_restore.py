@@ -204,7 +204,7 @@ class Damage:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.long
+@pytest.mark.slow
 def test_any_flipped_bit_and_any_missing_end_is_refused() -> None:
     snapshot = damaged_log()
     draw = random.Random(1)

@@ -82,7 +82,6 @@ def check_while_applying(name: str, first: int, records: int, expected: list[byt
     return complete + 1
 
 
-@pytest.mark.long
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "records"), list(zip(LOGS, cycle((1, 4)), strict=False)))
 def test_a_snapshot_taken_while_commands_are_applied_is_that_of_its_index(

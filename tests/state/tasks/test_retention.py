@@ -97,7 +97,7 @@ def test_ten_times_the_bound_leaves_as_many_as_the_bound(policy: bool) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.long
+@pytest.mark.uncounted
 def test_a_task_that_finishes_again_and_again_leaves_no_trail() -> None:
     log = Log(("task.max_finished", "10"))
     task_id = log.enqueue()

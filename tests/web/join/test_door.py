@@ -134,7 +134,7 @@ async def test_an_outage_signs_nobody_out_and_a_hold_is_asked_for_once_in_2_s(do
         assert answer["results"][0]["acceptedCount"] == 1
 
 
-@pytest.mark.parametrize("wrong", [101, pytest.param(1_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("wrong", [101, 1_000])
 async def test_wrong_codes_keep_no_scan_out_and_students_outlast_their_code(door, wrong):
     names = [f"Child{number}" for number in range(30)]
     room = await open_room(door.client, [FREE], names)

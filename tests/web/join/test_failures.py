@@ -17,7 +17,7 @@ from tests.web.browser import open_browser, visit
 from tests.web.join.room import FREE, ON, Device, open_room
 from tests.web.support import web_processes
 
-pytestmark = [pytest.mark.e2e, pytest.mark.long]
+pytestmark = pytest.mark.e2e
 
 
 async def test_one_of_two_devices_gets_a_name_and_keeps_it_over_a_killed_leader(tmp_path):

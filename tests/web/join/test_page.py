@@ -139,7 +139,6 @@ async def test_a_lesson_from_the_code_to_the_marks(school):
         assert asked.count("GetWork") < 30
 
 
-@pytest.mark.long
 async def test_without_a_network_no_text_and_no_try_is_lost(school):
     room = await open_room(school.client, [FREE, TEXT])
     async with phone(school, scan_path(school.key, room.code)) as page:
@@ -179,7 +178,6 @@ async def test_without_a_network_no_text_and_no_try_is_lost(school):
         )
 
 
-@pytest.mark.long
 async def test_a_shared_tablet_keeps_one_lesson_and_each_class_of_a_week(school):
     rooms = [await open_room(school.client, week=week) for week in (True, False, False)]
     homework, first, second = rooms
@@ -210,7 +208,6 @@ async def test_a_shared_tablet_keeps_one_lesson_and_each_class_of_a_week(school)
         await expect(tab.locator("header")).to_contain_text("Not Carla?")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("host", ["localhost", "127.0.0.1"], ids=["other site", "same site"])
 async def test_a_student_from_an_lms_answers_in_a_frame_also_after_a_reload(school, host):
     """This browser refuses all storage to a frame of another site."""
@@ -236,7 +233,6 @@ async def test_a_student_from_an_lms_answers_in_a_frame_also_after_a_reload(scho
     await context.close()
 
 
-@pytest.mark.long
 async def test_the_preview_and_the_old_practice_link_send_and_keep_nothing(school):
     async with phone(school, "/practice#old.tokens") as page:
         calls = []
@@ -252,7 +248,6 @@ async def test_the_preview_and_the_old_practice_link_send_and_keep_nothing(schoo
         assert (calls, await stored(page)) == ([], "[{},{}]")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("language", ["de", "en", "es"])
 async def test_everybody_can_use_each_screen_at_320_px(school, language):
     room = await open_room(school.client, names=["Ben", "Carla", "W" * 60])
@@ -282,7 +277,6 @@ async def test_everybody_can_use_each_screen_at_320_px(school, language):
         await check("main > .main")
 
 
-@pytest.mark.long
 async def test_a_web_process_without_a_doors_token_says_so(school, tmp_path):
     room = await open_room(school.client)
     reader = access_pb2.PutPrincipalRequest(principal_id="reader", role=access_pb2.ROLE_READER)

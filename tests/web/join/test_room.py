@@ -16,7 +16,6 @@ pytestmark = pytest.mark.e2e
 EMPTY_NETWORK = ["unshare", "--map-root-user", "--net"]
 
 
-@pytest.mark.long
 def test_the_tablets_of_a_room_reach_the_pages_and_nothing_else(tmp_path):
     pytest.importorskip("playwright.async_api")
     tools = all(map(shutil.which, ("unshare", "nsenter", "ip")))
@@ -42,7 +41,6 @@ def test_the_settings_are_turned_on_once_and_are_then_the_operators(tmp_path):
         assert after_a_start() == (False, False)
 
 
-@pytest.mark.long
 def test_older_data_gets_a_warning_until_its_feature_level_has_risen(tmp_path, monkeypatch):
     older = {"n1": {"GAIA_CONSENSUS_MAX_FEATURE_LEVEL": "21"}}
     with Cluster(1, environment_of=older) as cluster:

@@ -195,7 +195,6 @@ async def test_a_hard_question_is_one_entry_and_the_projector_gets_no_student(sc
     assert [each for each in private if each in sent] == []
 
 
-@pytest.mark.long
 async def test_the_editor_loses_no_text_to_a_refusal_a_reload_or_another_teacher(school):
     client = school.client
     room = await make_room(client, "edit", ["Ana"], QUESTIONS[:1])
@@ -250,7 +249,6 @@ async def test_the_editor_loses_no_text_to_a_refusal_a_reload_or_another_teacher
         await expect(page.locator(".rows li")).to_have_text([re.compile("Mine")])
 
 
-@pytest.mark.long
 async def test_new_words_for_a_question_that_was_answered_meanwhile_become_another(school):
     client = school.client
     room = await make_room(client, "reword", ["Ana"], QUESTIONS[:1])
@@ -269,7 +267,6 @@ async def test_new_words_for_a_question_that_was_answered_meanwhile_become_anoth
         await page.get_by_text("This set is gone").wait_for()
 
 
-@pytest.mark.long
 async def test_an_import_names_the_lines_left_out_and_its_table_gives_the_same_set(school):
     room = await make_room(school.client, "import", ["Ana"], QUESTIONS[:1])
     gift = "Eis schwimmt. {T}\n\nPaare {=a -> b =c -> d =e -> f}\n\n7 mal 8? {#56:1}\n\nUnd? {}"
@@ -305,7 +302,6 @@ async def test_an_import_names_the_lines_left_out_and_its_table_gives_the_same_s
     assert tables[0] == tables[1] == saved
 
 
-@pytest.mark.long
 async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her_class(school):
     client = school.client
     room = await make_room(client, "names", ["Ana", "Ben", "Cem"], QUESTIONS[2:])
@@ -355,7 +351,6 @@ async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her
             await client.classrooms.get(room.classroom_id)
 
 
-@pytest.mark.long
 async def test_the_board_offers_once_to_store_the_names_of_a_browser(school):
     await school.client.classrooms.put("5b", teacher_ids=["move"], student_ids=["s-1", "s-2"])
     async with school.teach("/sets/5b", "move") as kim:
@@ -394,7 +389,6 @@ async def test_parts_without_an_end_close_the_socket(school):
         assert await socket.closed_with() == 1009
 
 
-@pytest.mark.long
 async def test_a_page_that_loads_slowly_does_not_replace_a_later_one(school, ice):
     async with school.teach("/names", "ice") as kim:
         page, held = kim.page, asyncio.Queue()
@@ -435,7 +429,6 @@ async def test_everybody_can_use_the_pages(school, ice, locale, width, scheme, f
             assert await page.evaluate("document.documentElement.scrollWidth") <= width, address
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("locale", ["en", "de", "es"])
 async def test_everybody_can_use_each_page_in_each_language(school, locale):
     room = await begin_ice(school.client, locale)
@@ -447,7 +440,6 @@ async def test_everybody_can_use_each_page_in_each_language(school, locale):
             await check_access(kim.page)
 
 
-@pytest.mark.long
 async def test_with_the_settings_off_the_pages_say_why(school, ice):
     await school.client.cluster.update_settings(dict.fromkeys(SETTINGS, "off"))
     try:
@@ -459,7 +451,6 @@ async def test_with_the_settings_off_the_pages_say_why(school, ice):
         await school.client.cluster.update_settings(SETTINGS)
 
 
-@pytest.mark.long
 async def test_before_the_upgrade_is_finished_the_pages_say_so_and_the_board_works(school):
     old = {"GAIA_CONSENSUS_MAX_FEATURE_LEVEL": "21"}
     async with Cluster(1, environment=old) as cluster, cluster.client() as client:

@@ -230,7 +230,6 @@ async def test_an_activity_in_a_frame_without_cookie_and_storage_alerts_the_boar
         await expect((await opened.value).locator(".seat mark")).to_have_text("Zacharias")
 
 
-@pytest.mark.long
 async def test_the_pages_of_a_launch_are_accessible_and_name_the_way_to_the_board(school):
     add_course(school.lms, "c2", boss=Person("Boss", "manager"))
     async with new_browser(school, school.web.origin) as page:
@@ -404,7 +403,6 @@ async def test_canvas_registers_and_its_section_limits_a_teacher(school):
     assert 'origins = ["https://learn.oak.example"] to [lti.canvas]' in html.unescape(shown)
 
 
-@pytest.mark.long
 async def test_a_registration_holds_at_a_later_web_process_until_it_is_removed(school):
     with running_lms(*free_ports(1)) as moodle, running_lms(*free_ports(1)) as other:
         await register(school, moodle, await gaia_lms(school, "add", "apart"))
@@ -449,7 +447,6 @@ async def test_a_registration_holds_at_a_later_web_process_until_it_is_removed(s
     ]
 
 
-@pytest.mark.long
 async def test_the_command_gives_no_door_a_prefix_that_may_not_be_meant_for_it(school):
     await school.doors.client.classrooms.put("elm:5b", teacher_ids=["elm:kim"])
     assert "classrooms whose ids begin with elm:" in await gaia_lms(school, "add", "elm")

@@ -97,7 +97,6 @@ async def test_a_teacher_signs_in_and_sees_only_own_classes_with_names(school):
         assert await socket.closed_with() == 4401
 
 
-@pytest.mark.long
 async def test_others_are_refused_with_a_sentence_and_may_try_another_account(school):
     async with new_browser(school, f"{school.web.origin}/signin") as page:
         for email, sentence in (
@@ -127,7 +126,6 @@ async def test_a_sign_in_with_another_nonce_or_from_another_browser_is_refused(s
     assert b"wrong nonce" in answer.body
 
 
-@pytest.mark.long
 async def test_the_tile_of_a_portal_signs_in_one_whose_flag_only_userinfo_has(school):
     tile = "/signin/done?code=of-the-portal"
     async with new_browser(school, school.web.origin + tile) as page:

@@ -68,7 +68,6 @@ async def school(tmp_path_factory):
         yield SimpleNamespace(client=doors.client, web=web, open=open_page)
 
 
-@pytest.mark.long
 async def test_a_long_term_has_a_column_a_week_and_a_holiday_is_a_gap(school):
     async with school.open("/term/2026%2F5b") as kim:
         page, plot = kim.page, kim.page.locator(".plot").first
@@ -98,7 +97,6 @@ async def test_a_long_term_has_a_column_a_week_and_a_holiday_is_a_gap(school):
         assert "Zoë" not in await page.content()
 
 
-@pytest.mark.long
 async def test_on_a_german_phone_the_export_suits_a_german_spreadsheet(school):
     phone = {"width": 360, "height": 740}
     async with school.open("/term/2026%2F5b", locale="de", viewport=phone) as kim:

@@ -252,7 +252,6 @@ async def check_who_sees(doors):
     return token
 
 
-@pytest.mark.long
 async def test_a_teacher_reads_yesterdays_summary_and_each_figure_is_what_happened(tmp_path):
     port, provider_port = free_ports(2)
     origin = f"http://127.0.0.1:{port}"

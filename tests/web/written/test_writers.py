@@ -15,7 +15,7 @@ from tests.support.patience import PATIENCE_S
 from tests.web.browser import open_browser, visit
 from tests.web.term.pages import download, expect_tiles
 
-pytestmark = [pytest.mark.e2e, pytest.mark.asyncio, pytest.mark.long]
+pytestmark = [pytest.mark.e2e, pytest.mark.asyncio]
 
 CLASS = [f"s{number:02}" for number in range(1, 26)]
 NONE = "\N{EN DASH}"
