@@ -28,6 +28,10 @@ RELEASED_UNITS: Final = {
     "df0f64f9682ae5db1f850fff17880653527575fd7be445d8813ebbbc84cbf55c",
     "31cd9c5e93f0bac842e10e4d4225e6b2b7faf40bb0318e579a1a0b6ca9fdf244",
     "b10f7cbfbb3f9e7fbfd070a26ef74877356741c0bdf4c6c44ad9f1ee1aad758d",
+    # 0.4.0
+    "1b04d1477075798f4846efa9542128a2d9f0976c02913d83b25341ffe9e05ed9",
+    "40b2839859866b0beeb54edc4c6dbc47054ba92f21550b6ba353047384613580",
+    "ef977a4a15919d33ee2194122bfccdc8ebab2ed75197f46aab4afd71023e0297",
 }
 """The hashes of the units in deploy/systemd."""
 RELEASED_COMMENTS: Final = (
