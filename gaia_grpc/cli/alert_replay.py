@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 from gaia.alert.v1 import alert_pb2
-from gaia.alert.v1 import alert_pb2 as alert_messages
 from gaia.cluster.v1 import cluster_pb2
 from gaia.metrics.v1 import metrics_pb2
 
@@ -99,7 +98,7 @@ def _row(difference: Difference) -> tuple[str, ...]:
     )
 
 
-def _alert_text(alert: alert_messages.Alert | None) -> str:
+def _alert_text(alert: alert_pb2.Alert | None) -> str:
     if alert is None:
         return "-"
     return f"{alert.pattern} {enum_word(alert_pb2.Severity.Name, alert.severity, 'SEVERITY')}"

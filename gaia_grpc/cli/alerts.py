@@ -7,7 +7,6 @@ from typing import Annotated
 
 import typer
 from gaia.alert.v1 import alert_pb2
-from gaia.alert.v1 import alert_pb2 as alert_messages
 
 from gaia_grpc.cli.alert_replay import replay_alerts
 from gaia_grpc.cli.ask import ask, ask_all
@@ -287,7 +286,7 @@ def resolve_alert(
     _print_alert(alert, json_output)
 
 
-def _print_operational(found: alert_messages.ListAlertsResponse) -> None:
+def _print_operational(found: alert_pb2.ListAlertsResponse) -> None:
     print_table(
         ("ALERT", "PATTERN", "SUBJECT", "SEVERITY", "STATE", "COUNT", "WHY"),
         (
@@ -307,19 +306,19 @@ def _print_operational(found: alert_messages.ListAlertsResponse) -> None:
     print_cut_off(found, len(found.alerts), "")
 
 
-def _kind(operational: bool) -> alert_messages.AlertKind.ValueType:
+def _kind(operational: bool) -> alert_pb2.AlertKind.ValueType:
     if operational:
         return alert_pb2.ALERT_KIND_OPERATIONAL
     return alert_pb2.ALERT_KIND_UNSPECIFIED
 
 
-def _window_text(window: alert_messages.InterventionWindow) -> str:
+def _window_text(window: alert_pb2.InterventionWindow) -> str:
     return f"{window.errors:g} of {window.decisions:g} wrong, {window.confidence:.2f}"
 
 
 async def _with_notes(
     listener: AlertListener, clock: str
-) -> AsyncGenerator[alert_messages.AlertEvent, None]:
+) -> AsyncGenerator[alert_pb2.AlertEvent, None]:
     """Yields the events, and prints notes when the stream begins or loses its connection.
 
     `clock` labels the column of times; it is empty if the output has no columns.
@@ -343,7 +342,7 @@ async def _with_notes(
             yield event
 
 
-def _print_event(event: alert_messages.AlertEvent) -> None:
+def _print_event(event: alert_pb2.AlertEvent) -> None:
     alert = event.alert
     change = enum_word(alert_pb2.AlertChange.Name, event.change, "ALERT_CHANGE")
     severity = enum_word(alert_pb2.Severity.Name, alert.severity, "SEVERITY")
@@ -355,7 +354,7 @@ def _print_event(event: alert_messages.AlertEvent) -> None:
     )
 
 
-def _print_alert(alert: alert_messages.Alert, json_output: bool) -> None:
+def _print_alert(alert: alert_pb2.Alert, json_output: bool) -> None:
     if json_output:
         print_json(alert)
     else:

@@ -7,7 +7,6 @@ from typing import Annotated
 
 import typer
 from gaia.task.v1 import task_pb2
-from gaia.task.v1 import task_pb2 as task_messages
 
 from gaia_grpc.cli.ask import ask
 from gaia_grpc.cli.connect import connect
@@ -111,15 +110,15 @@ def requeue_tasks(
 
 async def _find_dead_letters(
     cluster: str, task_type: str, error_type: str, most: int
-) -> list[task_messages.Task]:
+) -> list[task_pb2.Task]:
     async with connect(cluster) as client:
         return await _list_dead_letters(client, task_type, error_type, most)
 
 
 async def _list_dead_letters(
     client: Client, task_type: str, error_type: str, most: int | None = None
-) -> list[task_messages.Task]:
-    found: list[task_messages.Task] = []
+) -> list[task_pb2.Task]:
+    found: list[task_pb2.Task] = []
     async for task in client.tasks.list(state=task_pb2.TASK_STATE_FAILED, task_type=task_type):
         if error_type in ("", task.last_error_type):
             found.append(task)

@@ -7,7 +7,6 @@ from typing import Annotated
 
 import typer
 from gaia.metrics.v1 import metrics_pb2
-from gaia.metrics.v1 import metrics_pb2 as metric_messages
 
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.connect import connect
@@ -136,7 +135,7 @@ def watch_classroom(
     run_async(follow())
 
 
-def _print_aggregates(aggregates: Iterable[metric_messages.Aggregate], empty: str) -> None:
+def _print_aggregates(aggregates: Iterable[metrics_pb2.Aggregate], empty: str) -> None:
     _print_figures(
         ("STUDENT", "APP"),
         (
@@ -150,7 +149,7 @@ def _print_aggregates(aggregates: Iterable[metric_messages.Aggregate], empty: st
 
 def _print_figures(
     columns: tuple[str, ...],
-    rows: Iterable[tuple[tuple[object, ...], metric_messages.MetricAggregate]],
+    rows: Iterable[tuple[tuple[object, ...], metrics_pb2.MetricAggregate]],
     empty: str,
 ) -> None:
     """Prints one line for each metric. The column MISSING is there only if metrics are missing."""
@@ -166,7 +165,7 @@ def _print_figures(
     )
 
 
-def _figures(metric: metric_messages.MetricAggregate) -> tuple[object, ...]:
+def _figures(metric: metrics_pb2.MetricAggregate) -> tuple[object, ...]:
     """Returns the values of `FIGURES`; `-` if all metrics of this type are missing."""
     values = (metric.sum, metric.mean, metric.min, metric.max, metric.p50, metric.p95)
     texts = (f"{value:.6g}" if metric.count else "-" for value in values)

@@ -7,7 +7,6 @@ from typing import Annotated
 
 import typer
 from gaia.cluster.v1 import cluster_pb2
-from gaia.cluster.v1 import cluster_pb2 as cluster_messages
 
 from gaia_grpc.cli.ask import ask
 from gaia_grpc.cli.connect import peer_statuses, require_peer
@@ -114,7 +113,7 @@ def remove_peer(
     _print_members(_leader_status(cluster))
 
 
-def _leader_status(cluster: str) -> cluster_messages.GetStatusResponse:
+def _leader_status(cluster: str) -> cluster_pb2.GetStatusResponse:
     """Returns the leader's status; without a leader, that of the peer that knows most members."""
     addresses = parse_cluster(cluster)
     answers = peer_statuses(addresses, 2.0)
@@ -124,17 +123,17 @@ def _leader_status(cluster: str) -> cluster_messages.GetStatusResponse:
     return next(filter(_leads, found), max(found, key=lambda answer: len(answer.peers)))
 
 
-def _leads(status: cluster_messages.GetStatusResponse) -> bool:
+def _leads(status: cluster_pb2.GetStatusResponse) -> bool:
     return bool(status.leader_id) and status.leader_id == status.node_id and status.writable
 
 
-def _require_leader(status: cluster_messages.GetStatusResponse) -> None:
+def _require_leader(status: cluster_pb2.GetStatusResponse) -> None:
     """Raises `UnavailableError` without a leader, so that no command waits in vain for one."""
     if not _leads(status):
         raise UnavailableError(f"{NO_LEADER}; nothing was changed; `gaia status` shows the peers")
 
 
-def _print_members(status: cluster_messages.GetStatusResponse) -> None:
+def _print_members(status: cluster_pb2.GetStatusResponse) -> None:
     print_table(
         ("PEER", "VOTE", "PEERS", "CLIENTS", "REACHABLE", "MATCH", "LEVEL", "VERSION", "DATA"),
         (

@@ -9,7 +9,6 @@ from typing import Annotated
 
 import typer
 from gaia.cluster.v1 import cluster_pb2
-from gaia.cluster.v1 import cluster_pb2 as cluster_messages
 
 from gaia_grpc.cli.connect import cell_addresses, peer_statuses, require_peer
 from gaia_grpc.cli.options import (
@@ -140,7 +139,7 @@ def _print_table(answers: Answers) -> None:
     if are_replicas([answer for answer in answers.values() if answer]):
         columns[3:5] = ["WRITES"]  # they hold no elections
 
-    def row(address: str, answer: cluster_messages.GetStatusResponse | None) -> list[object]:
+    def row(address: str, answer: cluster_pb2.GetStatusResponse | None) -> list[object]:
         known: dict[str, object] = {"CLIENTS": address, "ROLE": "down"}
         if answer is not None:
             known |= {
@@ -159,7 +158,7 @@ def _print_table(answers: Answers) -> None:
     print_table(columns, (row(address, answer) for address, answer in answers.items()), "")
 
 
-def _print_refused(living: Sequence[cluster_messages.GetStatusResponse]) -> None:
+def _print_refused(living: Sequence[cluster_pb2.GetStatusResponse]) -> None:
     """Prints a line for each peer that was overloaded and so rejected or left out metrics."""
     for answer in living:
         metrics = answer.metrics

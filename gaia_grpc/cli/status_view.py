@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from gaia.cluster.v1 import cluster_pb2 as cluster_messages
+from gaia.cluster.v1 import cluster_pb2
 from gaia.cluster.v1.cluster_pb2 import PEER_ROLE_REPLICA
 from google.protobuf import json_format
 
-Answers = Mapping[str, cluster_messages.GetStatusResponse | None]
+Answers = Mapping[str, cluster_pb2.GetStatusResponse | None]
 
 
-def are_replicas(living: Sequence[cluster_messages.GetStatusResponse]) -> bool:
+def are_replicas(living: Sequence[cluster_pb2.GetStatusResponse]) -> bool:
     return any(answer.role == PEER_ROLE_REPLICA for answer in living)
 
 
-def who_writes(living: Sequence[cluster_messages.GetStatusResponse]) -> str:
+def who_writes(living: Sequence[cluster_pb2.GetStatusResponse]) -> str:
     """Returns in a few words who accepts writes."""
     if not are_replicas(living):
         leader = find_writer(living)
@@ -26,7 +26,7 @@ def who_writes(living: Sequence[cluster_messages.GetStatusResponse]) -> str:
     return f"no replica can write to {living[0].engine}; their logs say why"
 
 
-def find_writer(living: Sequence[cluster_messages.GetStatusResponse]) -> str:
+def find_writer(living: Sequence[cluster_pb2.GetStatusResponse]) -> str:
     """Returns the leader or a replica that accepts writes; empty if there is none.
 
     A leader that can't be reached from here accepts them through the other peers.

@@ -6,7 +6,6 @@ from typing import Annotated
 
 import typer
 from gaia.task.v1 import task_pb2
-from gaia.task.v1 import task_pb2 as task_messages
 
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import duration_text, parse_duration
@@ -117,7 +116,7 @@ def delete_policy(
         print(f"the task settings apply to {deleted.task_type} again")
 
 
-def _cells(policy: task_messages.TaskPolicy) -> tuple[object, ...]:
+def _cells(policy: task_pb2.TaskPolicy) -> tuple[object, ...]:
     def shown(name: str) -> str:
         return duration_text(getattr(policy, name)) if policy.HasField(name) else "-"  # type: ignore[arg-type]  # the names of fields below
 

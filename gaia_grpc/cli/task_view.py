@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from gaia.common.v1.common_pb2 import Usage
 from gaia.task.v1 import task_pb2
-from gaia.task.v1 import task_pb2 as task_messages
 
 from gaia_grpc.cli.output import (
     LOG_TIME,
@@ -18,7 +17,7 @@ from gaia_grpc.cli.output import (
 )
 
 
-def show_task(task: task_messages.Task, json_output: bool) -> None:
+def show_task(task: task_pb2.Task, json_output: bool) -> None:
     """Prints a task, and its history if the answer has one."""
     if json_output:
         print_json(task)
@@ -59,7 +58,7 @@ def show_task(task: task_messages.Task, json_output: bool) -> None:
         )
 
 
-def retries_text(task: task_messages.Task, between: str) -> str:
+def retries_text(task: task_pb2.Task, between: str) -> str:
     """Returns the retries made and allowed.
 
     `retry_count` counts failed attempts, so it is one too high after the last one.
@@ -72,7 +71,7 @@ def usage_text(usage: Usage) -> str:
     return f"{tokens}, cost {money_text(usage.cost_micros)}"
 
 
-def _optional_rows(task: task_messages.Task) -> list[tuple[str, object]]:
+def _optional_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
     """Returns rows for fields that only few tasks have."""
     rows: list[tuple[str, object]] = []
     if task.HasField("deadline_time"):

@@ -7,7 +7,6 @@ from typing import Annotated
 
 import typer
 from gaia.task.v1 import task_pb2
-from gaia.task.v1 import task_pb2 as task_messages
 
 from gaia_grpc.cli import task_policies
 from gaia_grpc.cli.ask import ask, ask_all
@@ -237,7 +236,7 @@ def wait_for_task(
     Ctrl-C and --timeout stop the waiting, not the task.
     """
 
-    async def wait() -> task_messages.Task:
+    async def wait() -> task_pb2.Task:
         async with connect(cluster) as client:
             return await client.tasks.wait(task_id, timeout=timeout)
 
@@ -265,7 +264,7 @@ def queue_stats(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOptio
     print_table(("COUNT", "VALUE"), rows.items(), "")
 
 
-def _state(word: str) -> task_messages.TaskState.ValueType:
+def _state(word: str) -> task_pb2.TaskState.ValueType:
     """Returns the value of `--state`; without a word, that for any."""
     try:
         return task_pb2.TaskState.Value(f"TASK_STATE_{(word or 'unspecified').upper()}")
@@ -273,7 +272,7 @@ def _state(word: str) -> task_messages.TaskState.ValueType:
         raise ConfigError(f"--state: {word!r} is not {STATES}") from error
 
 
-def _watched_cells(task: task_messages.Task) -> tuple[object, ...]:
+def _watched_cells(task: task_pb2.Task) -> tuple[object, ...]:
     retained = task.state != task_pb2.TASK_STATE_UNSPECIFIED
     return (
         task.task_id,

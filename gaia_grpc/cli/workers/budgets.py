@@ -9,7 +9,6 @@ from typing import Annotated
 import typer
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
-from gaia.task.v1 import task_pb2 as task_messages
 
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import duration_text, parse_duration
@@ -113,7 +112,7 @@ def remove_budget(
         print(f"{removed.account} has no budget now")
 
 
-def _show(budget: task_messages.Budget, *, json_output: bool) -> None:
+def _show(budget: task_pb2.Budget, *, json_output: bool) -> None:
     if json_output:
         print_json(budget)
     else:
@@ -147,12 +146,12 @@ def _micros(name: str, text: str) -> int:
     raise ConfigError(f"{name}: {text!r} is no number from 0 to {most}; write it like 20 or 0.50")
 
 
-def _read(cluster: str, most: int) -> task_messages.ListBudgetsResponse:
+def _read(cluster: str, most: int) -> task_pb2.ListBudgetsResponse:
     request = task_pb2.ListBudgetsRequest()
     return ask_all(cluster, lambda peer: peer.tasks.ListBudgets, request, "budgets", most)
 
 
-def _cells(budget: task_messages.Budget) -> tuple[object, ...]:
+def _cells(budget: task_pb2.Budget) -> tuple[object, ...]:
     status = budget.status
     return (
         budget.account,

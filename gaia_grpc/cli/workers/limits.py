@@ -6,7 +6,6 @@ from typing import Annotated, Any
 
 import typer
 from gaia.task.v1 import task_pb2
-from gaia.task.v1 import task_pb2 as task_messages
 
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
@@ -98,12 +97,12 @@ def remove_limit(
         print(printable(f"removed the limit {removed.name}"))
 
 
-def _read(cluster: str, most: int) -> task_messages.ListLimitsResponse:
+def _read(cluster: str, most: int) -> task_pb2.ListLimitsResponse:
     request = task_pb2.ListLimitsRequest()
     return ask_all(cluster, lambda peer: peer.tasks.ListLimits, request, "limits", most)
 
 
-def _cells(limit: task_messages.Limit) -> tuple[object, ...]:
+def _cells(limit: task_pb2.Limit) -> tuple[object, ...]:
     status, used = limit.status, limit.status.usage_total
     return (
         limit.name,

@@ -7,7 +7,6 @@ from typing import Annotated
 
 import typer
 from gaia.session.v1 import session_pb2
-from gaia.session.v1 import session_pb2 as session_messages
 
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.follow import follow
@@ -221,7 +220,7 @@ def _labels(words: list[str] | None) -> dict[str, str]:
     return found
 
 
-def _health(word: str) -> session_messages.Health.ValueType:
+def _health(word: str) -> session_pb2.Health.ValueType:
     """Returns the value of `--health`; without a word, that for any."""
     try:
         return session_pb2.Health.Value(f"HEALTH_{(word or 'unspecified').upper()}")
@@ -229,7 +228,7 @@ def _health(word: str) -> session_messages.Health.ValueType:
         raise ConfigError("--health must be healthy, degraded or failed") from error
 
 
-def _tier(word: str) -> session_messages.Tier.ValueType:
+def _tier(word: str) -> session_pb2.Tier.ValueType:
     """Returns the value of `--tier`; without a word, that for any."""
     try:
         return session_pb2.Tier.Value(f"TIER_{(word or 'unspecified').upper()}")
@@ -237,7 +236,7 @@ def _tier(word: str) -> session_messages.Tier.ValueType:
         raise ConfigError("--tier must be manager or worker") from error
 
 
-def _watched_cells(session: session_messages.Session) -> tuple[object, ...]:
+def _watched_cells(session: session_pb2.Session) -> tuple[object, ...]:
     return (
         session.session_id,
         enum_word(session_pb2.Health.Name, session.health, "HEALTH"),
