@@ -1,7 +1,8 @@
 """Declares each command and query: its feature level, check of ownership, scope and cost.
 
 A peer does not start if a body in `protos/gaia/command/v1/` lacks its declaration or its handler,
-or if an RPC lets in a role that the check of its body does not judge.
+or if an RPC lets in a role that the check of its body does not judge. A test runs each check and
+scope on its body, which must have the fields that they read.
 
 The level, check and scope of a command decide results of apply. To change one needs a new feature
 level (commands.py).
@@ -107,6 +108,10 @@ class Query(Declaration):
     _: KW_ONLY
     chunk: tuple[int, str] | None = None
     """For a list: how many records are read at once, and their field (services/listing.py)."""
+
+    def __post_init__(self) -> None:
+        sets_owner = self.check in (Check.SESSION, Check.TASK, Check.LOCK)
+        invariant(not sets_owner, f"{self.check} may change the state, so no query can have it")
 
 
 COMMANDS: Final[Mapping[str, Command]] = {
@@ -270,7 +275,7 @@ def check_complete(commands: Collection[str], queries: Collection[str]) -> None:
         (query_pb2.Query, QUERIES, queries),
     ):
         bodies = {each.name for each in message.DESCRIPTOR.oneofs_by_name["body"].fields}
-        for names, what in ((declared, "state/base/declarations.py"), (handled, "the handlers")):
+        for names, what in ((declared, "state/base/declarations.py"), (handled, "a table")):
             odd = ", ".join(sorted(bodies ^ {*names}))
             invariant(
                 not odd, f"{odd} must be both in {message.DESCRIPTOR.file.name} and in {what}"
