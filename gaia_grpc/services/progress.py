@@ -10,6 +10,7 @@ import asyncio
 from gaia_grpc.node.api import ReplicatedLog
 
 DEFAULT_INTERVAL_MS = 5_000
+RECHECK_S = 0.5
 
 
 class Progress:
@@ -37,7 +38,7 @@ class Progress:
         """Waits for a change since the last read began, or until progress is due."""
         left_s = self._due_s - self._now_s()
         # Progress that an election held back must come before the client gives up on this peer.
-        until_s = self._now_s() + (left_s if left_s > 0 else self._interval_s / 10)
+        until_s = self._now_s() + (left_s if left_s > 0 else RECHECK_S)
         if pause_s:
             await asyncio.sleep(min(pause_s, self._interval_s))
         timeout_s = max(until_s - self._now_s(), 0.0)

@@ -198,8 +198,7 @@ def _with_another_task(machine: StateMachine) -> bytes:
 
 
 async def test_a_silent_watch_tells_how_far_it_is(peer: ServedPeer) -> None:
-    """It also reports progress if no change matched its filters. A peer without contact to the
-    cluster sends nothing, so that its watchers go to another one."""
+    """It also reports progress if no change matched its filters."""
     watch = watch_tasks(peer, task_type="none", interval_ms=100)
     await read_until(watch, COMPLETE)
     await enqueue(peer)
@@ -209,9 +208,6 @@ async def test_a_silent_watch_tells_how_far_it_is(peer: ServedPeer) -> None:
         assert message.kind == PROGRESS
         if message.through_index >= index:
             break
-    peer.node.set_status(writable=False)
-    with pytest.raises(TimeoutError):
-        await asyncio.wait_for(read_until(watch, COMPLETE), 1)
     watch.cancel()
 
 

@@ -480,7 +480,9 @@ class SubscribeAlertsRequest(_message.Message):
     cluster_id: _builtins.str
     """Cluster that after_sequence belongs to; another one is FAILED_PRECONDITION. May be empty."""
     progress_interval_ms: _builtins.int
-    """Time without an event before a progress message, in milliseconds, 100 to 60,000; 0 is 5,000."""
+    """Time without an event before a progress message, in milliseconds, 100 to 60,000; 0 is 5,000.
+    A peer without a quorum sends none.
+    """
     @_builtins.property
     def filter(self) -> Global___AlertFilter:
         """Which alerts."""

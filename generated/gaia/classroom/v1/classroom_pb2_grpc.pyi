@@ -32,7 +32,7 @@ class ClassroomServiceStub:
 
     Ids of students, teachers, classrooms and apps have 1 to 128 characters: letters and digits of any
     script with their marks, . _ : - @ + / ' { } and single spaces inside. The cluster stores and
-    returns them in Unicode's normal form C. Below feature level 4 they match [A-Za-z0-9._:-]{1,128},
+    returns them in Unicode's normal form C. Below feature level 6 they match [A-Za-z0-9._:-]{1,128},
     as all other ids do.
 
     An id is one person in the whole cluster. So a teacher whom two schools name has the classrooms of
@@ -125,7 +125,7 @@ class ClassroomServiceAsyncStub(ClassroomServiceStub):
 
     Ids of students, teachers, classrooms and apps have 1 to 128 characters: letters and digits of any
     script with their marks, . _ : - @ + / ' { } and single spaces inside. The cluster stores and
-    returns them in Unicode's normal form C. Below feature level 4 they match [A-Za-z0-9._:-]{1,128},
+    returns them in Unicode's normal form C. Below feature level 6 they match [A-Za-z0-9._:-]{1,128},
     as all other ids do.
 
     An id is one person in the whole cluster. So a teacher whom two schools name has the classrooms of
@@ -214,7 +214,7 @@ class ClassroomServiceServicer:
 
     Ids of students, teachers, classrooms and apps have 1 to 128 characters: letters and digits of any
     script with their marks, . _ : - @ + / ' { } and single spaces inside. The cluster stores and
-    returns them in Unicode's normal form C. Below feature level 4 they match [A-Za-z0-9._:-]{1,128},
+    returns them in Unicode's normal form C. Below feature level 6 they match [A-Za-z0-9._:-]{1,128},
     as all other ids do.
 
     An id is one person in the whole cluster. So a teacher whom two schools name has the classrooms of

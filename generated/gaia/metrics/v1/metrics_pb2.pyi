@@ -241,7 +241,7 @@ class PublishMetricsRequest(_message.Message):
     SENDER_ID_FIELD_NUMBER: _builtins.int
     may_wait: _builtins.bool
     """Nobody is waiting for these metrics. A busy peer may then hold them for up to 50 ms, so that many
-    devices share a round of the log. Leave it unset for errors and requests for help.
+    devices share one write to the log. Leave it unset for errors and requests for help.
     """
     sender_id: _builtins.str
     """For a program that forwards the batches of others, as `gaia web` does: whose they are. The
@@ -1097,7 +1097,9 @@ class WatchClassroomRequest(_message.Message):
     timeline_id: _builtins.str
     """Timeline; empty for live metrics."""
     interval_ms: _builtins.int
-    """Longest time without a message, in milliseconds, 100 to 60,000; 0 is 5,000."""
+    """Longest time without a message, in milliseconds, 100 to 60,000; 0 is 5,000. A peer without a
+    quorum stays silent.
+    """
     with_answers: _builtins.bool
     """Whether to add answers over time."""
     def __init__(
