@@ -17,7 +17,6 @@ from tests.chaos.nemesis import BY_KIND, possible_faults
 from tests.chaos.report import describe
 from tests.chaos.run import MIXED, Outcome, Run, broken_program
 from tests.chaos.stream_faults import STREAM_FAULTS
-from tests.support.quick_run import few
 
 pytestmark = [pytest.mark.chaos, pytest.mark.uncounted]
 
@@ -26,9 +25,6 @@ BROKEN_SECONDS = 9.0
 RESULTS = Path(".cache/chaos")
 NETWORK = ("kill", "pause", "isolate", "one-way out", "cut pair", "lost replies", "delay")
 DISKS = ("kill all", "terminate", "slow fsync", "failed fsync", "full disk", "flipped bytes")
-STREAM_KINDS = [
-    *dict.fromkeys(("kill server", "cut replica", "kill all", *(at.kind for at in STREAM_FAULTS)))
-]
 
 
 async def run_once(
@@ -73,7 +69,7 @@ async def test_histories_under_faults_are_what_was_promised(
     assert outcome.passed, f"history, logs and report are in {directory}\n{text}"
 
 
-@pytest.mark.parametrize("kind", few(STREAM_KINDS, 3))
+@pytest.mark.parametrize("kind", [each.kind for each in STREAM_FAULTS])
 async def test_histories_over_jetstream_are_what_was_promised(kind: str, tmp_path: Path) -> None:
     seconds = BY_KIND[kind].hold_s[1] + 2.6  # the longest wait and hold of one fault
     run = Run(1, seconds, kinds=[kind], snapshots=True, judges_time=False, engine="jetstream")

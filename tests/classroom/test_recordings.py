@@ -17,12 +17,10 @@ from gaia_grpc.classroom.replay import (
     cut,
 )
 from gaia_grpc.errors import InvalidArgumentError
+from tests.support.recorded_data import DATA
 from tests.support.saved_files import saved_forms
 
-SAMPLE = (
-    Path(__file__).resolve().parents[3]
-    / "shared/data/cognitive_tutor_algebra_2006_07_sample.tsv.gz"
-)
+SAMPLE = DATA / "cognitive_tutor_algebra_2006_07_sample.tsv.gz"
 needs_sample = pytest.mark.skipif(
     not SAMPLE.exists(), reason="the recorded log of real students is not on this machine"
 )

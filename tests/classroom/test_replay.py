@@ -11,13 +11,11 @@ import pytest
 from gaia_grpc.cli.main import main
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
+from tests.support.recorded_data import DATA
 
 pytestmark = pytest.mark.e2e
 
-SAMPLE = (
-    Path(__file__).resolve().parents[3]
-    / "shared/data/cognitive_tutor_algebra_2006_07_sample.tsv.gz"
-)
+SAMPLE = DATA / "cognitive_tutor_algebra_2006_07_sample.tsv.gz"
 needs_sample = pytest.mark.skipif(
     not SAMPLE.exists(), reason="the recorded log of real students is not on this machine"
 )

@@ -26,8 +26,8 @@ from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import report
+from tests.support.recorded_data import DATA
 
-DATA = Path(os.environ.get("GAIA_DATA", Path(__file__).resolve().parents[3] / "shared/data"))
 LOG = DATA / "cognitive_tutor_algebra_2006_07_sample.tsv.gz"
 needs_log = pytest.mark.skipif(
     not LOG.exists(), reason="the recorded log of real students is not on this machine (GAIA_DATA)"

@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import json
-import os
-from pathlib import Path
 
 import pytest
 
 from gaia_grpc.cli.main import main
 from gaia_grpc.grading.corpus import read_exercises
 from gaia_grpc.grading.lessons import Tally, figures
+from tests.support.recorded_data import DATA
 from tests.support.stand_in import CORRECT, Says
 
-DATA = Path(os.environ.get("GAIA_DATA", Path(__file__).resolve().parents[3] / "shared/data"))
 QUESTIONS = "question_id,question,references\nq1,Why does ice melt?,It gets warm\n"
 ANSWERS = "question_id,answer,label\n" + "q1,It gets warm,correct\n" * 3 + "q1,Magic,wrong\n"
 

@@ -31,7 +31,7 @@ USUAL_START = ("benchmarks", "compat", "server", "testing")
 """Folders of tests that are about the processes themselves."""
 SERVE = [sys.executable, *process.PROGRAM, "serve", "--node-id"]
 WEB = [sys.executable, *process.PROGRAM, "web"]
-WITH_EXTRAS = ("server.streamed", "http2.server", "http2.channel", "tls.certificates")
+WITH_EXTRAS = ("server.streamed", "tls.certificates")
 """Modules that only some peers load. The quick run lacks their packages."""
 
 
