@@ -66,7 +66,7 @@ async def main(addresses, rest_file):
             if ended.done():
                 return
             if os.access(rest_file, os.F_OK):
-                await asyncio.sleep(REST_S)
+                await asyncio.wait([ended], timeout=REST_S)
 
 
 if __name__ == "__main__":

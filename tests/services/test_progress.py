@@ -42,7 +42,7 @@ def test_progress_comes_every_five_seconds_but_not_without_a_quorum(asked):
             call = group.create_task(stream(asked.SerializeToString(), Caller(), send))
             for writable, length_s in ((True, 12), (False, 20.2), (True, 2)):
                 node.set_status(writable=writable)
-                await asyncio.sleep(length_s)
+                await asyncio.wait([call], timeout=length_s)
             call.cancel()
 
     with asyncio.Runner(loop_factory=VirtualLoop) as runner:
