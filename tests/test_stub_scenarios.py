@@ -164,8 +164,22 @@ def opened_alerts(peer, classroom, after_sequence=0):
         filter=alert_pb2.AlertFilter(classroom_id=classroom), after_sequence=after_sequence
     )
     stream = peer.alerts.SubscribeAlerts(request, timeout=PATIENCE_S)
+
+    def events():
+        nonlocal stream
+        for _ in range(5):
+            try:
+                for message in stream:
+                    request.after_sequence = message.through_sequence
+                    if message.event.change == alert_pb2.ALERT_CHANGE_OPENED:
+                        yield message.event
+            except grpc.RpcError as error:
+                if error.code() != grpc.StatusCode.UNAVAILABLE:  # as after a long election
+                    raise
+            stream = peer.alerts.SubscribeAlerts(request, timeout=PATIENCE_S)
+
     try:
-        yield (each.event for each in stream if each.event.change == alert_pb2.ALERT_CHANGE_OPENED)
+        yield events()
     finally:
         stream.cancel()
 

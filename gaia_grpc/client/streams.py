@@ -30,6 +30,7 @@ Item = TypeVar("Item")
 StreamMethod = Callable[[Peer], grpc.aio.UnaryStreamMultiCallable[Request, Response]]
 
 FIRST_MESSAGE_S = 5.0
+_REQUIRE_LEADER = ("gaia-require-leader", "true")
 
 
 class ResumableStream(Generic[Request, Response]):
@@ -137,7 +138,7 @@ class ResumableStream(Generic[Request, Response]):
         self._way, self._address = way, peer.address
         await peers.require(peer)
         # The RPC has no deadline, since a watch may last for days. `silence` is its limit instead.
-        rpc = self._method(peer)(way.request, metadata=way.connection.metadata)
+        rpc = self._method(peer)(way.request, metadata=(*way.connection.metadata, _REQUIRE_LEADER))
         self._rpc = rpc
         return await _read_one(rpc)
 
@@ -195,6 +196,8 @@ class ResumableStream(Generic[Request, Response]):
             peers = self._way.connection.peers
             if step is Next.SILENT_PEER:
                 peers.get(self._address).failed_at = now
+            elif isinstance(failure, UnavailableError) and self._address == peers.preferred.address:
+                peers.pass_over(peers.preferred, now, silent=False)  # its LOCAL reads are stale
             others = peers.after(self._address)
             ready = [other for other in others if now - other.failed_at >= peers.SUSPECT_S]
             fresh = bool(ready)

@@ -5,7 +5,8 @@ The log holds the waiter, this peer its caller. Either may outlive the other:
 - The caller leaves, or its time is over: the wait is cancelled in the log, as soon as its id is
   known and there is a quorum. That also releases a task or lock that was granted in between, and
   counts no attempt.
-- This peer stops: the caller repeats its request elsewhere, and the wait passes to that call.
+- This peer stops, or has no quorum: the caller repeats its request elsewhere, and the wait passes
+  to that call.
 - This peer is gone, and perhaps the caller with it: what the wait is granted is accepted by nobody,
   so the log takes it back (`state/base/grants.py`). For that reason every grant is accepted in the
   log before the caller gets its answer.
@@ -21,7 +22,7 @@ from typing import Any, Generic, TypeVar
 import structlog
 from gaia.command.v1 import command_pb2, query_pb2
 
-from gaia_grpc.errors import DrainingError, GaiaError
+from gaia_grpc.errors import DrainingError, GaiaError, UnavailableError
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.ingress import Ingress, Outcome, propose, read
 from gaia_grpc.services.port.error_table import fail_future
@@ -91,11 +92,11 @@ class Waits(Generic[Granted]):
         """Returns what was granted, as `query` finds it; None after the timeout.
 
         A `repeatable` call has a request_id, under which another peer can go on with the wait.
-        Raises `DrainingError` when this peer stops.
+        Raises `UnavailableError` when this peer stops or has lost its quorum.
         """
         try:
             granted = await self._granted(waiter_id, query, timeout_s)
-        except DrainingError:
+        except UnavailableError:
             if not repeatable:
                 self._cancel_later(waiter_id)
             raise
@@ -126,7 +127,8 @@ class Waits(Generic[Granted]):
             remaining_s = until_s - loop.time()
             if remaining_s <= 0:
                 return None
-            await self._topic_changed(topic, version, remaining_s)
+            async with self._ingress.quorum.required():
+                await self._topic_changed(topic, version, remaining_s)
 
     async def _topic_changed(self, topic: str, version: int, timeout_s: float) -> None:
         """Waits for a change; `stop` ends that with a `DrainingError`."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
+from contextlib import aclosing
 from typing import Any
 
 import structlog
@@ -12,6 +13,8 @@ from gaia_grpc.client import Client
 from gaia_grpc.errors import GaiaError
 
 INTERVAL_S = 1.0
+LEAVE_AFTER_S = 2.0
+"""Longer than an election takes."""
 SILENCE_S = 3.5
 """Without news for so long, no peer answers. The SDK needs a second to find another one."""
 
@@ -44,12 +47,13 @@ class LogClock:
 
 
 class Pulse:
-    """Watches one peer's status, whichever peer answers."""
+    """Watches one peer's status, if possible that of a peer with a quorum."""
 
     def __init__(self, client: Client) -> None:
         self._client = client
         self._heard_at = float("-inf")
         self._writable = False
+        self._moves = 0
         self._known = asyncio.Event()
         self.clock = LogClock()
         self.cluster_id = ""
@@ -62,16 +66,27 @@ class Pulse:
                 await self._follow()
             except GaiaError as error:  # Somebody may replace a token that has ended.
                 log.warning("no_status", reason=error.message)
-            await asyncio.sleep(INTERVAL_S)
+                await asyncio.sleep(INTERVAL_S)
 
     async def _follow(self) -> None:
-        async for update in self._client.cluster.watch_status(interval=INTERVAL_S):
-            status = update.status
-            self._heard_at = time.monotonic()
-            self._writable = status.writable
-            self.cluster_id, self.cell_id = status.cluster_id, status.cell_id
-            self.clock.observe(status.elapsed_ms)
-            self._known.set()
+        """Returns when the peer has taken no writes for a while: another one may."""
+        addresses = self._client.connection.addresses
+        address = addresses[self._moves % len(addresses)] if self._moves else None
+        watch = self._client.cluster.watch_status(interval=INTERVAL_S, address=address)
+        leave_at = time.monotonic() + LEAVE_AFTER_S
+        async with aclosing(watch) as updates:
+            async for update in updates:
+                status = update.status
+                self._heard_at = time.monotonic()
+                self._writable = status.writable
+                self.cluster_id, self.cell_id = status.cluster_id, status.cell_id
+                self.clock.observe(status.elapsed_ms)
+                self._known.set()
+                if status.writable:
+                    leave_at = self._heard_at + LEAVE_AFTER_S
+                elif self._heard_at >= leave_at:
+                    self._moves += 1
+                    return
 
     async def wait_known(self, timeout_s: float) -> None:
         """Waits for the first answer of a peer, but not longer than `timeout_s`."""

@@ -54,7 +54,7 @@ class WaitingReads:
         wait_s = min(wait_ms / 1000, wait_timeout_s(context, ingress.consensus, wait_ms))
         timeout = asyncio.timeout(wait_s)
         with suppress(TimeoutError):
-            async with timeout:
+            async with timeout, ingress.quorum.required():
                 self._waits.add(timeout)
                 try:
                     while not ends(found):

@@ -6,8 +6,8 @@
 * limits calls and streams separately, so that many watchers can't block calls;
 * parses large requests in turn, and refuses unreadable ones (reading.py);
 * answers before the client's deadline, even if a service hangs;
-* ends a stream whose client does not read, and all streams when the peer stops. The error holds the
-  cursor to go on from;
+* ends a stream whose client does not read, and all streams when the peer stops. Those that follow
+  its state also end without a quorum (quorum.py). The error holds the cursor to go on from;
 * maps errors by `error_table`, and replaces the text of a bug by an error id;
 * counts, logs, audits and traces the call.
 
@@ -22,8 +22,8 @@ import asyncio
 import logging
 import time
 import uuid
-from collections.abc import Awaitable, Callable, Iterator, Mapping
-from contextlib import aclosing, contextmanager
+from collections.abc import Awaitable, Callable, Collection, Iterator, Mapping
+from contextlib import ExitStack, aclosing, contextmanager
 from functools import partial
 from typing import Any, TypeAlias
 
@@ -47,6 +47,7 @@ from gaia_grpc.services.port.error_table import (
     to_wire,
 )
 from gaia_grpc.services.port.metadata import is_sampled
+from gaia_grpc.services.port.quorum import Quorum, no_quorum
 from gaia_grpc.services.port.reading import ParsingQueue, Unparsed, checked
 from gaia_grpc.services.port.refusal_log import OFTEN, RefusalLog
 
@@ -82,12 +83,15 @@ class Calls:
         limits: LimitsConfig,
         consensus: ConsensusConfig,
         guard: Guard | None = None,
+        quorum: Quorum | None = None,
+        following: Collection[str] = (),
         explain: Callable[[Exception], Awaitable[None]] | None = None,
         trace: Callable[[str, UnaryCall], UnaryCall] | None = None,
     ) -> None:
         """`guard` wants a credential for every call; without one the peer is open.
 
-        `explain` adds metadata to the errors of services. `trace` adds a span to a call.
+        `explain` adds metadata to the errors of services. `trace` adds a span to a call. The
+        streams of the methods in `following` need the `quorum`.
         """
         self.running = 0
         self._open = {False: 0, True: 0}
@@ -100,6 +104,8 @@ class Calls:
         self._drain = drain
         self._consensus = consensus
         self._guard = guard
+        self._quorum = quorum
+        self._following = following
         self._explain = explain
         self._trace = trace
         self._refusals = RefusalLog()
@@ -132,9 +138,7 @@ class Calls:
             clear_origin()
             try:
                 if limited:
-                    self._admit(
-                        self.running, self.limits.max_concurrent_calls, "calls are in flight"
-                    )
+                    self._admit_calls(1, context)
                 self.running += 1
                 try:
                     async with asyncio.timeout(handler_timeout_s(context, consensus)) as scope:
@@ -179,8 +183,7 @@ class Calls:
 
         Each ends by `release`, and by `succeeded`, `failure` or `cancelled`.
         """
-        more = len(methods) - 1
-        self._admit(self.running + more, self.limits.max_concurrent_calls, "calls are in flight")
+        self._admit_calls(len(methods), context)
         for place, method in enumerate(distinct := dict.fromkeys(methods), 1):
             take_school(method, context.invocation_metadata())
             if self._guard is not None:
@@ -213,6 +216,7 @@ class Calls:
         It takes a `Send` and is no generator, which could not tell how long a write takes.
         """
         guard = self._guard
+        quorum = self._quorum if method in self._following else None
 
         async def call(request: Any, context: Context, send: Send) -> None:
             started_s = time.monotonic()
@@ -225,11 +229,16 @@ class Calls:
                 return send(answer)
 
             try:
+                if quorum is not None:
+                    quorum.check(context)  # the guard may wait for a leader
                 if guard is not None:
                     stream.caller = await guard.admit(method, context)
                     guard.answered(method, request, context)
                 take_school(method, context.invocation_metadata())
-                with self._counted(stream, of_calls=method == STREAM_OF_CALLS):
+                with self._counted(stream, of_calls=method == STREAM_OF_CALLS), ExitStack() as ends:
+                    if quorum is not None:
+                        await quorum.wait(context)
+                        ends.enter_context(quorum.on_loss(lambda: stream.end(no_quorum())))
                     await self._pump(behavior(checked(request), context), noted, stream)
             except asyncio.CancelledError:
                 if stream.task is None or not (self._drain.started or stream.error):
@@ -279,7 +288,7 @@ class Calls:
                     if stream.owes_answers():
                         continue
                     if stream.error is not None:
-                        raise stream.error
+                        raise with_cursor(stream.error, answer)
                     if self._drain.started:
                         raise draining_error(answer)
         except TimeoutError as error:
@@ -301,6 +310,13 @@ class Calls:
             raise errors.OverloadedError(
                 f"{limit} {what} at this peer", retry_after_ms=OVERLOAD_RETRY_MS
             )
+
+    def _admit_calls(self, count: int, context: Context) -> None:
+        self._admit(
+            self.running + count - 1, self.limits.max_concurrent_calls, "calls are in flight"
+        )
+        if self._quorum is not None:
+            self._quorum.check(context)
 
     @contextmanager
     def _counted(self, stream: OpenStream, *, of_calls: bool) -> Iterator[None]:

@@ -96,11 +96,12 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
     seats?.length ? Math.floor(placeSeats(ids, { seats }).indexOf(id) / columnsFor(ids.length)) + 1 : 0;
   const silence = !ended && findSilence(students, time.value);
   const lostAt = lostSince(state.value.liveAt);
+  const isLive = state.value.live && !lostSince(state.value.writableAt); // peers without a quorum send no alerts
   return html`<div class="board">
     <header class="bar">
       <${Tabs} classroomId=${classroomId} className=${className} />
       ${finding.value && html`<${Find} students=${students} classroomId=${classroomId} go=${go} />`}
-      <span class=${state.value.live ? "live" : "live lost"} role="status">${state.value.live ? common.live : common.connecting}</span>
+      <span class=${isLive ? "live" : "live lost"} role="status">${isLive ? common.live : common.connecting}</span>
       <time>${timeOf(clock.value)}</time>
       <a class="button" href=${pageAddress("sets", classroomId)}>${icon("sets")} <span>${sets.title}</span></a>
       <${AnswersLink} socket=${socket} classroomId=${classroomId} />

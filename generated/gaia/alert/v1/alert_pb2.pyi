@@ -481,7 +481,7 @@ class SubscribeAlertsRequest(_message.Message):
     """Cluster that after_sequence belongs to; another one is FAILED_PRECONDITION. May be empty."""
     progress_interval_ms: _builtins.int
     """Time without an event before a progress message, in milliseconds, 100 to 60,000; 0 is 5,000.
-    A peer without a quorum sends none.
+    A peer without a quorum sends none, and soon ends the stream with UNAVAILABLE.
     """
     @_builtins.property
     def filter(self) -> Global___AlertFilter:

@@ -1098,7 +1098,7 @@ class WatchClassroomRequest(_message.Message):
     """Timeline; empty for live metrics."""
     interval_ms: _builtins.int
     """Longest time without a message, in milliseconds, 100 to 60,000; 0 is 5,000. A peer without a
-    quorum stays silent.
+    quorum sends none, and soon ends the stream with UNAVAILABLE.
     """
     with_answers: _builtins.bool
     """Whether to add answers over time."""

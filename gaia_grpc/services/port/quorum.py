@@ -1,0 +1,91 @@
+"""Ends all that waits for this peer's state to change, once the peer has lost its quorum.
+
+The others may have gone on without it, so silence would look like "nothing has happened".
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator, Callable, Iterator
+from contextlib import asynccontextmanager, contextmanager
+
+from gaia_grpc.config import ConsensusConfig
+from gaia_grpc.errors import UnavailableError
+from gaia_grpc.node.api import ReplicatedLog
+from gaia_grpc.services.port.deadlines import Context, log_timeout_s
+from gaia_grpc.services.port.metadata import find_text
+
+REQUIRE_LEADER_KEY = "gaia-require-leader"
+
+
+def no_quorum() -> UnavailableError:
+    return UnavailableError("this peer has no quorum, or can't store; continue at another one")
+
+
+class Quorum:
+    """The quorum counts as lost after two election timeouts, so an election ends nothing."""
+
+    def __init__(self, log: ReplicatedLog, consensus: ConsensusConfig) -> None:
+        self._log = log
+        self._consensus = consensus
+        self._timer: asyncio.TimerHandle | None = None
+        self._was_lost = False
+        self._on_loss: set[Callable[[], None]] = set()
+
+    @property
+    def is_lost(self) -> bool:
+        if self._timer is not None:  # its return may not be noted yet
+            self.note(self._log.status().writable)
+        return self._was_lost
+
+    def note(self, writable: bool) -> None:
+        """Takes each new status of the peer."""
+        if writable and self._timer is not None:
+            self._timer.cancel()
+            self._timer, self._was_lost = None, False
+        elif not writable and self._timer is None:
+            grace_s = 2 * self._consensus.election_timeout_max_ms / 1000
+            self._timer = asyncio.get_running_loop().call_later(grace_s, self._lose)
+
+    def _lose(self) -> None:
+        self._was_lost = True
+        if self.is_lost:
+            while self._on_loss:
+                self._on_loss.pop()()
+
+    def check(self, context: Context) -> None:
+        """Refuses a caller who would rather ask another peer than wait for a leader."""
+        if self.is_lost and find_text(context.invocation_metadata(), REQUIRE_LEADER_KEY) == "true":
+            raise no_quorum()
+
+    async def wait(self, context: Context) -> None:
+        """Lets a new stream wait for a leader as long as a write would."""
+        now_s = asyncio.get_running_loop().time
+        until_s = now_s() + log_timeout_s(context, self._consensus)
+        while self.is_lost:
+            if now_s() >= until_s:
+                raise no_quorum()
+            await self._log.wait_status(self._log.status(), timeout_s=until_s - now_s())
+
+    @contextmanager
+    def on_loss(self, end: Callable[[], None]) -> Iterator[None]:
+        """Calls `end` once if the quorum is lost during the block."""
+        if self.is_lost:
+            raise no_quorum()
+        self._on_loss.add(end)
+        try:
+            yield
+        finally:
+            self._on_loss.discard(end)
+
+    @asynccontextmanager
+    async def required(self) -> AsyncIterator[None]:
+        """Ends a block that only waits, with `UnavailableError`."""
+        try:
+            async with asyncio.timeout(None) as scope:
+                with self.on_loss(lambda: scope.reschedule(0)):
+                    yield
+        except TimeoutError:
+            if scope.expired():
+                raise no_quorum() from None
+            raise

@@ -1,0 +1,139 @@
+"""A peer without a quorum ends all that waits for its state. The clock is simulated."""
+
+import asyncio
+from contextlib import asynccontextmanager
+from types import SimpleNamespace
+
+import grpc
+import pytest
+
+from gaia_grpc.services.port.error_table import CallFailed
+from gaia_grpc.services.port.health import HealthService
+from gaia_grpc.services.registry import METHODS, PublicServices
+from tests.support.fake_node import FakeNode
+from tests.support.served_peer import peer_config
+from tests.support.virtual_time import in_virtual_time
+
+PATHS = {path.rpartition("/")[2]: path for path in METHODS}
+ROOM = {"classroom_id": "5b"}
+ANA = {**ROOM, "student_id": "ana"}
+STREAMS = {
+    "SubscribeAlerts": {"after_sequence": 0},
+    "WatchAnswers": ROOM,
+    "WatchClassroom": ROOM,
+    "WatchSessions": {},
+    "WatchTasks": {},
+}
+WAITS = ("ClaimTasks", "AcquireLock", "GetMark", "GetWork", "GetJoin")
+AT_ONCE = (("gaia-require-leader", "true"),)
+
+
+class Peer:
+    def __init__(self):
+        self.node, self.sent, self.calls = FakeNode(), [], []
+        self.services = PublicServices(self.node, peer_config())
+
+    async def _send(self, message):
+        self.sent.append(message)
+
+    def call(self, method, metadata=(), **fields):
+        path = PATHS[method]
+        context = SimpleNamespace(
+            invocation_metadata=lambda: metadata, time_remaining=lambda: 30, peer=str
+        )
+        request = METHODS[path].request(**fields).SerializeToString()
+        if METHODS[path].descriptor.server_streaming:
+            running = self.services.stream(path)(request, context, self._send)
+        else:
+            running = self.services.call(path)(request, context)
+        self.calls.append(asyncio.create_task(running))
+        return self.calls[-1]
+
+    async def stay(self, seconds, *, writable):
+        self.node.set_status(writable=writable)
+        await asyncio.wait([asyncio.Future()], timeout=seconds)
+
+    async def waiting_request(self, method):
+        if method == "ClaimTasks":
+            return {"session_id": (await self.call("RegisterSession", name="w")).session.session_id}
+        if method == "AcquireLock":
+            await self.call(method, name="grades", holder="first")
+            return {"name": "grades", "holder": "second"}
+        if method == "GetMark":
+            await self.call("PutQuestion", **ROOM, question_id="q", text="Why?", references=["So."])
+            key = {**ANA, "app_name": "quiz", "answer_key": "k"}
+            await self.call("SubmitAnswer", **key, question_id="q", text="Because.")
+            return key
+        fields = ANA if method == "GetWork" else ROOM
+        return {**fields, "known_version": (await self.call(method, **fields)).version}
+
+
+@asynccontextmanager
+async def running_peer():
+    peer = Peer()
+    health = HealthService(peer.node, (), peer.services.quorum)
+    health.start()
+    await peer.call("PutClassroom", **ROOM, student_ids=["ana"])
+    try:
+        yield peer
+    finally:
+        for call in peer.calls:
+            call.cancel()
+        await asyncio.wait(peer.calls)
+        await health.close()
+
+
+def assert_no_quorum(call):
+    assert call.done()
+    with pytest.raises(CallFailed) as caught:
+        call.result()
+    wire = caught.value.wire
+    assert (wire.code, wire.reason) == (grpc.StatusCode.UNAVAILABLE, "NO_QUORUM")
+
+
+def test_these_are_all_streams_of_the_state_and_all_waits():
+    methods = {name: METHODS[path] for name, path in PATHS.items()}
+    assert {name for name, each in methods.items() if each.follows_state} == {*STREAMS}
+    assert {name for name, each in methods.items() if hasattr(each.request(), "wait")} == {*WAITS}
+
+
+@pytest.mark.parametrize("method", [*STREAMS, *WAITS])
+@in_virtual_time
+async def test_elections_end_nothing_and_a_lost_quorum_ends_all_but_the_status(method):
+    async with running_peer() as peer:
+        fields = STREAMS.get(method)
+        if fields is None:
+            fields = {**await peer.waiting_request(method), "wait": {"seconds": 20}}
+        call, status = peer.call(method, **fields), peer.call("WatchStatus", AT_ONCE)
+        for _ in range(3):
+            await peer.stay(0.1, writable=True)
+            await peer.stay(0.9, writable=False)
+        assert not call.done()
+        await peer.stay(0.2, writable=False)
+        assert_no_quorum(call)
+        assert not status.done()
+
+
+@in_virtual_time
+async def test_a_new_call_waits_for_the_leader_unless_it_asks_not_to():
+    async with running_peer() as peer:
+        await peer.stay(2, writable=False)
+        patient = peer.call("WatchTasks")
+        hasty = peer.call("WatchTasks", AT_ONCE), peer.call("EnqueueTask", AT_ONCE, task_type="a")
+        await peer.stay(0.01, writable=False)
+        for call in hasty:
+            assert_no_quorum(call)
+        await peer.stay(20, writable=False)
+        assert (patient.done(), peer.sent) == (False, [])
+        await peer.stay(0.01, writable=True)
+        assert [len(message.tasks) for message in peer.sent] == [0]
+        assert (await peer.call("EnqueueTask", AT_ONCE, task_type="a")).task.task_id
+
+
+@in_virtual_time
+async def test_a_new_stream_is_refused_before_its_deadline():
+    async with running_peer() as peer:
+        await peer.stay(2, writable=False)
+        call = peer.call("WatchTasks")
+        await peer.stay(29.95, writable=False)
+        assert_no_quorum(call)
