@@ -9,7 +9,7 @@ import pytest
 from gaia.classroom.v1 import classroom_pb2
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.state.schools import classrooms
+from gaia_grpc.state.schools import classrooms, roster
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_frozen, check_restored, restored, whole
 
@@ -162,7 +162,7 @@ def busy(seed: int) -> Log:
 
 @pytest.mark.parametrize("seed", range(3))
 def test_snapshots_of_classrooms(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(classrooms, "PIECE_MEMBERS", 3)
+    monkeypatch.setattr(roster, "PIECE_MEMBERS", 3)
     log = busy(seed)
     source = random.Random(seed)
     assert check_frozen(log.entries, 30, lambda: source.randrange(4)) >= 3
