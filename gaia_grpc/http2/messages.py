@@ -60,7 +60,7 @@ async def inflate(data: bytes, encoding: bytes, max_bytes: int, turn: asyncio.Lo
         if len(data) <= INFLATE_BYTES:
             inflater = zlib.decompressobj(_WINDOW_BITS[encoding])
             content = inflater.decompress(data, min(INFLATE_BYTES, max_bytes))
-            if inflater.eof:
+            if inflater.eof and not inflater.unused_data:
                 return content
             del inflater, content  # thousands may wait for their turn
         async with turn:
@@ -85,4 +85,6 @@ async def _inflate_slowly(data: bytes, window_bits: int, max_bytes: int) -> byte
             text = f"Received message larger than max ({max_bytes}) after decompression"
             raise BadMessageError(StatusCode.RESOURCE_EXHAUSTED, text)
         await asyncio.sleep(0)
+    if rest or inflater.unused_data:
+        raise zlib.error("more data follows")  # grpcio refuses a second gzip member too
     return bytes(content)

@@ -254,6 +254,12 @@ BAD_CALLS = {
     "zstd": ({"grpc-encoding": "zstd"}, f.message(ZIPPED, 1), "UNIMPLEMENTED .*gzip"),
     "no gzip": (GZIP, f.message(b"plain text", 1), "INTERNAL .*decompressed"),
     "half of gzip": (GZIP, f.message(ZIPPED[:-9], 1), "INTERNAL .*decompressed"),
+    "two members of gzip": (GZIP, f.message(ZIPPED * 2, 1), "INTERNAL .*decompressed"),
+    "rubbish after long gzip": (
+        GZIP,
+        f.message(gzip.compress(bytes(1 << 20)) + b"x", 1),
+        "INTERNAL .*decompressed",
+    ),
     "swelling gzip": (GZIP, f.message(gzip.compress(bytes(5 << 20)), 1), "RESOURCE_EXHAUSTED"),
 }
 
