@@ -38,7 +38,7 @@ from gaia_grpc.client.rpc_errors import leader_hint, to_gaia_error
 from gaia_grpc.client.silence import SilenceWatch
 from gaia_grpc.common.addresses import parse_targets
 from gaia_grpc.common.credentials import HEADER, Credentials
-from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
+from gaia_grpc.errors import ConfigError, GaiaError, OutcomeUnknownError, UnavailableError
 from gaia_grpc.http2.choice import GRPCIO, choose_transport
 
 Request = TypeVar("Request", bound=Message)
@@ -96,6 +96,12 @@ class Connection:
         # OpenTelemetry sees only grpcio's calls, and the variable may be meant for other programs.
         is_traced = transport is None and TRACING in sys.modules
         self.transport = GRPCIO if is_traced else choose_transport(transport)
+        gevent = sys.modules.get("gevent.monkey")
+        if self.transport == GRPCIO and gevent and gevent.is_module_patched("threading"):
+            raise ConfigError(
+                "grpcio hangs under gevent's patched threads: install the extra `nghttp2`, and "
+                'connect with transport="nghttp2"'
+            )
         self._credentials = credentials
         self.metadata: tuple[tuple[str, str], ...] = ((CLIENT_KEY, self.client_id),)
         self._peers: PeerSet | None = None

@@ -14,9 +14,11 @@ session fail, so that the cluster shows the truth, until enough of them have end
 from __future__ import annotations
 
 import asyncio
+import os
 import random
+import sys
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from dataclasses import dataclass, replace
 from types import TracebackType
 from typing import Any, Self, TypeAlias, TypeVar, overload
@@ -120,6 +122,7 @@ class Worker:
         draw: returns a random number in [0, 1), to spread workers that started together.
     """
 
+    _last_resort: asyncio.Task[None] | None = None
     _has_backlog = False
     """Whether the last claim got all it asked for. The next one then goes with completions."""
 
@@ -261,7 +264,8 @@ class Worker:
 
         With `signals`, SIGTERM and SIGINT (Ctrl-C) stop the worker. After the first signal,
         handlers may finish within the grace time; a second one gives their tasks back at once. This
-        works only in the main thread.
+        works only in the main thread. If a handler ignores its cancellation until the program ends,
+        the process then exits with 1.
         """
         loop = asyncio.get_running_loop()
         await self.start()
@@ -276,6 +280,23 @@ class Worker:
                 await asyncio.shield(self._main)
         finally:
             await self.stop()
+            left = (*self._abandoned, *(each.still_running for each in self._running.values()))
+            if signals and (handlers := [each for each in left if isinstance(each, asyncio.Task)]):
+                self._last_resort = asyncio.create_task(self._outlast(handlers))
+                await asyncio.sleep(0)  # a task that has not begun can't notice its cancellation
+
+    async def _outlast(self, handlers: list[asyncio.Task[Any]]) -> None:
+        """Ends the process if its loop ends: `asyncio.run` would wait for the handlers for ever."""
+        try:
+            await asyncio.wait(handlers)
+        except asyncio.CancelledError:
+            _, running = await asyncio.wait(handlers, timeout=CANCEL_S)
+            if not running:
+                raise
+            LOG.error("worker %s ends its process: a handler ignores its cancellation", self.name)
+            with suppress(OSError, ValueError, AttributeError):  # it may be closed, or missing
+                sys.stdout.flush()
+            os._exit(1)
 
     def request_stop(self) -> None:
         """Stops the worker without waiting for it. A second call skips the grace time."""

@@ -39,6 +39,14 @@ class SharedAuthority:
         token = read_credentials(self.credentials).token if known else make_token()
         write_credentials(self.credentials, Credentials(tuple(addresses), ca, token))
 
+    def adopt(self, data_dir: Path) -> bool:
+        """Takes the CA of a restored peer; returns False if it has none."""
+        from gaia_grpc.tls import folder
+
+        if has_ca := (data_dir / folder.NAME).is_dir():
+            folder.copy_ca(data_dir / folder.NAME, self._folder)
+        return has_ca
+
     def equip(self, data_dir: Path) -> None:
         """Gives a peer the CA, and the token that the first of them gives to the operator."""
         from gaia_grpc.tls import folder

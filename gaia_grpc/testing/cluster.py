@@ -21,10 +21,12 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
 from typing import Self
 
+from gaia_grpc.common.private_files import write_private
 from gaia_grpc.errors import ConfigError, StartupError
 from gaia_grpc.testing.authority import SharedAuthority
 from gaia_grpc.testing.guard import GUARD
@@ -104,10 +106,11 @@ class Cluster(ObservedCluster):
             began = time.monotonic()
             self._prepare()
             try:
-                if self._backup is not None:
-                    self._restore(self._backup)
+                lacks_token = self._backup is not None and self._restore(self._backup)
                 for node_id in self._peers:
                     self._spawn(node_id)
+                if lacks_token and self._authority is not None:
+                    self._recover(self._authority, timeout)
                 self.wait_ready(timeout)
                 while len(self._peers) < self._count:
                     self.join(f"n{len(self._peers) + 1}", timeout)
@@ -141,16 +144,30 @@ class Cluster(ObservedCluster):
             self._authority = SharedAuthority(self._root)
         LIVE.add(self)
 
-    def _restore(self, backup: Path) -> None:
-        """Creates the directory of the first peer by `gaia restore`, as a user would."""
+    def _restore(self, backup: Path) -> bool:
+        """Runs `gaia restore` for the first peer; returns whether the backup has principals."""
         first = self._peers["n1"]
-        command = [sys.executable, *PROGRAM, "restore", str(backup), "--node-id", "n1"]
-        command += ["--data-dir", str(first.data_dir), "--peer-listen", first.peer_address]
+        place = ("--data-dir", str(first.data_dir), "--peer-listen", first.peer_address)
+        self._gaia("restore", str(backup), *place)
+        return self._authority is not None and self._authority.adopt(first.data_dir)
+
+    def _recover(self, authority: SharedAuthority, timeout: float) -> None:
+        """Gets an operator's token: nobody here knows those of the backup."""
+        first = self._peers["n1"]
+        with suppress(TimeoutError):  # the command names the cause
+            self.wait_until(lambda: "READY" in first.log() or not first.running, "n1", timeout)
+        place = ("--data-dir", str(first.data_dir), "--peer", first.peer_address)
+        write_private(authority.credentials, self._gaia("access", "recover", *place).encode())
+        authority.admit(self.addresses)
+
+    def _gaia(self, *words: str) -> str:
+        command = [sys.executable, *PROGRAM, *words]
         done = subprocess.run(
             command, env=self._environment, capture_output=True, text=True, timeout=60, check=False
         )
         if done.returncode:
-            raise StartupError(f"gaia restore failed: {done.stderr.strip()}")
+            raise StartupError(f"gaia {words[0]} failed: {done.stderr.strip()}")
+        return done.stdout
 
     def _spawn(self, node_id: str, arguments: Iterable[str] = (), how: str = "--bootstrap") -> None:
         options = [how, *self._log_options(node_id)]

@@ -8,6 +8,7 @@ import os
 import threading
 import time
 from collections.abc import Hashable
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
@@ -42,6 +43,8 @@ class NoLeaks:
         self._before: Things = {}
 
     def __enter__(self) -> Self:
+        with ThreadPoolExecutor(1) as apart:  # it needs a loop, and this thread may run one
+            apart.submit(asyncio.run, _use_grpc()).result()
         self._before = _things()
         return self
 
@@ -52,11 +55,14 @@ class NoLeaks:
         trace: TracebackType | None,
     ) -> None:
         deadline = time.monotonic() + SETTLE_S
-        while kind is None and self._left(deadline):
-            time.sleep(POLL_S)
+        try:
+            while kind is None and self._left(deadline):
+                time.sleep(POLL_S)
+        finally:
+            grpc.aio.shutdown_grpc_aio()
 
     async def __aenter__(self) -> Self:
-        grpc.aio.init_grpc_aio()  # the thread of gRPC lives until its last user is gone
+        await _use_grpc()
         self._before = _things() | _tasks()
         return self
 
@@ -82,6 +88,11 @@ class NoLeaks:
         if left and time.monotonic() >= deadline:
             raise AssertionError(f"the test leaves behind: {', '.join(sorted(left))}")
         return bool(left)
+
+
+async def _use_grpc() -> None:
+    """Starts gRPC's thread, which lives until its last user is gone, also a closed one."""
+    grpc.aio.init_grpc_aio()
 
 
 def _things() -> Things:

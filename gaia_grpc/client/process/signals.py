@@ -2,15 +2,34 @@
 
 from __future__ import annotations
 
+import os
 import signal
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from typing import Any
 
 SIGNALS = tuple(
     getattr(signal, name)
     for name in ("SIGTERM", "SIGINT", "SIGBREAK")  # Windows ends a process group with SIGBREAK
     if hasattr(signal, name)
 )
+_replaced: list[dict[int, Any]] = []
+"""The handlers from before each `on_stop_signals` that is in force."""
+
+
+def _restore(handlers: dict[int, Any]) -> None:
+    for number, handler in handlers.items():
+        signal.signal(number, handler or signal.SIG_DFL)
+
+
+def _restore_in_child() -> None:
+    """A forked child has no worker to stop, and would outlive the SIGTERM of its pool."""
+    while _replaced:
+        _restore(_replaced.pop())
+
+
+if hasattr(os, "register_at_fork"):  # Windows does not fork
+    os.register_at_fork(after_in_child=_restore_in_child)
 
 
 @contextmanager
@@ -21,8 +40,10 @@ def on_stop_signals(stop: Callable[[], object]) -> Iterator[None]:
     use `loop.add_signal_handler`, which Windows lacks.
     """
     before = {number: signal.signal(number, lambda *_: stop()) for number in SIGNALS}
+    _replaced.append(before)
     try:
         yield
     finally:
-        for number, handler in before.items():
-            signal.signal(number, handler or signal.SIG_DFL)
+        if before in _replaced:
+            _replaced.remove(before)
+        _restore(before)
