@@ -22,6 +22,7 @@ from gaia_grpc.client.connection import Connection, Way
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.retry import Attempts, Next
 from gaia_grpc.client.rpc_errors import to_gaia_error
+from gaia_grpc.common.channels import REQUIRE_LEADER
 from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
 
 Request = TypeVar("Request", bound=Message)
@@ -30,7 +31,6 @@ Item = TypeVar("Item")
 StreamMethod = Callable[[Peer], grpc.aio.UnaryStreamMultiCallable[Request, Response]]
 
 FIRST_MESSAGE_S = 5.0
-_REQUIRE_LEADER = ("gaia-require-leader", "true")
 
 
 class ResumableStream(Generic[Request, Response]):
@@ -138,7 +138,7 @@ class ResumableStream(Generic[Request, Response]):
         self._way, self._address = way, peer.address
         await peers.require(peer)
         # The RPC has no deadline, since a watch may last for days. `silence` is its limit instead.
-        rpc = self._method(peer)(way.request, metadata=(*way.connection.metadata, _REQUIRE_LEADER))
+        rpc = self._method(peer)(way.request, metadata=(*way.connection.metadata, REQUIRE_LEADER))
         self._rpc = rpc
         return await _read_one(rpc)
 

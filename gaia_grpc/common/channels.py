@@ -1,5 +1,8 @@
 """gRPC options with which all of GAIA's programs connect."""
 
+REQUIRE_LEADER = ("gaia-require-leader", "true")
+"""Metadata with which a peer that has lost its quorum refuses a call at once."""
+
 CONNECT_OPTIONS: tuple[tuple[str, int], ...] = (
     # With gRPC's own pauses, a restarted peer would be unreachable for seconds.
     ("grpc.initial_reconnect_backoff_ms", 50),

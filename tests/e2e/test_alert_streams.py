@@ -16,6 +16,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.errors import OutOfRangeError
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
+from tests.chaos.run import SLOW_ELECTIONS
 from tests.e2e.alert_subscribers import (
     REST_S,
     Roamer,
@@ -193,7 +194,7 @@ async def test_alert_events_that_are_trimmed_are_told_with_the_oldest(
     settings = {"alert.retained_events": "50"}
     environment = {"GAIA_LIMITS_SUBSCRIBER_WRITE_TIMEOUT_MS": "3600000"}  # no peer ends the stream
     cluster = await asyncio.to_thread(
-        lambda: gaia_cluster(3, settings=settings, environment=environment)
+        lambda: gaia_cluster(3, settings=settings, environment=environment | SLOW_ELECTIONS)
     )
     everything = alert_pb2.SubscribeAlertsRequest(after_sequence=0)
     async with cluster.client() as client, stalled(cluster.addresses[1], everything, 1) as [slow]:
@@ -299,7 +300,9 @@ async def test_alert_subscribers_that_do_not_read_harm_nobody(gaia_cluster: Make
     nothing. `make bench ONLY=stalled` measures it with 1,000 subscribers, of which 50 stall.
     """
     environment = {"GAIA_LIMITS_SUBSCRIBER_WRITE_TIMEOUT_MS": str(WRITE_TIMEOUT_MS)}
-    cluster = await asyncio.to_thread(lambda: gaia_cluster(3, environment=environment))
+    cluster = await asyncio.to_thread(
+        lambda: gaia_cluster(3, environment=environment | SLOW_ELECTIONS)
+    )
     durations: list[float] = []
     async with cluster.client() as client, cluster.client() as reading:
         await frustrate(client, [f"noise-{number}" for number in range(NOISE)], "s-noise")

@@ -34,6 +34,8 @@ async def test_a_cut_off_peer_hides_no_alert_and_no_task(engine):
         ):
             session_id = (await client.sessions.register("worker")).session.session_id
             claim = asyncio.create_task(client.tasks.claim(session_id, wait=60))
+            while not (await client.tasks.stats()).waiting_claims:
+                assert not claim.done()
             request = alert_pb2.SubscribeAlertsRequest(from_now=True)
             stream = alert_pb2_grpc.AlertServiceStub(channel).SubscribeAlerts(request)
             cursor = (await stream.read()).through_sequence

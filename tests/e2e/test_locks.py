@@ -233,7 +233,10 @@ async def test_b17_a_lease_over_three_leader_changes_ends_within_its_bounds(
     await cluster3.aio.heal()
 
     async def inherit() -> tuple[lock_pb2.Lock, float]:
-        answer = await client.locks.acquire("leased", owner="heir", wait=PATIENCE_S, lease=30)
+        for _ in range(4):  # a wait may end early at each change of leaders, as `hold` knows
+            answer = await client.locks.acquire("leased", owner="heir", wait=PATIENCE_S, lease=30)
+            if answer.acquired:
+                break
         assert answer.acquired
         return answer.lock, time.monotonic()
 

@@ -85,7 +85,7 @@ MUTANTS = (
         "B30",
         "a peer that cannot write reports that it is healthy",
         HEALTH,
-        "        serving = not self._draining and writable\n",
+        "        serving = not self._draining and status.writable\n",
         "        serving = not self._draining\n",
         (PROCESSES + "test_b30_health_tells_when_nothing_moves_and_all_move_on_when_healed",),
         limit_s=90,

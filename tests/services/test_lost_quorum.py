@@ -7,6 +7,7 @@ from types import SimpleNamespace
 import grpc
 import pytest
 
+from gaia_grpc.node.api import RoleName
 from gaia_grpc.services.port.error_table import CallFailed
 from gaia_grpc.services.port.health import HealthService
 from gaia_grpc.services.registry import METHODS, PublicServices
@@ -49,8 +50,8 @@ class Peer:
         self.calls.append(asyncio.create_task(running))
         return self.calls[-1]
 
-    async def stay(self, seconds, *, writable):
-        self.node.set_status(writable=writable)
+    async def stay(self, seconds, *, writable, role=RoleName.FOLLOWER):
+        self.node.set_status(writable=writable, role=role)
         await asyncio.wait([asyncio.Future()], timeout=seconds)
 
     async def waiting_request(self, method):
@@ -137,3 +138,12 @@ async def test_a_new_stream_is_refused_before_its_deadline():
         call = peer.call("WatchTasks")
         await peer.stay(29.95, writable=False)
         assert_no_quorum(call)
+
+
+@in_virtual_time
+async def test_a_leader_with_a_full_disk_serves_streams():
+    async with running_peer() as peer:
+        await peer.stay(5, writable=False, role=RoleName.LEADER)
+        call = peer.call("WatchTasks", AT_ONCE)
+        await peer.stay(1, writable=False, role=RoleName.LEADER)
+        assert (call.done(), len(peer.sent)) == (False, 1)

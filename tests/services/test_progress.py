@@ -25,6 +25,9 @@ class Caller:
     def invocation_metadata(self):
         return ()
 
+    def time_remaining(self):
+        return None
+
 
 @pytest.mark.parametrize("asked", REQUESTS, ids=lambda each: type(each).__name__)
 def test_progress_comes_every_five_seconds_but_not_without_a_quorum(asked):

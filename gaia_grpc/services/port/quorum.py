@@ -9,13 +9,11 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
 
+from gaia_grpc.common.channels import REQUIRE_LEADER
 from gaia_grpc.config import ConsensusConfig
 from gaia_grpc.errors import UnavailableError
-from gaia_grpc.node.api import ReplicatedLog
+from gaia_grpc.node.api import NodeStatus, ReplicatedLog, RoleName
 from gaia_grpc.services.port.deadlines import Context, log_timeout_s
-from gaia_grpc.services.port.metadata import find_text
-
-REQUIRE_LEADER_KEY = "gaia-require-leader"
 
 
 def no_quorum() -> UnavailableError:
@@ -23,7 +21,7 @@ def no_quorum() -> UnavailableError:
 
 
 class Quorum:
-    """The quorum counts as lost after two election timeouts, so an election ends nothing."""
+    """The quorum counts as lost after two election timeouts, longer than a usual election."""
 
     def __init__(self, log: ReplicatedLog, consensus: ConsensusConfig) -> None:
         self._log = log
@@ -35,15 +33,17 @@ class Quorum:
     @property
     def is_lost(self) -> bool:
         if self._timer is not None:  # its return may not be noted yet
-            self.note(self._log.status().writable)
+            self.note(self._log.status())
         return self._was_lost
 
-    def note(self, writable: bool) -> None:
+    def note(self, status: NodeStatus) -> None:
         """Takes each new status of the peer."""
-        if writable and self._timer is not None:
+        # A leader with a full disk still knows all. Without a quorum it would step down.
+        is_current = status.writable or status.role is RoleName.LEADER
+        if is_current and self._timer is not None:
             self._timer.cancel()
             self._timer, self._was_lost = None, False
-        elif not writable and self._timer is None:
+        elif not is_current and self._timer is None:
             grace_s = 2 * self._consensus.election_timeout_max_ms / 1000
             self._timer = asyncio.get_running_loop().call_later(grace_s, self._lose)
 
@@ -55,7 +55,7 @@ class Quorum:
 
     def check(self, context: Context) -> None:
         """Refuses a caller who would rather ask another peer than wait for a leader."""
-        if self.is_lost and find_text(context.invocation_metadata(), REQUIRE_LEADER_KEY) == "true":
+        if self.is_lost and REQUIRE_LEADER in map(tuple, context.invocation_metadata() or ()):
             raise no_quorum()
 
     async def wait(self, context: Context) -> None:

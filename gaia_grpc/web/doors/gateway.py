@@ -32,6 +32,7 @@ from starlette.types import Message, Send
 from gaia_grpc.client.connection import REQUEST_ID, Connection
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.rpc_errors import to_gaia_error
+from gaia_grpc.common.channels import REQUIRE_LEADER
 from gaia_grpc.errors import (
     DrainingError,
     GaiaError,
@@ -240,7 +241,7 @@ class _Rpc:
             try:
                 await peers.require(peer)
                 # A read that is cancelled cancels its call.
-                call = self._stub(peer)(request, metadata=connection.metadata)
+                call = self._stub(peer)(request, metadata=(*connection.metadata, REQUIRE_LEADER))
                 return call, await call.read()
             except grpc.aio.AioRpcError as error:
                 failure = to_gaia_error(error)
