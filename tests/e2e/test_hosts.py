@@ -26,7 +26,8 @@ def test_under_gevent_nghttp2_works_and_grpcio_is_refused(cluster1, transport):
     assert run("under_gevent", cluster1).stdout.startswith(wanted[transport])
 
 
-def test_a_handler_can_end_its_pool(cluster1):
+def test_a_handler_can_end_its_pool(cluster1, monkeypatch):
+    monkeypatch.setenv("GRPC_ENABLE_FORK_SUPPORT", "0")  # as the manual says
     assert run("with_a_pool", cluster1).stdout == "completed 1\n"
 
 
