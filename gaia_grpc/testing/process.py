@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import random
 import signal
 import socket
 import subprocess
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cache
 from pathlib import Path
 
 import gaia.common.v1.common_pb2
@@ -21,6 +23,7 @@ from gaia_grpc.testing.guard import GUARD
 PORT_RANGE = (20_000, 32_000)
 """The kernel takes higher ports for outgoing connections. So a peer's port stays free until it
 restarts."""
+PORT_SHARES = 4
 LOG_TAIL_BYTES = 8_192
 PATIENCE_S = 120.0
 """Longest wait for something that must happen. A busy machine may need much of it."""
@@ -28,12 +31,25 @@ PROGRAM = ("-m", "gaia_grpc")
 """Arguments of Python that run `gaia`."""
 
 
+@cache
+def _ports_in_turn(_process_id: int) -> Iterator[int]:
+    """A port that was chosen but is not open yet, or whose peer is restarting, looks free.
+
+    So a process repeats a port only after all others, and each worker of pytest-xdist has its own.
+    """
+    worker = os.environ.get("PYTEST_XDIST_WORKER", "").removeprefix("gw")
+    ports = list(range(*PORT_RANGE))
+    if worker.isdecimal():
+        ports = ports[int(worker) % PORT_SHARES :: PORT_SHARES]
+    random.Random().shuffle(ports)  # a test may have seeded the shared one
+    return itertools.cycle(ports)
+
+
 def free_ports(count: int) -> list[int]:
     """Returns ports on which nobody listens now. Another process may take them at any time."""
-    draw = random.SystemRandom()  # a test may have seeded the shared one
     found: list[int] = []
     while len(found) < count:
-        port = draw.randrange(*PORT_RANGE)
+        port = next(_ports_in_turn(os.getpid()))
         with socket.socket() as probe:
             try:
                 probe.bind(("127.0.0.1", port))

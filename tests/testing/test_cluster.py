@@ -153,6 +153,11 @@ def test_peers_do_not_see_the_variables_of_the_test_run(monkeypatch: pytest.Monk
     assert any(Path(part, "gaia").is_dir() for part in environment["PYTHONPATH"].split(os.pathsep))
 
 
+def test_a_port_that_is_not_open_yet_is_not_given_out_again():
+    """A proxy that got the port of its own target would connect to itself without end."""
+    assert len({free_ports(1)[0] for _ in range(1_000)}) == 1_000
+
+
 def test_free_ports_are_apart() -> None:
     ports = free_ports(20)
     assert len(set(ports)) == 20
