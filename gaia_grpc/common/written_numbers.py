@@ -13,7 +13,8 @@ from typing import Final, NamedTuple
 from gaia_grpc.errors import InvalidArgumentError
 
 MAX_CHARACTERS: Final = 40
-WHOLE, DECIMAL, FRACTION = "whole", "decimal", "fraction"
+MAX_EXPONENT: Final = 99
+WHOLE, DECIMAL, FRACTION, POWER = "whole", "decimal", "fraction", "power"
 
 _SAME: Final = {
     "-": "\u2010\u2011\u2012\u2013\u2014\u2212\uff0d",
@@ -34,7 +35,20 @@ _NUMBER_SIGNS: Final = {
     **{zero + digit: str(digit) for zero in (0x660, 0x6F0, 0x966, 0xFF10) for digit in range(10)},
     **str.maketrans({"½": " 1/2", "⅓": " 1/3", "⅔": " 2/3", "¼": " 1/4", "¾": " 3/4"}),
 }
-_PARTS: Final = re.compile(r"([+-]?) *([^0-9.,+-]*)([0-9.,'/ ]*[0-9]) *(.*?)\.?", re.DOTALL)
+_VULGAR: Final = {
+    "½": "1/2", "↉": "0/3", "⅓": "1/3", "⅔": "2/3", "¼": "1/4", "¾": "3/4", "⅕": "1/5", "⅖": "2/5",
+    "⅗": "3/5", "⅘": "4/5", "⅙": "1/6", "⅚": "5/6", "⅐": "1/7", "⅛": "1/8", "⅜": "3/8", "⅝": "5/8",
+    "⅞": "7/8", "⅑": "1/9", "⅒": "1/10",
+}  # fmt: skip
+_SCIENCE_SIGNS: Final = _NUMBER_SIGNS | {ord(sign): f" {each} " for sign, each in _VULGAR.items()}
+_RAISED: Final = str.maketrans("⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻", "0123456789+-", " ^*(){}")
+_EXPONENT: Final = (
+    r"( ?(?:\^|\*\*) ?(?:[+-]? ?[0-9]++|\([+-]?[0-9]++\)|\{[+-]?[0-9]++\})|[⁺⁻]?[⁰¹²³⁴⁵⁶⁷⁸⁹]++)"
+)
+_TIMES_TEN: Final = re.compile(rf"[eE]([+-]?[0-9]++)|[xX*·\u00d7\u22c5\u2219•] *+10{_EXPONENT}")
+_OF_TEN: Final = re.compile(_EXPONENT)
+_LATE_SIGN: Final = re.compile(r"\A([^0-9.,+-]++)([+-])")
+_PARTS: Final = re.compile(r"([+-]?) *+([^0-9.,+-]*+)([0-9.,'/ ]*[0-9]) *+(.*?)\.?", re.DOTALL)
 _UNIT: Final = re.compile(r"[^0-9.,'/+*=:<>()!?²³^-][^+=:<>0-9]*")
 _FRACTION: Final = re.compile(r"(?:([0-9]+) +)?([0-9]+) */ *([0-9]+)")
 _GROUPED: Final = re.compile(r"([1-9][0-9]{0,2}([ '.,])[0-9]{3}(?:\2[0-9]{3})*)(?:([.,])([0-9]+))?")
@@ -48,28 +62,55 @@ class Number(NamedTuple):
     form: str
 
 
-def read_number(text: str, *, unit: str = "", decimal_comma: bool = False) -> Number:
+def read_number(
+    text: str, *, unit: str = "", decimal_comma: bool = False, science: bool = True
+) -> Number:
     """Reads `0,75`, `.75`, `3/4`, `1 1/2`, `- 5` or `16 000`, with or without the unit.
+
+    With `science` it also reads `4.8e11`, `4,8·10¹¹`, `10^-3`, `⅛` and `$-5`.
 
     Raises:
         InvalidArgumentError: with the reason NOT_A_NUMBER, UNCLEAR_NUMBER or OTHER_UNIT. Its text
             does not repeat what was written.
     """
     plain = text.strip(_SAME[" "] + " ")
-    parts = len(plain) <= MAX_CHARACTERS and _PARTS.fullmatch(
-        plain.translate(_NUMBER_SIGNS).strip()
-    )
+    if len(plain) > MAX_CHARACTERS:
+        raise _no_number()
+    plain = plain.translate(_SCIENCE_SIGNS if science else _NUMBER_SIGNS).strip()
+    parts = _PARTS.fullmatch(_LATE_SIGN.sub(r"\2\1", plain) if science else plain)
     if not parts:
         raise _no_number()
     sign, before, digits, after = parts.groups()
-    value, form = _read_digits(digits.strip(" "), "," if decimal_comma else ".")
-    written = (before + after).translate(_UNIT_SIGNS).replace(" ", "")
-    if written and written != unit.translate(_UNIT_SIGNS).replace(" ", "").removesuffix("."):
+    digits, own_unit = digits.strip(" "), _unit_key(unit).removesuffix(".")
+    if science and _unit_key(after) != own_unit and (power := _read_power(digits, after)):
+        (value, form), after = power
+    else:
+        value, form = _read_digits(digits, "," if decimal_comma else ".")
+    if _unit_key(before + after) not in ("", own_unit):
         if before.strip(" ") or not _UNIT.fullmatch(after):
             raise _no_number()
         wanted = f"in {unit}" if unit else "without a unit"
         raise InvalidArgumentError(f"write the number {wanted}", reason="OTHER_UNIT")
     return Number(-value if sign == "-" else value, form)
+
+
+def _unit_key(unit: str) -> str:
+    return unit.translate(_UNIT_SIGNS).replace(" ", "")
+
+
+def _read_power(digits: str, after: str) -> tuple[Number, str] | None:
+    """Returns a number with a power of ten, and what follows. Its factor groups no thousands."""
+    found = _TIMES_TEN.match(after)
+    if not found and digits == "10":
+        digits, found = "1", _OF_TEN.match(after)
+    if not found or not (factor := _PLAIN.fullmatch(digits)):
+        return None
+    exponent = int("".join(found.groups("")).translate(_RAISED))
+    if abs(exponent) > MAX_EXPONENT:
+        text = f"write an exponent from -{MAX_EXPONENT} to {MAX_EXPONENT}"
+        raise InvalidArgumentError(text, reason="NOT_A_NUMBER")
+    value = _decimal(*factor.groups()).value * Fraction(10) ** exponent
+    return Number(value, POWER), after[found.end() :].lstrip(" ")
 
 
 def _read_digits(digits: str, decimal_sign: str) -> Number:

@@ -1,5 +1,6 @@
 """Numbers as students write them."""
 
+import unicodedata
 from fractions import Fraction
 
 import pytest
@@ -18,7 +19,7 @@ READ = {
     "16,000": "UNCLEAR_NUMBER", "0.75 km": "OTHER_UNIT", "5 M": "OTHER_UNIT", "25%": "OTHER_UNIT",
     "3/0": "NOT_A_NUMBER", "": "NOT_A_NUMBER", "m": "NOT_A_NUMBER", "1 2": "NOT_A_NUMBER",
     "1,2,3": "NOT_A_NUMBER", "x = 5": "NOT_A_NUMBER", "2+3": "NOT_A_NUMBER", "2²": "NOT_A_NUMBER",
-    "1e3": "NOT_A_NUMBER", "5-3": "NOT_A_NUMBER", "--5": "NOT_A_NUMBER", "9" * 41: "NOT_A_NUMBER",
+    "5-3": "NOT_A_NUMBER", "--5": "NOT_A_NUMBER", "9" * 41: "NOT_A_NUMBER",
     "2^2": "NOT_A_NUMBER", "5 or 3": "NOT_A_NUMBER",
 }  # fmt: skip
 
@@ -30,8 +31,32 @@ def outcome(text, **rule):
         return error.instance_reason
 
 
-def test_with_a_decimal_point_and_metres():
-    assert {text: outcome(text, unit="m") for text in READ} == READ
+@pytest.mark.parametrize("science", [False, True])
+def test_with_a_decimal_point_and_metres(science):
+    assert {text: outcome(text, unit="m", science=science) for text in READ} == READ
+
+
+@pytest.mark.parametrize(
+    ("text", "value"),
+    [("4.8e11", "4.8e11"), ("4.8 \u00d7 10^11", "4.8e11"), ("4,8·10¹¹ $", "4.8e11"), ("$-5", "-5"),
+     ("6,022E+23", "6.022e23"), ("-1.6 x 10^(\u221219)", "-1.6e-19"), ("2*10**3", "2000"),
+     ("10⁻³", "0.001"), ("10 · 10²", "1000"), ("1e-99", "1e-99"), ("$ -2⅛", "-2.125")],
+)  # fmt: skip
+def test_numbers_of_science_lessons(text, value):
+    assert outcome(text, unit="$") == str(Fraction(value))
+    assert outcome(text, unit="$", science=False).isupper()  # a reason
+
+
+def test_all_vulgar_fractions():
+    for sign in "¼½¾↉" + "".join(map(chr, range(0x2150, 0x215F))):
+        assert float(read_number(sign).value) == unicodedata.numeric(sign)
+
+
+@pytest.mark.parametrize(
+    "text", ["1e100", "1e-" + "9" * 30, "2 x 1011", "1e2.5", "1/2e3", "-$-5", "½2", "1e2e3", "3^2"]
+)
+def test_what_only_looks_like_such_a_number(text):
+    assert outcome(text, unit="$") == "NOT_A_NUMBER"
 
 
 def test_with_a_decimal_comma():
@@ -48,7 +73,7 @@ def test_units_as_they_are_typed(unit, text):
     assert outcome(text, unit=unit) == "5"
 
 
-@given(st.text("0123456789.,/ '-+m½^²\n", max_size=12), st.booleans())
+@given(st.text("0123456789.,/ '-+m½^²ex⁻\n", max_size=12), st.booleans())
 def test_any_text_is_a_number_or_is_refused_with_a_reason(text, comma):
     found = outcome(text, unit="m", decimal_comma=comma)
     assert (

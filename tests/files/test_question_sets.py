@@ -98,7 +98,7 @@ def test_gift_with_all_kinds_gives_a_draft_that_a_table_keeps():
         ('[html]See <img src\\="a.png"> {T}', "picture"),
         ("How many? {#=1:0 =5:1}", "several_tolerances"),
         ("How many? {#many}", "not_a_number"),
-        ("How many? {#1e99}", "not_a_number"),
+        ("How many? {#1e100}", "not_a_number"),
         ("How many? {#16,000}", "unclear_number"),
         ("{T}", "no_text"),
         ("How many? {#" + "=1" * 101 + "}", "too_many"),

@@ -12,6 +12,7 @@ from gaia_grpc.common import written_numbers
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.state.answers.record import CHOICE, CORRECT, FREE, NUMBER, WRONG, Proposal, Verdict
 from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.commands import SCIENCE_LEVEL
 from gaia_grpc.state.base.refusal import Refused
 
 APP: Final = "gaia"
@@ -48,13 +49,17 @@ def parts_of(
     return content, form
 
 
-def judge_of(content: PutQuestion, form: QuestionForm, decimal_comma: bool) -> Judge | None:
+def judge_of(
+    content: PutQuestion, form: QuestionForm, decimal_comma: bool, level: int
+) -> Judge | None:
     """Returns None for a kind without exact marks. Raises `Refused` if the question is faulty."""
     if form.kind != FREE and not content.references:
         raise _refused("NO_RIGHT_ANSWER", "it needs a right answer", "references")
     if form.kind == CHOICE:
         return _choice_judge(list(form.choices), list(content.references))
-    return _number_judge(content, form.number, decimal_comma) if form.kind == NUMBER else None
+    return (
+        _number_judge(content, form.number, decimal_comma, level) if form.kind == NUMBER else None
+    )
 
 
 def exact(verdict: Verdict) -> Proposal:
@@ -75,10 +80,14 @@ def _choice_judge(choices: list[str], right: list[str]) -> Judge:
     return judge
 
 
-def _number_judge(content: PutQuestion, rule: answer_pb2.NumberRule, decimal_comma: bool) -> Judge:
+def _number_judge(
+    content: PutQuestion, rule: answer_pb2.NumberRule, decimal_comma: bool, level: int
+) -> Judge:
     def read(text: str, field: str) -> written_numbers.Number:
         try:
-            return written_numbers.read_number(text, unit=rule.unit, decimal_comma=decimal_comma)
+            return written_numbers.read_number(
+                text, unit=rule.unit, decimal_comma=decimal_comma, science=level >= SCIENCE_LEVEL
+            )
         except InvalidArgumentError as error:
             raise _refused(error.instance_reason, str(error), field) from None
 

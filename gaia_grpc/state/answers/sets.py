@@ -135,7 +135,7 @@ class SetTable:
     ) -> None:
         """Raises `Refused` with the question's place, so that a page can point at it."""
         try:
-            kinds.judge_of(content, form, decimal_comma)
+            kinds.judge_of(content, form, decimal_comma, self._context.feature_level)
             if known and known.asks_other(content, form) and self._answers.has_answers(known):
                 text = "it has answers, so its text, kind and choices can't change"
                 raise refused(refusal.FAILED_PRECONDITION, "QUESTION_HAS_ANSWERS", text)

@@ -14,7 +14,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvalidArgumentError
 
 FIRST_LEVEL = 1
-FEATURE_LEVEL = 23
+FEATURE_LEVEL = 24
 """The highest level that this version understands. What each one brings:
 
     2  locks
@@ -41,6 +41,7 @@ FEATURE_LEVEL = 23
    21  records that follow hand-ins and marks, and budgets that tell reserved from spent money
    22  sets of questions, codes and holds of students who join, and classes that a teacher makes
    23  an LMS that registers itself, and teachers of some groups
+   24  numbers with powers of ten and all vulgar fractions
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -103,6 +104,8 @@ SETS_LEVEL: Final = 22
 """Questions come in sets, students join by a code, and teachers make classes."""
 LMS_LEVEL: Final = 23
 """The cluster keeps the registration of an LMS, and a teacher may see only some groups."""
+SCIENCE_LEVEL: Final = 24
+"""A number may have a power of ten, and a student's page learns that spelling counts."""
 
 
 def tag_of(name: str) -> bytes:

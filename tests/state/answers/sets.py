@@ -27,8 +27,8 @@ CODE = "BCDFGHJK"
 class OwnClass(School):
     """Kim has made a class of Ana, Ben and Cem, and is the caller. `door` and `lee` are others."""
 
-    def __init__(self, *settings, questions=(NUMBER, CHOICE, TEXT, FREE)):
-        super().__init__(*SWITCHES, *settings)
+    def __init__(self, *settings, questions=(NUMBER, CHOICE, TEXT, FREE), **founding):
+        super().__init__(*SWITCHES, *settings, **founding)
         self.secure()
         self._keys = count()
         self.add("door", ROLE_DOOR)

@@ -5,7 +5,7 @@ from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.state.answers import sets
 from gaia_grpc.state.answers.table import AnswerTable
-from gaia_grpc.state.base.commands import SETS_LEVEL
+from gaia_grpc.state.base.commands import SCIENCE_LEVEL, SETS_LEVEL
 from tests.state.access.school import School
 from tests.state.answers.sets import CHOICE, CLOSED, DRAFT, FREE, NUMBER, OPEN, TEXT, OwnClass
 
@@ -32,6 +32,13 @@ def test_what_can_not_be_read_costs_no_attempt(room):
     assert refusals == ["OTHER_UNIT", "NOT_A_NUMBER", "UNCLEAR_NUMBER", "NOT_A_NUMBER"]
     assert room.hand_in("1/4", 1) == "NOT_A_CHOICE"
     assert [each.attempts_left for each in room.work().sets[0].questions] == [5, 1, 5, 1]
+
+
+def test_a_power_of_ten_counts_from_its_level_on_and_is_no_decimal(room):
+    assert room.hand_in("7,5·10⁻¹ m") == 0
+    assert OwnClass(level=SCIENCE_LEVEL - 1).hand_in("7.5e-1") == "NOT_A_NUMBER"
+    strict = OwnClass(questions=[NUMBER | {"number": {"form": "NUMBER_FORM_DECIMAL"}}])
+    assert strict.hand_in("7.5e-1") == "OTHER_FORM"
 
 
 def test_tolerance_and_form():
