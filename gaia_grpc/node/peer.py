@@ -79,7 +79,7 @@ class Peer:
         self._disk = disk
         self._tell_failed = on_failed
         self._on_state_loaded = on_state_loaded
-        self._led = False
+        self._led = self._was_left_behind = False
         self._settled: tuple[Term, Index] | None = None
         self._restored = directory.log.load()
         self.membership = restored_membership(config, directory, self._restored)
@@ -192,7 +192,7 @@ class Peer:
             return False
         if engine.core.role is RoleName.LEADER:
             return engine.time.running and not engine.disk.stalled
-        return engine.core.leader_id != NO_NODE
+        return engine.core.leader_id != NO_NODE and not engine.core.is_left_behind
 
     def _touch_status(self) -> None:
         self._topics.touch((STATUS_TOPIC,))
@@ -226,6 +226,7 @@ class Peer:
         self.restorer.start(meta)
 
     def on_tick(self) -> None:
+        self._note_lag()
         self._end_streams_of_removed()
         self.snapshots.on_tick()
         self._promoter.on_tick()
@@ -233,6 +234,14 @@ class Peer:
         self._lost_peers.on_tick()
         self._resources.on_tick()
         self._automatic_handover.on_tick()
+
+    def _note_lag(self) -> None:
+        core = self.engine.core
+        if core.is_left_behind != self._was_left_behind:
+            self._was_left_behind = core.is_left_behind
+            if core.is_left_behind and core.lost is None:
+                log.warning("left_behind", index=core.commit_index)
+            self._touch_status()
 
     def _end_streams_of_removed(self) -> None:
         """Ends the streams of removed members, once for each committed configuration."""

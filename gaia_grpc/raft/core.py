@@ -55,6 +55,7 @@ class Core:
         "install_owed",
         "is_voter",
         "log",
+        "lost",
         "members",
         "messages",
         "node_id",
@@ -80,9 +81,11 @@ class Core:
         self.draw_timeout = draw_timeout
         self.term: Term = restored.hard_state.term
         self.voted_for: NodeId = restored.hard_state.voted_for
+        self.lost = restored.hard_state.lost
         self.log = RaftLog(restored)
         invariant(self.log.last_term <= self.term, "the log holds a term beyond the stored one")
         self.durability = Durability(restored, self.log.last_index)
+        self._end_loss()  # an older version may have caught up without noting it
         self.snapshot: SnapshotMeta | None = restored.snapshot
         self.install_owed: SnapshotMeta | None = None
         self.emitted_index = Index(0) if restored.snapshot is None else restored.snapshot.index
@@ -137,13 +140,15 @@ class Core:
         With the removal only in its own log, this peer may be the only one that can win (thesis
         4.2.2, Figure 4.6). It does not count its own vote.
         """
+        if self.lost is not None:
+            return False
         return self.is_voter or (
             not self.configuration_is_committed
             and self.node_id in self.configurations.before.members.voters
         )
 
     def hard_state(self) -> HardState:
-        return HardState(self.term, self.voted_for, self.commit_index)
+        return HardState(self.term, self.voted_for, self.commit_index, self.lost)
 
     # --- how messages leave --------------------------------------------------------------------
 
@@ -219,9 +224,23 @@ class Core:
             self.voted_for = candidate_id
             self.durability.hard_state_changed()
 
+    def note_loss(self, lost: EntryId) -> None:
+        """Notes on disk that this peer went back in time, unless it has `lost` again by now."""
+        known = self.lost or EntryId(self.log.last_term, self.log.last_index)
+        if (lost.term, lost.index) > (known.term, known.index):
+            self.lost = lost
+            self.durability.hard_state_changed()
+
+    def _end_loss(self) -> None:
+        lost, log = self.lost, self.log
+        if lost is not None and (log.last_term, log.last_index) >= (lost.term, lost.index):
+            self.lost = None
+            self.durability.hard_state_changed()
+
     def append(self, entries: Sequence[Entry]) -> None:
         """Adds to the log; a configuration among the entries is in force at once (thesis 4.1)."""
         self.log.append(entries)
+        self._end_loss()
         if self.configurations.appended(entries):
             self._follow_configuration()
 
@@ -240,6 +259,7 @@ class Core:
         self.snapshot = self.install_owed = meta
         self.configurations.installed(meta)
         self._follow_configuration()
+        self._end_loss()
 
     def compact(self, meta: SnapshotMeta, keep_entries: int) -> EntryId:
         """Forgets log entries, once a snapshot of the own state at `meta.index` is durable."""

@@ -21,19 +21,39 @@ from gaia_grpc.raft.quorum import VoteResult, tally
 from gaia_grpc.raft.roles import Candidate, Follower, Leader, PreCandidate
 from gaia_grpc.raft.types import NO_NODE, NodeId, Term
 
+ABSTAIN_TIMEOUTS = 10
+
 
 def tick(core: Core) -> None:
     core.election_elapsed_ticks += 1
+    if isinstance(core.role, Follower):
+        core.role.awaited_ticks += 1
     follows = core.leader_id != NO_NODE
     factor = core.patience.factor if follows else 1
     if core.election_elapsed_ticks >= factor * core.election_timeout_ticks:
         if follows:
             core.patience.suspect((core.leader_id,))
-        if core.may_campaign:
+        # With a hanging disk it would win each pre-vote, and raise its term past every election.
+        if isinstance(core.role, Candidate) and not core.durability.hard_state_is_durable():
+            core.restart_election_timer()
+        elif core.may_campaign:
             start_pre_vote(core)
         else:
             core.become_follower(core.term, NO_NODE)
-            core.restart_election_timer()
+            if core.lost is None:  # otherwise the timer runs on, for `_abstains`
+                core.restart_election_timer()
+
+
+def _abstains(core: Core, request: PreVoteRequest | VoteRequest) -> bool:
+    """A peer that went back in time could elect one that lacks committed entries.
+
+    But only a leader can let it catch up. So if the others find none by themselves, it votes as it
+    would have with all that it lost.
+    """
+    return core.lost is not None and (
+        core.election_elapsed_ticks < ABSTAIN_TIMEOUTS * core.config.election_ticks_max
+        or (request.last_term, request.last_index) < (core.lost.term, core.lost.index)
+    )
 
 
 def has_lease(core: Core) -> bool:
@@ -78,6 +98,7 @@ def on_pre_vote_request(
         could_vote
         and not has_lease(core)
         and core.log.is_up_to_date(request.last_index, request.last_term)
+        and not _abstains(core, request)
     )
     role = core.role
     if granted and isinstance(role, PreCandidate):
@@ -126,7 +147,8 @@ def _count_pre_votes(core: Core, role: PreCandidate) -> None:
 def on_vote_request(core: Core, from_node: NodeId, request: VoteRequest) -> None:
     """Votes once a term, for the first candidate whose log is at least as new as ours (5.4.1)."""
     granted = (
-        core.leader_id in (NO_NODE, from_node)
+        not _abstains(core, request)
+        and core.leader_id in (NO_NODE, from_node)
         and core.voted_for in (NO_NODE, from_node)
         and core.log.is_up_to_date(request.last_index, request.last_term)
     )

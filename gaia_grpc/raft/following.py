@@ -6,7 +6,7 @@ from gaia_grpc.errors import invariant
 from gaia_grpc.raft.core import Core
 from gaia_grpc.raft.messages import AppendRequest, AppendResponse, SnapshotRequest
 from gaia_grpc.raft.roles import Follower, Leader
-from gaia_grpc.raft.types import NO_NODE, Entry, Index, NodeId, Term
+from gaia_grpc.raft.types import NO_NODE, Entry, EntryId, Index, NodeId, Term
 
 
 def _follow_sender(core: Core, from_node: NodeId) -> Follower:
@@ -27,6 +27,10 @@ def on_append_request(core: Core, from_node: NodeId, request: AppendRequest) -> 
     is_new_round = request.round > role.round_seen
     if is_new_round:
         role.round_seen = request.round
+    if request.lost_index:
+        core.note_loss(EntryId(core.term, request.lost_index))
+    if role.awaited_index <= core.commit_index:
+        role.awaited_index, role.awaited_ticks = request.commit_index, 0
     if not core.log.matches(request.previous_index, request.previous_term) and (
         request.previous_index >= core.log.first_index - 1
     ):
@@ -39,6 +43,19 @@ def on_append_request(core: Core, from_node: NodeId, request: AppendRequest) -> 
     core.commit_to(min(request.commit_index, match_index))
     if request.entries or is_new_round:
         _acknowledge(core, from_node, match_index, role.round_seen)
+
+
+def is_left_behind(core: Core) -> bool:
+    """Whether this peer lacks entries that were committed two election timeouts ago or more.
+
+    It may hear each heartbeat all the same: if its answers are lost, or its disk hangs.
+    """
+    role = core.role
+    return core.lost is not None or (
+        isinstance(role, Follower)
+        and role.awaited_index > core.commit_index
+        and role.awaited_ticks >= 2 * core.config.election_ticks_max
+    )
 
 
 def on_snapshot_request(core: Core, from_node: NodeId, request: SnapshotRequest) -> None:

@@ -100,13 +100,22 @@ def on_append_response(core: Core, from_node: NodeId, response: AppendResponse) 
     if progress is None:
         return  # not a member (any more)
     progress.last_heard_ticks = leader.ticks
-    if response.round > progress.round_acknowledged:
+    if response.round < progress.first_round:
+        return
+    if not response.success and progress.went_back(response):
+        leader.round += 1
+        leader.must_send = True
+        hint_index, _ = core.log.last_at_or_below(response.hint_index, response.hint_term)
+        progress.start_anew(Index(hint_index + 1), leader.term_start, leader.round)
+        return
+    if response.round > progress.round_acknowledged and not progress.lost_index:
         invariant(response.round <= leader.round, "an answer to a round that was not sent")
         progress.round_acknowledged = response.round
         grant_reads(core, leader)
     if response.success:
         invariant(response.match_index <= core.log.last_index, "an answer beyond our log")
         if progress.acknowledge(response.match_index):
+            progress.round_of_match = leader.round
             advance_commit(core, leader)
     else:
         hint_index, _ = core.log.last_at_or_below(response.hint_index, response.hint_term)
@@ -131,7 +140,9 @@ def advance_commit(core: Core, leader: Leader) -> None:
     Counting the copies of an older term's entry is not enough (5.4.2, Figure 8): a leader with a
     newer, shorter log may still overwrite it.
     """
-    matches = [each.match_index for each in leader.progress if each.is_voter]
+    matches = [
+        0 if each.lost_index else each.match_index for each in leader.progress if each.is_voter
+    ]
     if core.is_voter:
         matches.append(core.durability.durable_index)
     index = Index(reached_by_majority(matches))

@@ -63,6 +63,8 @@ class AppendRequest:
     commit_index: Index
     round: int
     checksum: StateChecksum | None = None
+    lost_index: Index = Index(0)
+    """Not 0 if the follower went back in time: the entry of this term that it must reach."""
 
 
 @dataclass(frozen=True, slots=True)

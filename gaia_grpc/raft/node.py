@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from gaia_grpc.errors import NotLeaderError
-from gaia_grpc.raft import election, handover, inbox, leading, sending
+from gaia_grpc.raft import election, following, handover, inbox, leading, sending
 from gaia_grpc.raft.config import RaftConfig
 from gaia_grpc.raft.core import Core
 from gaia_grpc.raft.effects import Effects, ReadId, RoleChange, RoleName
@@ -313,6 +313,16 @@ class RaftNode:
         """Whether this leader may serve: it has committed an entry of its own term."""
         core = self._core
         return isinstance(core.role, Leader) and core.commit_index >= core.role.term_start
+
+    @property
+    def lost(self) -> EntryId | None:
+        """The entry that this peer must reach again, if it is known to have gone back in time."""
+        return self._core.lost
+
+    @property
+    def is_left_behind(self) -> bool:
+        """Whether this peer knows that the others have long gone on without it."""
+        return following.is_left_behind(self._core)
 
     def entry_term(self, index: Index) -> Term:
         """Returns the term of an entry of the log; 0 if it has none at `index`."""

@@ -6,6 +6,7 @@ from collections import deque
 from dataclasses import dataclass, field
 from enum import Enum
 
+from gaia_grpc.raft.messages import AppendResponse
 from gaia_grpc.raft.types import Index, NodeId
 
 
@@ -43,13 +44,14 @@ class PeerProgress:
     heard_ticks_ago: int
     snapshot_index: Index = Index(0)
     """Last index of the snapshot on its way; 0 if there is none."""
+    lost_index: Index = Index(0)
 
 
 @dataclass(slots=True)
 class Progress:
     """One follower as its leader sees it.
 
-    Invariant: 0 <= match_index < next_index; match_index never falls within a term.
+    Invariant: 0 <= match_index < next_index; within a term only `start_anew` lowers match_index.
     """
 
     node_id: NodeId
@@ -70,12 +72,36 @@ class Progress:
     """The leader's tick count when that snapshot had arrived; None while it is on its way."""
     round_acknowledged: int = 0
     heartbeat: Heartbeat = Heartbeat.NONE
+    round_of_match: int = 0
+    """The leader's round when `match_index` last rose."""
+    first_round: int = 0
+    """Answers to earlier rounds may be from before the follower went back in time."""
+    lost_index: Index = Index(0)
+    """Not 0 if it went back in time: it counts for no commit or read until it has this entry."""
+
+    def went_back(self, refusal: AppendResponse) -> bool:
+        """Whether the follower has less than it confirmed, as after an older copy of its disk.
+
+        A late refusal looks the same, but can't name a round that began after the confirmation.
+        """
+        return refusal.round > self.round_of_match and (
+            refusal.rejected_index <= self.match_index or refusal.hint_index < self.match_index
+        )
+
+    def start_anew(self, next_index: Index, term_start: Index, first_round: int) -> None:
+        """Forgets all that the follower confirmed. What it confirmed to earlier leaders matters
+        only as far as it lies before `term_start`."""
+        self.lost_index = max(self.lost_index, self.match_index, term_start)
+        self.match_index, self.round_acknowledged, self.first_round = Index(0), 0, first_round
+        self.probe(next_index)
 
     def acknowledge(self, match_index: Index) -> bool:
         """Notes that the follower holds our log up to `match_index`; True if that is news."""
         is_news = match_index > self.match_index
         if is_news:
             self.match_index = match_index
+            if match_index >= self.lost_index:
+                self.lost_index = Index(0)
         if self.state is ProgressState.PROBE:
             if is_news or match_index + 1 == self.next_index:
                 self._replicate()
@@ -149,6 +175,7 @@ class Progress:
             len(self.window),
             now_ticks - self.last_heard_ticks,
             self.snapshot_index if self.state is ProgressState.SNAPSHOT else Index(0),
+            self.lost_index,
         )
 
     def _replicate(self) -> None:

@@ -26,6 +26,9 @@ class Follower:
     lost_leader_id: NodeId = NO_NODE
     """The leader of this term whose process is known to be gone; kept for repeated campaigns."""
     round_seen: int = 0
+    awaited_index: Index = Index(0)
+    """A commit index of the leader. A newer one replaces it only once this peer has reached it."""
+    awaited_ticks: int = 0
 
 
 @dataclass(slots=True)

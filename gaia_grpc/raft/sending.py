@@ -107,7 +107,13 @@ def _send_append(
     core.send(
         progress.node_id,
         AppendRequest(
-            previous_index, log.term_at(previous_index), entries, core.commit_index, leader.round
+            previous_index,
+            log.term_at(previous_index),
+            entries,
+            core.commit_index,
+            leader.round,
+            None,
+            progress.lost_index,
         ),
     )
     reached = min(core.commit_index, Index(previous_index + len(entries)))

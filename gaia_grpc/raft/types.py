@@ -59,6 +59,8 @@ class HardState:
     term: Term = Term(0)
     voted_for: NodeId = NO_NODE
     commit_index: Index = Index(0)
+    lost: EntryId | None = None
+    """Set while this peer has less than it once confirmed: the entry that it must reach again."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -28,7 +28,13 @@ from gaia_grpc.storage.database import APPLICATION_ID, Database, fsync_directory
 from gaia_grpc.storage.rows import base_crc, damaged, hard_state_crc, meta_crc
 from gaia_grpc.storage.snapshots import FileSnapshotStore
 from gaia_grpc.storage.spare_files import SpareFiles
-from gaia_grpc.storage.sqlite_log import SqliteLog, write_base, write_entries, write_hard_state
+from gaia_grpc.storage.sqlite_log import (
+    SqliteLog,
+    write_base,
+    write_entries,
+    write_hard_state,
+    write_meta,
+)
 from gaia_grpc.storage.wal_check import Mark
 
 FORMAT = 1
@@ -119,7 +125,7 @@ class DataDirectory:
                 snapshots.drop_older(restored.snapshot)
             identity = replace(identity, boot=identity.boot + 1)
             with database.transaction("counting the boot") as connection:
-                _put_meta(connection, "boot", str(identity.boot))
+                write_meta(connection, "boot", str(identity.boot))
                 write_hard_state(connection, restored.hard_state, log.number + 1)
             log.acknowledge(log.number + 1)
             undo.pop_all()
@@ -186,7 +192,7 @@ class DataDirectory:
         invariant(cluster_id != "", "a cluster id is not empty")
         number = self.log.number + 1
         with self._database.transaction("founding the cluster") as connection:
-            _put_meta(connection, "cluster_id", cluster_id)
+            write_meta(connection, "cluster_id", cluster_id)
             write_entries(connection, entries, number)
             write_hard_state(connection, hard_state, number)
         self.log.acknowledge(number)
@@ -207,7 +213,7 @@ class DataDirectory:
         invariant(cluster_id != "", "a cluster id is not empty")
         number = self.log.number + 1
         with self._database.transaction("joining the cluster") as connection:
-            _put_meta(connection, "cluster_id", cluster_id)
+            write_meta(connection, "cluster_id", cluster_id)
             write_hard_state(connection, self.log.hard_state, number)
         self.log.acknowledge(number)
         self._identity = replace(self._identity, cluster_id=cluster_id)
@@ -288,8 +294,8 @@ def _fill(
     writer.commit()
 
     def rows(connection: sqlite3.Connection) -> None:
-        _put_meta(connection, "peer_uuid", peer_uuid)
-        _put_meta(connection, "cluster_id", cluster_id)
+        write_meta(connection, "peer_uuid", peer_uuid)
+        write_meta(connection, "cluster_id", cluster_id)
         write_base(connection, EntryId(meta.term, meta.index))
         write_entries(connection, entries, 1)
         write_hard_state(connection, hard_state, 1)
@@ -328,18 +334,11 @@ def _create(
             (state.term, state.voted_for, state.commit_index, crc),
         )
         connection.execute("INSERT INTO base VALUES (1,0,0,?)", (base_crc(0, 0),))
-        _put_meta(connection, "format", str(FORMAT))
-        _put_meta(connection, "node_id", node_id)
-        _put_meta(connection, "peer_uuid", str(uuid.uuid4()))
-        _put_meta(connection, "boot", "0")
+        write_meta(connection, "format", str(FORMAT))
+        write_meta(connection, "node_id", node_id)
+        write_meta(connection, "peer_uuid", str(uuid.uuid4()))
+        write_meta(connection, "boot", "0")
         more(connection)
-
-
-def _put_meta(connection: sqlite3.Connection, key: str, value: str) -> None:
-    connection.execute(
-        "INSERT OR REPLACE INTO meta(key, value, crc) VALUES (?,?,?)",
-        (key, value, meta_crc(key, value)),
-    )
 
 
 def read_identity(database: Database, path: Path) -> Identity:

@@ -3,7 +3,8 @@
 Format 1 (final; a reader refuses any other number). File `raft.db`, application id `GAIA`:
 
     meta(key TEXT PRIMARY KEY, value TEXT, crc)   format=1, node_id, peer_uuid, boot, cluster_id
-                                                  (absent until the peer belongs to a cluster)
+                                                  (absent until the peer belongs to a cluster),
+                                                  lost=TERM/INDEX (only while `HardState.lost`)
     hard_state(id=1, term, voted_for, commit_index, number, crc)         always exactly one row
     entries(log_index INTEGER PRIMARY KEY, term, kind, number, data BLOB, crc)
     base(id=1, log_index, term, crc)              the entry before the first stored one: (0, 0)
@@ -47,7 +48,7 @@ from gaia_grpc.raft.types import (
 from gaia_grpc.storage.database import Database, translate
 from gaia_grpc.storage.files import is_full
 from gaia_grpc.storage.free_pages import FreePages
-from gaia_grpc.storage.rows import base_crc, damaged, entry_crc, hard_state_crc
+from gaia_grpc.storage.rows import base_crc, damaged, entry_crc, hard_state_crc, meta_crc
 from gaia_grpc.storage.snapshots import FileSnapshotStore, choose_snapshot
 from gaia_grpc.storage.wal_check import Mark
 
@@ -80,6 +81,20 @@ def write_hard_state(connection: sqlite3.Connection, state: HardState, number: i
     """Replaces the hard state row inside the caller's transaction."""
     crc = hard_state_crc(state.term, state.voted_for, state.commit_index, number)
     connection.execute(_HARD_STATE, (state.term, state.voted_for, state.commit_index, number, crc))
+
+
+def write_meta(connection: sqlite3.Connection, key: str, value: str) -> None:
+    connection.execute(
+        "INSERT OR REPLACE INTO meta(key, value, crc) VALUES (?,?,?)",
+        (key, value, meta_crc(key, value)),
+    )
+
+
+def _write_lost(connection: sqlite3.Connection, lost: EntryId | None) -> None:
+    if lost is None:
+        connection.execute("DELETE FROM meta WHERE key = 'lost'")
+    else:
+        write_meta(connection, "lost", f"{lost.term}/{lost.index}")
 
 
 def write_entries(connection: sqlite3.Connection, entries: Sequence[Entry], number: int) -> None:
@@ -225,7 +240,17 @@ class SqliteLog:
             and crc == hard_state_crc(term, voted_for, commit_index, number)
         ):
             raise self._damaged("the hard state row fails its check")
-        return HardState(Term(term), NodeId(voted_for), Index(commit_index)), number
+        lost = self._read_lost()
+        return HardState(Term(term), NodeId(voted_for), Index(commit_index), lost), number
+
+    def _read_lost(self) -> EntryId | None:
+        for key, value, crc in self._database.connection.execute("SELECT * FROM meta").fetchall():
+            if key == "lost":
+                if crc != meta_crc(key, value):
+                    raise self._damaged("a meta row fails its check")
+                term, index = map(int, value.split("/"))
+                return EntryId(Term(term), Index(index))
+        return None
 
     def _read_base(self) -> EntryId:
         rows = self._database.connection.execute("SELECT log_index, term, crc FROM base").fetchall()
@@ -281,6 +306,8 @@ class SqliteLog:
                 write_base(connection, base)
             if states or base != self._base:
                 write_hard_state(connection, state, number)
+            if state.lost != self._hard_state.lost:
+                _write_lost(connection, state.lost)
         self._hard_state = state
         self._last_index = last_index
         self._restored = None

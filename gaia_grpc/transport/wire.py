@@ -174,6 +174,8 @@ def append_request_to_proto(term: Term, payload: AppendRequest) -> pb.AppendEntr
         leader_commit=payload.commit_index,
         round=payload.round,
     )
+    if payload.lost_index:
+        message.lost_index = payload.lost_index
     if payload.checksum is not None:
         message.state_checksum.index = payload.checksum.index
         message.state_checksum.state_hash = payload.checksum.state_hash
@@ -189,6 +191,7 @@ def append_request_from_proto(
         and previous >= 0
         and message.previous_log_term >= 0
         and message.leader_commit >= 0
+        and message.lost_index >= 0
         and message.round >= 0,
         "an append with negative numbers",
     )
@@ -204,6 +207,7 @@ def append_request_from_proto(
         Index(message.leader_commit),
         message.round,
         checksum,
+        Index(message.lost_index),
     )
     return Envelope(from_node, to_node, Term(message.term), payload)
 

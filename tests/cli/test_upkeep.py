@@ -17,7 +17,7 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep import backups, machine
 from gaia_grpc.cli.upkeep.backup_order import date_of, new_file
 from gaia_grpc.cli.upkeep.finding import Finding
-from gaia_grpc.cli.upkeep.peers import check_peers
+from gaia_grpc.cli.upkeep.peers import check_peers, find_stuck
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.testing import Cluster
 from tests.cli.conftest import Gaia
@@ -54,6 +54,17 @@ def faults(*answers: cluster_pb2.GetStatusResponse | None) -> dict[str, str]:
 def test_peers_in_good_order_have_no_fault() -> None:
     assert faults(answer("n1"), answer("n2", wall_ms=NOW_MS - 1_900)) == {}
     assert faults(answer("n1", wall_ms=0)) == {}, "an older version tells no clock"
+
+
+def test_a_peer_that_answers_but_makes_no_progress_is_a_fault():
+    def at(*indexes):
+        return {n: answer(f"n{n}", applied_index=each) for n, each in enumerate(indexes, 1)}
+
+    assert find_stuck(at(54, 54, 54), pytest.fail) == []
+    stuck = find_stuck(at(54, 3, 20), lambda: at(54, 3, 21))
+    found = next(check_peers(at(54, 3, 20), NOW_MS, NOW_MS, stuck=stuck))
+    assert not found.well
+    assert found.text.startswith("n2 stays at entry 3 of 54: ")
 
 
 def test_each_fault_of_a_peer_says_where_it_is_and_what_to_do() -> None:

@@ -249,8 +249,8 @@ MUTANTS = (
         "B13",
         "a learner campaigns",
         ELECTION,
-        "        if core.may_campaign:\n            start_pre_vote(core)\n        else:",
-        "        if True:\n            start_pre_vote(core)\n        else:",
+        "        elif core.may_campaign:\n            start_pre_vote(core)\n        else:",
+        "        elif True:\n            start_pre_vote(core)\n        else:",
         (
             T_FAULTS_SNAPSHOTS
             + "test_b13_a_learner_that_was_cut_off_neither_campaigns_nor_stays_behind",
@@ -261,8 +261,8 @@ MUTANTS = (
         "B13",
         "an election starts without a pre-vote",
         ELECTION,
-        "        if core.may_campaign:\n            start_pre_vote(core)\n        else:",
-        "        if core.may_campaign:\n"
+        "        elif core.may_campaign:\n            start_pre_vote(core)\n        else:",
+        "        elif core.may_campaign:\n"
         "            start_election(core, leadership_transfer=False)\n"
         "        else:",
         (T_FAULTS + "test_b13_a_peer_that_was_cut_off_comes_back_without_a_new_term",),
@@ -560,8 +560,8 @@ MUTANTS = (
         "paper",
         "a learner counts for commit",
         LEADING,
-        "    matches = [each.match_index for each in leader.progress if each.is_voter]",
-        "    matches = [each.match_index for each in leader.progress]",
+        "else each.match_index for each in leader.progress if each.is_voter]",
+        "else each.match_index for each in leader.progress]",
         (T_TRACES + "test_trace",),
     ),
     Mutant(

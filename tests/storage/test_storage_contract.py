@@ -15,7 +15,7 @@ from gaia_grpc.errors import (
     StorageDamagedError,
     StorageFailedError,
 )
-from gaia_grpc.raft.types import HardState, Index, Restored, Term
+from gaia_grpc.raft.types import EntryId, HardState, Index, Restored, Term, WriteBatch
 from gaia_grpc.storage.api import IncomingSnapshot, LogStorage, SnapshotStore
 from gaia_grpc.storage.directory import DataDirectory
 from tests.storage.scenario import (
@@ -384,3 +384,10 @@ def test_a_write_after_close_fails(disk: Disk) -> None:
     disk.log.close()
     with pytest.raises(StorageFailedError):
         disk.log.write([batch(entry(1))])
+
+
+def test_that_a_peer_went_back_in_time_outlives_a_restart_until_it_has_caught_up(disk):
+    for lost in (EntryId(Term(1), Index(9)), None):
+        state = HardState(Term(1), N1, Index(0), lost)
+        disk.log.write([WriteBatch(1, state, ())])
+        assert disk.restart().hard_state == disk.restart().hard_state == state

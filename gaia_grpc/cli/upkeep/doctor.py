@@ -31,7 +31,7 @@ from gaia_grpc.cli.upkeep.certificates import check_certificates, find_misdated
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.machine import check_directory, check_open_files, check_ports
 from gaia_grpc.cli.upkeep.passphrase import PassphraseOption, read_passphrase
-from gaia_grpc.cli.upkeep.peers import check_peers
+from gaia_grpc.cli.upkeep.peers import STUCK_PAUSE_S, Answers, check_peers, find_stuck
 from gaia_grpc.cli.upkeep.people import check_people
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import ConfigError
@@ -86,7 +86,13 @@ def _check_all(
     silent = [address for address, answer in answers.items() if not answer]
     credentials = find_credentials(None)
     misdated = find_misdated(silent, now) if credentials and silent else {}
-    yield from check_peers(answers, began_ms, ended_ms, misdated)
+
+    def ask_again() -> Answers:
+        time.sleep(STUCK_PAUSE_S)
+        return peer_statuses(living, timeout_s)
+
+    stuck = [] if silent else find_stuck(answers, ask_again)
+    yield from check_peers(answers, began_ms, ended_ms, misdated, stuck)
     if credentials is not None:
         yield from check_certificates(living, credentials, now)
     is_writable = any(each.writable for each in answers.values() if each)

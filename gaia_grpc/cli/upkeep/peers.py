@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime
 
 from gaia.cluster.v1 import cluster_pb2
@@ -20,6 +20,8 @@ CALENDAR_LEVEL = 14
 SLOW_WRITE_MS = 50
 LEAST_FREE_BYTES = 2_000_000_000
 FIRST_RELEASE_LEVEL = 3
+STUCK_LOOKS = 12
+STUCK_PAUSE_S = 0.25
 
 
 def release_of(version: str, feature_level: int) -> str:
@@ -27,8 +29,32 @@ def release_of(version: str, feature_level: int) -> str:
     return "0.2.0" if version == "0.1.0" and feature_level > FIRST_RELEASE_LEVEL else version
 
 
+def find_stuck(answers: Answers, ask_again: Callable[[], Answers]) -> list[str]:
+    """Returns a few words on each peer that lags, and applies nothing for `STUCK_LOOKS` looks."""
+    living = {address: answer for address, answer in answers.items() if answer}
+    newest = {
+        each.cluster_id: each.applied_index
+        for each in sorted(living.values(), key=lambda each: each.applied_index)
+    }
+    stuck = {
+        at: each for at, each in living.items() if each.applied_index < newest[each.cluster_id]
+    }
+    for _ in range(STUCK_LOOKS):
+        for address, now in ask_again().items() if stuck else ():
+            if now and address in stuck and now.applied_index > stuck[address].applied_index:
+                del stuck[address]
+    return [
+        f"{each.node_id} stays at entry {each.applied_index} of {newest[each.cluster_id]}"
+        for each in stuck.values()
+    ]
+
+
 def check_peers(
-    answers: Answers, began_ms: int, ended_ms: int, misdated: Mapping[str, str] | None = None
+    answers: Answers,
+    began_ms: int,
+    ended_ms: int,
+    misdated: Mapping[str, str] | None = None,
+    stuck: Sequence[str] = (),
 ) -> Iterator[Finding]:
     """Checks the answers of all peers, which came between two times of this machine's clock.
 
@@ -38,7 +64,7 @@ def check_peers(
     if misdated:
         yield from _explain_misdated(answers, misdated, ended_ms)
     else:
-        yield _check_leader(answers, living)
+        yield _check_leader(answers, living, stuck)
     if living:
         yield _check_versions(living)
         if not misdated:
@@ -67,7 +93,7 @@ def _explain_misdated(
     yield Finding("clocks", False, text)
 
 
-def _check_leader(answers: Answers, living: Living) -> Finding:
+def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Finding:
     silent = [address for address, answer in answers.items() if not answer]
     # Followers hear only the leader.
     leaders = [answer for answer in living if answer.leader_id == answer.node_id]
@@ -83,6 +109,12 @@ def _check_leader(answers: Answers, living: Living) -> Finding:
     if lost:
         names = ", ".join(sorted(lost))
         text = f"the leader does not reach {names}: check the network between the peers"
+        return Finding("peers", False, text)
+    if stuck:
+        text = (
+            f"{', '.join(stuck)}: unless its log says that it gets a snapshot, check its disk and "
+            "network, restart it, or replace it (docs/operators/recovery.md)"
+        )
         return Finding("peers", False, text)
     if all(len(answer.peers) == 1 and answer.engine != "jetstream" for answer in living):
         text = (

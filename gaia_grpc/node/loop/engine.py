@@ -41,7 +41,7 @@ from gaia_grpc.node.loop.turns import Turns
 from gaia_grpc.node.loop.writer import LogWriter
 from gaia_grpc.node.members.feature_levels import announced_level
 from gaia_grpc.raft.effects import Effects, RoleChange, RoleName
-from gaia_grpc.raft.messages import Envelope
+from gaia_grpc.raft.messages import AppendRequest, Envelope
 from gaia_grpc.raft.node import RaftNode
 from gaia_grpc.raft.types import EntryId, Index, NodeId, SnapshotMeta, Term
 from gaia_grpc.storage.api import LogStorage
@@ -112,6 +112,7 @@ class Engine(Turns):
         self._reads = ReadQueue(peer_uuid, boot, config.max_pending_reads)
         self._gathering_reads = Gathering(self._reads.has_round_under_way, self.wake)
         self._after_write: deque[tuple[int, tuple[Envelope, ...], SnapshotMeta | None]] = deque()
+        self._lost_index = 0
         self._may_apply = False
         """Whether the next turn applies entries even while a write is under way."""
         self._has_written_last = False
@@ -321,9 +322,17 @@ class Engine(Turns):
             self.core.tick()
 
     def _drain_inbox(self) -> None:
-        inbox, step, checked = self._inbox, self.core.step, self.applier.checked
+        inbox, core, checked = self._inbox, self.core, self.applier.checked
         while inbox:
-            step(checked(inbox.popleft()))
+            envelope, lost, held = inbox.popleft(), core.lost, core.last_index
+            core.step(checked(envelope))
+            payload = envelope.payload
+            # One append may both tell of the loss and mend it.
+            if isinstance(payload, AppendRequest) and payload.lost_index > self._lost_index:
+                self._lost_index = payload.lost_index
+                log.warning("went_back_in_time", index=held, confirmed=payload.lost_index)
+            if self._lost_index and core.lost is None and (lost or held < self._lost_index):
+                log.info("caught_up", index=core.last_index)
 
     def _admit(self) -> None:
         """Passes the collected proposals and reads to the core, if this peer leads."""

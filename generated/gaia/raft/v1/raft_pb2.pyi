@@ -308,6 +308,7 @@ class AppendEntriesRequest(_message.Message):
     ROUND_FIELD_NUMBER: _builtins.int
     CLOSING_FIELD_NUMBER: _builtins.int
     STATE_CHECKSUM_FIELD_NUMBER: _builtins.int
+    LOST_INDEX_FIELD_NUMBER: _builtins.int
     term: _builtins.int
     """Term of the leader."""
     previous_log_index: _builtins.int
@@ -320,6 +321,8 @@ class AppendEntriesRequest(_message.Message):
     """Number of the leader's newest heartbeat round in this term (thesis section 6.4)."""
     closing: _builtins.bool
     """The leader stops normally, so the end of this stream is no sign of a crash."""
+    lost_index: _builtins.int
+    """Not 0 if the follower has less than it confirmed: the entry of this term that it must reach."""
     @_builtins.property
     def hello(self) -> Global___Hello:
         """Identity of the sender and the receiver; only on the first frame of a stream."""
@@ -344,10 +347,11 @@ class AppendEntriesRequest(_message.Message):
         round: _builtins.int = ...,
         closing: _builtins.bool = ...,
         state_checksum: Global___StateChecksum | None = ...,
+        lost_index: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["hello", b"hello", "state_checksum", b"state_checksum"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["closing", b"closing", "entries", b"entries", "hello", b"hello", "leader_commit", b"leader_commit", "previous_log_index", b"previous_log_index", "previous_log_term", b"previous_log_term", "round", b"round", "state_checksum", b"state_checksum", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["closing", b"closing", "entries", b"entries", "hello", b"hello", "leader_commit", b"leader_commit", "lost_index", b"lost_index", "previous_log_index", b"previous_log_index", "previous_log_term", b"previous_log_term", "round", b"round", "state_checksum", b"state_checksum", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
