@@ -7,6 +7,7 @@ send `lock.token` with each write, and let the store reject a lower token.
 from __future__ import annotations
 
 import asyncio
+import contextlib
 from collections.abc import AsyncIterator
 from types import TracebackType
 from typing import Self
@@ -88,12 +89,24 @@ class LocksApi:
             wait=duration(wait) if wait else None,
             request_id=request_id,
         )
-        return await self._connection.call(
-            lambda peer: peer.locks.AcquireLock,
-            request,
-            timeout=(self._connection.timeout if timeout is None else timeout) + wait,
-            attempt_timeout=self._connection.attempt_timeout + wait,
-        )
+        try:
+            return await self._connection.call(
+                lambda peer: peer.locks.AcquireLock,
+                request,
+                timeout=(self._connection.timeout if timeout is None else timeout) + wait,
+                attempt_timeout=self._connection.attempt_timeout + wait,
+            )
+        except asyncio.CancelledError:
+            if request.request_id != request_id:  # the caller does not know the id
+                self._connection.start_chore(self._give_back(request))
+            raise
+
+    async def _give_back(self, request: lock_pb2.AcquireLockRequest) -> None:
+        request.ClearField("wait")
+        with contextlib.suppress(GaiaError):  # it is free after its lease
+            answer = await self._connection.call(lambda peer: peer.locks.AcquireLock, request)
+            if answer.acquired:
+                await self.release(answer.lock)
 
     async def renew(
         self, lock: lock_pb2.Lock, *, lease: Seconds | None = None, timeout: Seconds | None = None

@@ -7,6 +7,7 @@ use `Client.call` with the request message.
 from __future__ import annotations
 
 import asyncio
+import contextlib
 from collections.abc import AsyncGenerator, AsyncIterator, Mapping
 from typing import TypeAlias
 
@@ -25,7 +26,7 @@ from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.rpc_errors import to_gaia_error
 from gaia_grpc.client.streams import watch
 from gaia_grpc.client.watches import DEFAULT_INTERVAL_S, SessionWatch, watch_sessions
-from gaia_grpc.errors import InvalidArgumentError, UnavailableError
+from gaia_grpc.errors import GaiaError, InvalidArgumentError, UnavailableError
 
 Consistency: TypeAlias = "common_pb2.Consistency.ValueType"
 LINEARIZABLE = common_pb2.CONSISTENCY_LINEARIZABLE
@@ -88,9 +89,21 @@ class SessionsApi:
             limit=limit,
             estimate=optional_usage("estimate", estimate),
         )
-        return await self._connection.call(
-            lambda peer: peer.sessions.RegisterSession, request, timeout=timeout
-        )
+        try:
+            return await self._connection.call(
+                lambda peer: peer.sessions.RegisterSession, request, timeout=timeout
+            )
+        except asyncio.CancelledError:
+            if request.request_id != request_id:  # the caller does not know the id
+                self._connection.start_chore(self._give_back(request))
+            raise
+
+    async def _give_back(self, request: session_pb2.RegisterSessionRequest) -> None:
+        with contextlib.suppress(GaiaError):  # the name is free once the session has failed
+            answer = await self._connection.call(
+                lambda peer: peer.sessions.RegisterSession, request
+            )
+            await self.deregister(answer.session.session_id, incarnation=answer.session.incarnation)
 
     async def heartbeat(
         self, session_id: str, *, incarnation: int = 0, timeout: Seconds | None = None

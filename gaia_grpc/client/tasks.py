@@ -201,7 +201,7 @@ class TasksApi(TaskReads):
         """Claims up to `max_tasks` tasks; waits up to `wait` seconds (at most 60) for the first.
 
         With `incarnation`, the call gets no tasks if the session has registered again since. If a
-        call without `wait` and `request_id` is cancelled, the tasks that it got are released.
+        call without `request_id` is cancelled, the tasks that it got are released.
         """
         wait, timeout = to_seconds(wait), to_seconds(timeout)
         request = task_pb2.ClaimTasksRequest(
@@ -221,13 +221,13 @@ class TasksApi(TaskReads):
                 attempt_timeout=self._connection.attempt_timeout + wait,
             )
         except asyncio.CancelledError:
-            # The peer itself takes back what a waiting claim is granted after its caller has left.
-            if not request_id and not wait and request.request_id != OWN_ID:
+            if not request_id and request.request_id != OWN_ID:
                 self._connection.start_chore(self._give_back(request))
             raise
 
     async def _give_back(self, claim: task_pb2.ClaimTasksRequest) -> None:
         """Releases the tasks of a claim whose caller has left. Its repetition tells which."""
+        claim.ClearField("wait")
         with contextlib.suppress(GaiaError):  # they go back when their claim or session ends
             answer = await self._connection.call(lambda peer: peer.tasks.ClaimTasks, claim)
             releases = [self.release(task, usage=Usage()) for task in answer.tasks]

@@ -25,6 +25,7 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia_grpc.errors import DrainingError, GaiaError, UnavailableError
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.ingress import Ingress, Outcome, propose, read
+from gaia_grpc.services.port.deadlines import Context, has_left, wait_timeout_s
 from gaia_grpc.services.port.error_table import fail_future
 
 CANCEL_PAUSE_S = 1.0
@@ -68,8 +69,12 @@ class Waits(Generic[Granted]):
         self._submissions: set[asyncio.Task[Outcome]] = set()
         self._log: structlog.typing.FilteringBoundLogger = structlog.get_logger("services")
 
-    async def submit(self, submission: Coroutine[Any, Any, Outcome]) -> Outcome:
+    async def submit(
+        self, submission: Coroutine[Any, Any, Outcome], *, repeatable: bool
+    ) -> Outcome:
         """Returns the outcome of a command. If its caller leaves first, cancels the wait later."""
+        if not repeatable:
+            return await submission  # undelivered.py takes back more than the wait
         task = asyncio.get_running_loop().create_task(submission)
         self._submissions.add(task)
         task.add_done_callback(self._submissions.discard)
@@ -87,15 +92,24 @@ class Waits(Generic[Granted]):
             self._cancel_later(waiter_id)
 
     async def wait(
-        self, waiter_id: int, query: query_pb2.Query, timeout_s: float, *, repeatable: bool
+        self,
+        waiter_id: int,
+        query: query_pb2.Query,
+        context: Context,
+        wait_ms: int,
+        *,
+        repeatable: bool,
     ) -> Granted | None:
         """Returns what was granted, as `query` finds it; None after the timeout.
 
         A `repeatable` call has a request_id, under which another peer can go on with the wait.
         Raises `UnavailableError` when this peer stops or has lost its quorum.
         """
+        timeout_s = wait_timeout_s(context, self._ingress.consensus, wait_ms)
         try:
             granted = await self._granted(waiter_id, query, timeout_s)
+            if not repeatable and has_left(context):
+                granted = None
         except UnavailableError:
             if not repeatable:
                 self._cancel_later(waiter_id)

@@ -34,7 +34,8 @@ from gaia_grpc.services.ingress import (
 from gaia_grpc.services.methods import Steps
 from gaia_grpc.services.open_call import OpenCall
 from gaia_grpc.services.port.calls import Calls
-from gaia_grpc.services.port.deadlines import Context, log_timeout_s
+from gaia_grpc.services.port.deadlines import Context, has_left, log_timeout_s
+from gaia_grpc.services.undelivered import caller_left, grants
 
 MOST_CALLS = 64
 """Applying them takes about 2 ms, in which the loop does nothing else."""
@@ -162,6 +163,7 @@ class Group:
         """Those that were admitted and have not ended."""
         self._proposed: list[_Member] = []
         self._command: asyncio.Future[Applied] | None = None
+        self._single = b""
         self._is_rest = False
 
     @property
@@ -174,6 +176,7 @@ class Group:
         for member in [each for each in self._members if each.call.call_id == call_id]:
             del self._members[member]
             member.leave()
+            self._give_back(member)
             self._merger.calls.cancelled(member.call.method, self._started_s)
             self._merger.calls.release()
             if self._command is not None and not self._members:
@@ -257,22 +260,37 @@ class Group:
             body, request_id, idempotent, digest_body = members[0].change
             client_id = self._client_id if request_id else ""
             command = encode_command(body, request_id, client_id, idempotent, digest_body)
+            self._single = command
         else:
-            bodies, request_ids, digests, numbers = zip(*map(self._part_of, members), strict=True)
-            merged = command_pb2.MergedCalls(
-                bodies=bodies,
-                request_ids=request_ids,
-                digests=digests,
-                numbers=numbers,
-                receipt=self._receipt,
-            )
-            command = command_pb2.Command(merged_calls=merged).SerializeToString()
-            # After the body, by whose tag the leader knows the command.
-            command += command_pb2.Command(client_id=self._client_id).SerializeToString()
+            command = self._merge(members, self._receipt)
         timeout_s = log_timeout_s(self._context, ingress.consensus)
         self._command = ingress.log.begin(command + mark(), timeout_s=timeout_s)
         self._merger.running.add(self._command)
         self._command.add_done_callback(self._applied)
+
+    def _merge(self, members: Sequence[_Member], receipt: batch_pb2.Receipt | None) -> bytes:
+        bodies, request_ids, digests, numbers = zip(*map(self._part_of, members), strict=True)
+        merged = command_pb2.MergedCalls(
+            bodies=bodies,
+            request_ids=request_ids,
+            digests=digests,
+            numbers=numbers,
+            receipt=receipt,
+        )
+        command = command_pb2.Command(merged_calls=merged).SerializeToString()
+        # After the body, by whose tag the leader knows the command.
+        return command + command_pb2.Command(client_id=self._client_id).SerializeToString()
+
+    def _may_strand(self, member: _Member) -> bool:
+        """Whether the call may get a grant that no retry can fetch."""
+        return self.proposes and not member.change.request_id and grants(member.change.body)
+
+    def _give_back(self, member: _Member) -> None:
+        if self._may_strand(member):
+            receipt = self._receipt and without_news(self._receipt)
+            command = self._single or self._merge([member], receipt)
+            origin = self._origin.copy().run(mark)
+            self._merger.ingress.undelivered.give_back(command, origin, member.call.number)
 
     def _is_single(self) -> bool:
         """Also the last call that is left keeps its number: a lost attempt may have applied it."""
@@ -325,6 +343,8 @@ class Group:
         steps = self._merger.mergeable[member.call.method].steps
         try:
             response = steps.answer(outcome_of(applied.term, applied.index, result))
+            if self._answers.is_port and self._may_strand(member) and has_left(self._context):
+                raise caller_left()
         except Exception as error:
             member.end(error)
         else:
@@ -345,6 +365,8 @@ class Group:
         call, calls = member.call, self._merger.calls
         del self._members[member]
         if isinstance(outcome, Exception):
+            if isinstance(outcome, OutcomeUnknownError):
+                self._give_back(member)
             self._merger.start(self._report_error(member, outcome))
             return
         calls.release()

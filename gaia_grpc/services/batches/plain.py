@@ -88,7 +88,8 @@ class PlainCalls:
         own = [self._open[each.call_id] for each in calls]
         receipt, soonest = None, own[0]
         if len(calls) > 1:
-            receipt = batch_pb2.Receipt(series=self._series, below=next(iter(self._open)))
+            below = self._merger.ingress.undelivered.lowest_number(next(iter(self._open)))
+            receipt = batch_pb2.Receipt(series=self._series, below=below)
             soonest = min(own, key=lambda each: each.time_remaining() or 0.0)
         group = Group(self._merger, calls, receipt, CallContext(soonest), self)
         for small, call in zip(calls, own, strict=True):

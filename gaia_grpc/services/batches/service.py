@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
+from contextlib import closing
 
 from gaia.batch.v1 import batch_pb2
 
@@ -91,10 +92,11 @@ class BatchService(Service):
     async def RunBatch(
         self, request: batch_pb2.RunBatchRequest, context: Context
     ) -> batch_pb2.RunBatchResponse:
-        tasks = [self._parts.merger.start(self._run(call, context)) for call in request.calls]
-        _, slow = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
-        if slow:
-            _, slow = await asyncio.wait(slow, timeout=LINGER_S)
+        with closing(CallContext(context)) as batch:
+            tasks = [self._parts.merger.start(self._run(call, batch)) for call in request.calls]
+            _, slow = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+            if slow:
+                _, slow = await asyncio.wait(slow, timeout=LINGER_S)
         return batch_pb2.RunBatchResponse(
             results=_fit(NOT_DONE if task in slow else task.result() for task in tasks)
         )

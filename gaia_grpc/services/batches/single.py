@@ -23,15 +23,25 @@ Result: TypeAlias = bytes | batch_pb2.BatchedResult
 class CallContext:
     """The context of one call, which may last longer than the call or stream that brought it."""
 
-    __slots__ = ("_ends_s", "_metadata", "_peer")
+    __slots__ = ("_ends_s", "_is_closed", "_metadata", "_outer", "_peer")
 
     def __init__(self, outer: Context, timeout_ms: int = 0) -> None:
         self._metadata = outer.invocation_metadata()
         self._peer = outer.peer()
+        self._outer = outer if isinstance(outer, CallContext) else None
+        self._is_closed = False
         left_s = outer.time_remaining()
         if timeout_ms > 0 and (left_s is None or timeout_ms / 1000 < left_s):
             left_s = timeout_ms / 1000
         self._ends_s = None if left_s is None else time.monotonic() + left_s
+
+    def close(self) -> None:
+        """Notes that no further response reaches the client."""
+        self._is_closed = True
+
+    @property
+    def is_closed(self) -> bool:
+        return self._is_closed or (self._outer is not None and self._outer.is_closed)
 
     def invocation_metadata(self) -> Any:
         return self._metadata

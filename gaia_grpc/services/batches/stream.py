@@ -70,6 +70,7 @@ class CallStream:
 
     async def aclose(self) -> None:
         """Reads no more. Calls that have begun go on."""
+        self._context.close()
         self._reading.cancel()
         await asyncio.gather(self._reading, return_exceptions=True)
 

@@ -36,6 +36,11 @@ class Quorum:
             self.note(self._log.status())
         return self._was_lost
 
+    @property
+    def is_current(self) -> bool:
+        """Whether the last status had a leader; cheaper than a new status."""
+        return self._timer is None
+
     def note(self, status: NodeStatus) -> None:
         """Takes each new status of the peer."""
         # A leader with a full disk still knows all. Without a quorum it would step down.
