@@ -80,6 +80,7 @@ def _one(seed: int, chosen: argparse.Namespace, total: Total) -> None:
             snapshots=chosen.snapshots,
             engine=chosen.engine,
             transport=chosen.transport,
+            liveness=True,
         )
         outcome = asyncio.run(run.execute(directory))
     except Exception as error:

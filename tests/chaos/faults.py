@@ -7,6 +7,7 @@ proves nothing.
 from __future__ import annotations
 
 import random
+import shutil
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -178,6 +179,47 @@ class Replace(Fault):
 
     def evidence(self) -> str:
         return "voter with a new peer_uuid" if self.replaced else ""
+
+
+class RollBack(Fault):
+    """Gives a follower an older copy of its directory, as a rolled-back virtual machine has."""
+
+    kind = "rolled back"
+    hold_s = (0.1, 0.5)
+
+    def inject(self) -> None:
+        cluster, spared = self.cluster, (self.stage.leader(), *self.cluster.disks)
+        self.target = self.stage.draw.choice([n for n in cluster.node_ids if n not in spared])
+        folder = cluster.peer(self.target).data_dir
+        self.stage.unhealthy.add(self.target)
+        cluster.kill(self.target)
+        older = shutil.copytree(folder, folder.with_name("older"))
+        self.start_again(self.target)
+        self.confirmed = self._go_on()
+        self.stage.unhealthy.add(self.target)
+        cluster.kill(self.target)
+        self._go_on()  # what only it and a leader had could be lost: nothing promises otherwise
+        self.stage.keep_log(self.target)
+        shutil.rmtree(folder)
+        older.rename(folder)
+        cluster.respawn(self.target)
+
+    def _go_on(self) -> int:
+        """Waits until all running peers have applied some new entries."""
+        statuses = self.cluster.statuses
+        index = max(each.last_log_index for each in statuses().values()) + 5
+        self.cluster.wait_until(
+            lambda: all(each.applied_index >= index for each in statuses().values()),
+            "new entries",
+            PATIENCE_S,
+        )
+        return index
+
+    def heal(self) -> None:
+        self.start_again()
+
+    def evidence(self) -> str:
+        return f"it lost entry {self.confirmed}"
 
 
 class Pause(Fault):
@@ -375,7 +417,7 @@ class LostReplies(Fault):
 
 
 PROCESS_FAULTS: tuple[type[Fault], ...] = (
-    Kill, KillMajority, KillAll, Terminate, Pause, Replace,
+    Kill, KillMajority, KillAll, Terminate, Pause, Replace, RollBack,
 )  # fmt: skip
 NETWORK_FAULTS: tuple[type[Fault], ...] = (Isolate, Mute, Deafen, CutPair, OneWay)
 BACKGROUND_FAULTS: tuple[type[Fault], ...] = (Delay, LostReplies)

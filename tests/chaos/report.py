@@ -51,6 +51,7 @@ class Total:
     faults: Counter[str] = field(default_factory=Counter)
     calls: dict[str, Counter[str]] = field(default_factory=dict)
     checks: Counter[str] = field(default_factory=Counter)
+    longest: dict[str, tuple[float, str]] = field(default_factory=dict)
     failed: list[int] = field(default_factory=list)
 
     def add(self, outcome: Outcome) -> None:
@@ -62,6 +63,8 @@ class Total:
         for kind, counts in outcome.calls.items():
             self.calls.setdefault(kind, Counter()).update(counts)
         self.checks += Counter(check.name for check in outcome.checks if check.passed)
+        for client, took in outcome.longest.items():
+            self.longest[client] = max(self.longest.get(client, took), took)
         if not outcome.passed:
             self.failed.append(outcome.seed)
 
@@ -76,5 +79,7 @@ class Total:
         lines += [
             f"  {name:<18}{count:>5} of {self.runs}" for name, count in sorted(self.checks.items())
         ]
+        lines.append("longest wait in a lasting fault")
+        lines += [f"  {name:<18}{s:>7.1f} s  {what}" for name, (s, what) in self.longest.items()]
         lines.append(f"failed seeds: {self.failed}" if self.failed else "no run failed")
         return "\n".join(lines) + "\n"

@@ -35,6 +35,7 @@ from tests.chaos.end_checks import (
 from tests.chaos.faults import Stage
 from tests.chaos.final_state import FinalState, read_final_state
 from tests.chaos.history import History
+from tests.chaos.liveness import LASTING, MAX_WAIT_S, Liveness
 from tests.chaos.log_record import LogRecord
 from tests.chaos.nemesis import Injected, Nemesis, Plan, draw_plan, possible_faults
 from tests.chaos.queue_checks import check_durable, check_intervals, check_once, check_tokens
@@ -108,6 +109,8 @@ class Outcome:
     installs: int = 0
     """Number of snapshots that lagging peers received."""
     seconds: float = 0.0
+    longest: dict[str, tuple[float, str]] = field(default_factory=dict)
+    """See `Liveness.longest`."""
     errors: list[str] = field(default_factory=list)
     """Reasons why the run proves nothing: a fault had no effect, or the cluster stayed down."""
 
@@ -142,6 +145,7 @@ class Run:
         judges_time: bool = True,
         engine: str = "raft",
         transport: str | None = None,
+        liveness: bool = False,
     ) -> None:
         """Starts nothing.
 
@@ -158,12 +162,16 @@ class Run:
                 elections time out later too, so that a busy machine is no fault of its own.
             engine: with `jetstream`, the log is on three NATS servers, and most faults hit these.
             transport: of the peers; with `mixed` they take turns. None means GAIA_TRANSPORT.
+            liveness: whether lasting faults follow. Two seeds in a row have all of them.
         """
         streamed = engine == "jetstream"
         possible = STREAM_FAULTS if streamed else possible_faults()[0]
         self._max_gap_s = MAX_STREAM_GAP_S if streamed else MAX_GAP_S
         self._judges_share = judges_time and not streamed  # an outage there refuses many calls
         names = [fault.kind for fault in possible]
+        lasting = [each for each in LASTING[engine] if liveness and each[0] in (kinds or names)]
+        self._lasting = lasting if kinds else lasting[seed % 2 :: 2]
+        self._max_wait_s = MAX_WAIT_S[engine]
         self.seconds = seconds
         self.plan = draw_plan(seed, seconds, kinds or names, swarm=kinds is None)
         self.history = History()
@@ -242,10 +250,14 @@ class Run:
                 if not any(fault.error for fault in nemesis.injected):
                     final = await self._settle(listeners)
                     observing.set()
+                    liveness = Liveness(stage, self._max_wait_s)
+                    lived = [await liveness.run(self._lasting)] if self._lasting else []
+                    outcome.longest = liveness.longest
                     exits = await asyncio.to_thread(self._end_peers)
                     outcome.checks = await asyncio.to_thread(
                         self._checks, nemesis, listeners, final, initial, exits
                     )
+                    outcome.checks += lived
                 observing.set()
         finally:
             for one in channels:

@@ -9,14 +9,19 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Sequence
 from pathlib import Path
+from random import Random
 
 import pytest
 
+from gaia_grpc.testing import InjuredCluster
 from gaia_grpc.testing.process import PROGRAM
+from tests.chaos.faults import Stage
+from tests.chaos.liveness import FOLLOWER, LEADER, Liveness
 from tests.chaos.nemesis import BY_KIND, possible_faults
 from tests.chaos.report import describe
 from tests.chaos.run import MIXED, Outcome, Run, broken_program
 from tests.chaos.stream_faults import STREAM_FAULTS
+from tests.support.patience import PATIENCE_S
 
 pytestmark = [pytest.mark.chaos, pytest.mark.uncounted]
 
@@ -95,3 +100,11 @@ async def test_a_broken_peer_is_found(
     stopped_itself = "reason=INVARIANT" in text or "the cluster did not come back" in text
     assert violated & set(finders) or stopped_itself, text
     assert not outcome.passed
+
+
+async def test_each_client_gets_on_while_a_fault_lasts(tmp_path):
+    lasting = [("rolled back", FOLLOWER), ("one-way out", FOLLOWER), ("isolate", LEADER)]
+    async with InjuredCluster(3) as cluster:
+        stage = Stage(cluster, Random(1), tmp_path, lambda node_id: None)
+        check = await Liveness(stage, PATIENCE_S).run(lasting)
+    assert check.violations == []

@@ -32,6 +32,7 @@ class ClusterChecker(SafetyChecker):
         self.counts: Counter[str] = Counter()
         self.proposed: list[Entry] = []
         """Configurations that were added to a log, oldest first."""
+        self._former: dict[str, DiskBook] = {}
         self._candidates: dict[int, NodeId] = {}
         super().__init__(peers)
         for name, identity in self.identities.items():
@@ -47,6 +48,12 @@ class ClusterChecker(SafetyChecker):
         self.terms.pop(name, None)
         self.commits.pop(name, None)
         self.match = {key: match for key, match in self.match.items() if name not in key}
+
+    def on_rolled_back(self, peer: Peer) -> None:
+        """Its former disk still counts, and leaders may be wrong about it."""
+        identity = self.identities[peer.node_id]
+        self._former[identity] = self.disks_by_identity[identity]
+        self.add(peer, identity)
 
     # --- messages ---------------------------------------------------------------------------------
 
@@ -138,11 +145,12 @@ class ClusterChecker(SafetyChecker):
         return [voters_of(data) for data in known if data]
 
     def _holders(self, entry: Entry) -> list[NodeId]:
-        return [NodeId(name) for name, book in self.disks_by_identity.items() if book.holds(entry)]
+        books = (*self.disks_by_identity.items(), *self._former.items())
+        return [NodeId(name) for name, book in books if book.holds(entry)]
 
     def _knows(self, leader: Peer, other: NodeId) -> bool:
         named = membership(leader.node.configuration).identity_of(other)
-        return named == self.identities[other]
+        return named == self.identities[other] and named not in self._former
 
 
 def _check_overlap(before: Membership, after: Membership) -> None:

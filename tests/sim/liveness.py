@@ -1,4 +1,7 @@
-"""Phase 2: a healed majority makes progress while the rest is broken. Then all become equal."""
+"""Phase 2: a healed majority makes progress while the rest is broken. Then all become equal.
+
+A peer stands for its streams and waits: it has each entry in time, or knows that it does not.
+"""
 
 from __future__ import annotations
 
@@ -6,18 +9,28 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from gaia_grpc.errors import NotLeaderError
+from gaia_grpc.raft.patience import MOST
 from gaia_grpc.raft.types import EntryId
 from tests.sim.clients import propose_noop
 from tests.sim.identity import name_of
 from tests.sim.peer import SimPeer
 from tests.support.checkers import require
+from tests.support.memory_log import MemoryLog
 from tests.support.memory_transport import NetworkFaults
 
 if TYPE_CHECKING:
     from tests.sim.simulation import Simulation
 
+FOR_EVER = 10**9
 TIMEOUT_TURNS = 25
 """One election timeout by the slowest clock: 20 ticks at 80 %."""
+STALE_TURNS = 5 * TIMEOUT_TURNS
+"""So long a follower may lack a committed entry and still look healthy."""
+
+
+def looks_healthy(peer: SimPeer) -> bool:
+    """As `gaia_grpc.node.peer` decides it."""
+    return bool(peer.node.leader_id) and not peer.node.is_left_behind
 
 
 class Liveness:
@@ -30,15 +43,21 @@ class Liveness:
         """Raises `ViolationError` if there is no progress in time."""
         world = self._world
         self._quiet()
+        copied = world.victim()
+        older = copied.disk.copy()
         majority = self._majority()
         self._break(majority)
-        self._progress(majority)
+        # A leader notices that its disk hangs only by a write.
+        self._progress(majority + [peer for peer in world.running() if peer.stalled_until])
+        self._no_silent_stall(majority)
         world.network.heal()
         for peer in world.peers.values():
+            peer.stalled_until = 0
             if peer.identity not in world.disks.lost and not peer.is_up:
                 world.restart(peer)
         world.paused_until.clear()
         self._converge()
+        self._roll_back(copied, older)
         if world.drawn.one_link_down:
             self._one_link_down()
             self._converge()
@@ -76,18 +95,26 @@ class Liveness:
         return chosen
 
     def _break(self, majority: list[SimPeer]) -> None:
-        """Breaks the other peers: they are down, cut off, or can only send or only receive."""
+        """Breaks the other peers: down, frozen, cut off one way or both, or with a hanging disk."""
         world = self._world
         for peer in world.peers.values():
             if peer in majority:
                 if not peer.is_up:
                     world.restart(peer)
                 continue
-            kind = world.random.choice(("down", "isolated", "deaf"))
+            kind = world.random.choice(("down", "isolated", "deaf", "mute", "frozen", "slow"))
+            world.counts[f"left_{kind}"] += 1
             if kind == "down" and peer.is_up:
                 world.crash(peer)
             elif kind == "isolated":
                 world.network.isolate(peer.node_id, world.peers)
+            elif kind == "frozen":
+                world.paused_until[peer.node_id] = FOR_EVER
+            elif kind == "slow":
+                peer.stalled_until = FOR_EVER
+            elif kind == "mute":
+                for name in world.peers:
+                    world.network.cut(peer.node_id, name)
             else:
                 for name in world.peers:
                     world.network.cut(name, peer.node_id)
@@ -124,6 +151,51 @@ class Liveness:
         budget = 10 * TIMEOUT_TURNS + self._backlog()
         self._until(budget, lambda: self._leader(majority) is not None, "no ready leader")
         self._until(budget, lambda: world.clients.pending == 0, "requests without an answer")
+
+    def _no_silent_stall(self, majority: list[SimPeer]) -> None:
+        """Clients go on writing. Each peer gets their entries, or says that it can't."""
+        world = self._world
+        budget = 10 * TIMEOUT_TURNS + self._backlog()
+        target = len(world.checker.committed) + 2 * world.options.max_inflight + 2
+        world.clients.stopping = False
+        self._until(2 * budget, lambda: len(world.checker.committed) >= target, "no new writes")
+        world.clients.stopping = True
+        self._until(budget, lambda: world.clients.pending == 0, "new requests without an answer")
+
+        def none_is_silent() -> bool:
+            return all(
+                peer.node.commit_index >= target or not looks_healthy(peer)
+                for peer in world.running()
+                if peer not in majority
+            )
+
+        # After false alarms a peer waits longer before it gives up its leader.
+        self._until(MOST * TIMEOUT_TURNS + STALE_TURNS, none_is_silent, "a silent stall")
+        self._until(
+            budget,
+            lambda: all(p.machine.index >= target or not looks_healthy(p) for p in majority),
+            "a healthy peer without the entries",
+        )
+
+    def _roll_back(self, peer: SimPeer, disk: MemoryLog) -> None:
+        """Gives a follower an older copy of its disk, once all others have its entries."""
+        world = self._world
+        if peer.identity in world.disks.lost or not peer.is_up or peer.is_leader:
+            return
+        leader = self._leader(list(world.peers.values()))
+        if leader is None or peer.identity not in leader.members.voters:
+            return
+        self._until(
+            10 * TIMEOUT_TURNS,
+            lambda: leader.node.match_index(peer.node_id) == leader.node.last_index,
+            "no confirmation",
+        )
+        world.crash(peer)
+        peer.disk, peer.store = disk, disk.snapshots
+        world.checker.on_rolled_back(peer)
+        world.restart(peer)
+        world.counts["rolled_back"] += 1
+        self._converge()
 
     def _converge(self) -> None:
         """Checks that every working member applies a new command, and so all before it."""

@@ -30,7 +30,8 @@ OFTEN = (
     "members_removed", "members_removed_leader", "pauses", "peer_lost", "reads_checked",
     "reads_dropped", "restarts_from_a_snapshot", "snapshots_installed", "snapshots_made",
     "stepped_down_for_its_disk", "suffix_overwritten", "transfers_broken",
-    "two_candidates_in_a_term", "wiped", "writes_lost",
+    "two_candidates_in_a_term", "wiped", "writes_lost", "rolled_back", "left_mute", "left_slow",
+    "left_frozen", "left_deaf", "left_isolated",
 )  # fmt: skip
 SOMETIMES = (
     *OFTEN,

@@ -15,6 +15,7 @@ from gaia_grpc.raft import following, handover, leading
 from gaia_grpc.raft.core import Core
 from gaia_grpc.raft.durability import Durability
 from gaia_grpc.raft.messages import AppendResponse
+from gaia_grpc.raft.progress import Progress
 from gaia_grpc.raft.types import Index, NodeId, Term
 from tests.sim.__main__ import main
 from tests.sim.clients import Clients
@@ -116,6 +117,8 @@ LOAD = Machine.load
         (following, "_acknowledge", acknowledge_at_once, "acknowledge"),
         (Durability, "defer", never_wait_for_the_disk, "on disk|before"),
         (leading, "report_snapshot", never_end_a_transfer, "after healing"),
+        (Progress, "went_back", lambda progress, refusal: False, "not equal"),
+        (following, "is_left_behind", lambda core: False, "a silent stall"),
         (handover, "flaw_of_change", lambda before, after: None, "at once|overlap"),
         (Machine, "load", staticmethod(load_without_sessions), "differs"),
     ],

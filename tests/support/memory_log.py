@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Sequence
+from copy import deepcopy
 
 from gaia_grpc.errors import (
     StorageDamagedError,
@@ -83,6 +84,14 @@ class MemoryLog:
         self.failing = False
         self._closed = False
         self.syncs = 0
+
+    def copy(self) -> MemoryLog:
+        """Returns what a snapshot of the whole machine's disk would hold."""
+        store = MemorySnapshotStore()
+        store.files = deepcopy(self.snapshots.files)
+        twin = deepcopy(self, {id(self.snapshots): store})
+        twin.crash(None)
+        return twin
 
     # --- LogStorage ----------------------------------------------------------------------------
 
