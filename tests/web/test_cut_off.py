@@ -1,9 +1,10 @@
-"""The board, while the peer of its web process is cut off from the others."""
+"""The pages, while the peer of their web process is cut off from the others."""
 
 import asyncio
 import time
 
 import pytest
+from gaia.answer.v1.answer_pb2 import SET_STATE_OPEN
 
 pytest.importorskip("playwright.async_api")
 
@@ -14,6 +15,7 @@ from gaia_grpc.testing import InjuredCluster
 from tests.e2e.support import report
 from tests.support.patience import PATIENCE_S
 from tests.web.browser import open_browser, visit
+from tests.web.join.room import CHOICE, FREE, ON, join_in, open_room
 from tests.web.support import WebProcess, work
 
 pytestmark = pytest.mark.e2e
@@ -47,3 +49,26 @@ async def test_help_reaches_the_board_and_without_any_quorum_it_is_not_live():
                 cluster.network.isolate(leader, cluster.node_ids)
                 await expect(live).to_have_class("live")
         cluster.network.heal()
+
+
+async def test_a_students_page_goes_on_and_without_any_quorum_says_so():
+    async with open_browser() as browser, InjuredCluster(3, settings=ON) as cluster:
+        leader = await cluster.aio.leader()
+        others = [each for each in cluster.node_ids if each != leader]
+        with await asyncio.to_thread(WebProcess, [cluster.address(leader)]) as web:
+            async with cluster.client() as client, visit(browser, f"{web.origin}/join") as ben:
+                room = await open_room(client, [FREE])
+                await join_in(ben.page, room.code, "Ben")
+                cluster.network.isolate(leader, cluster.node_ids)
+                began_s = time.monotonic()
+                await client.sets.put(room.id, "Salt", [CHOICE], state=SET_STATE_OPEN)
+                await ben.page.locator("select").wait_for()
+                report(f"the new set was on the page after {time.monotonic() - began_s:.1f} s")
+
+                cluster.network.isolate(others[0], cluster.node_ids)
+                began_s = time.monotonic()
+                await expect(ben.page.locator(".banner")).to_contain_text("No connection")
+                report(f"it said so {time.monotonic() - began_s:.1f} s after the second cut")
+                cluster.network.heal()
+                await expect(ben.page.locator(".banner")).to_be_empty()
+                ben.errors[:] = [each for each in ben.errors if "Failed to load" not in each]

@@ -12,7 +12,8 @@ from __future__ import annotations
 
 import asyncio
 import importlib
-from collections.abc import AsyncIterator, Awaitable, Iterator
+import itertools
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextvars import ContextVar
 from functools import partial
 from typing import Any, Final
@@ -69,6 +70,8 @@ FOR_APPS: Final = (
     *(ANSWERS + name for name in ("SubmitAnswer", "GetMark", "ListQuestionTexts")),
 )
 """The calls of the apps' token in an open cluster."""
+WAIT_AFTER_FAILURE_S: Final = 2
+OUTAGE_S: Final = 6.0
 ANSWER_S: Final = 0.05
 """Kept back from the caller's time, so that it learns why a call failed."""
 CODECS: Final = {"application/json": JsonCodec(), "application/proto": BinaryCodec()}
@@ -201,7 +204,9 @@ class _Rpc:
             caller.call.counted()
             if wait_s:
                 caller.call.count_wait("work" if self._path == permits.GET_WORK else "a mark")
-            answer = call(self._own_stub, request, before_attempt=Attempts(caller.call).count)
+            own, count = partial(call, self._own_stub, request), Attempts(caller.call).count
+            is_page = wait_s and self._path == permits.GET_WORK
+            answer = _until_an_outage(own, count) if is_page else own(before_attempt=count)
             response = await (_while_connected(exchange, answer) if wait_s else answer)
             if self._path == permits.LEAVE_NAME:
                 self._entrance.holds.forget(caller.pass_)
@@ -334,6 +339,23 @@ def _read(caller: Caller, unparsed: Unparsed) -> Awaitable[Any]:
         return unparsed.message()
     check_objects(unparsed.data)
     return caller.call.parse(unparsed.read)
+
+
+async def _until_an_outage(call: Callable[..., Any], count: Callable[[Any], None]) -> Any:
+    """Ends a long wait soon after its peer has failed, so that a page learns of an outage."""
+    attempts = itertools.count()
+
+    def before_attempt(request: Any) -> None:
+        count(request)
+        if next(attempts) == 1:
+            request.wait.seconds = min(request.wait.seconds, WAIT_AFTER_FAILURE_S)
+            scope.reschedule(asyncio.get_running_loop().time() + OUTAGE_S)
+
+    try:
+        async with asyncio.timeout(None) as scope:
+            return await call(before_attempt=before_attempt)
+    except TimeoutError:
+        raise UnavailableError("no peer with a quorum answers") from None
 
 
 async def _while_connected(exchange: Exchange, answer: Awaitable[Any]) -> Any:
