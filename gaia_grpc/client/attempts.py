@@ -20,6 +20,7 @@ from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.held_claim import HeldClaim
 from gaia_grpc.client.jobs import AnyJob, BlockingJob, Fail, Job, Pause, Release, Retry, current
+from gaia_grpc.client.process._forks import in_handler_on_grpcio
 from gaia_grpc.client.tasks import MAX_ERROR_CHARACTERS, MAX_ERROR_TYPE_CHARACTERS
 from gaia_grpc.errors import (
     DomainError,
@@ -29,6 +30,7 @@ from gaia_grpc.errors import (
     StaleClaimError,
     UndecodableError,
 )
+from gaia_grpc.http2.choice import GRPCIO
 
 LOG = logging.getLogger("gaia_grpc.worker")
 
@@ -140,6 +142,7 @@ class Attempt:
         """Whether its handler has succeeded, and only the report is left."""
         self._on_completing = on_completing
         self._tasks = client.tasks
+        self._transport = client.connection.transport
         self._handler = handler
         self._counters = counters
         self._interrupted = False
@@ -254,6 +257,7 @@ class Attempt:
         kind = Job if handler.is_async else BlockingJob
         job: AnyJob = kind(self.claim, handler.codec)
         current.set(job)
+        in_handler_on_grpcio.set(self._transport == GRPCIO)
         argument = self.task if handler.wants_task else job
         try:
             if handler.is_async:

@@ -45,6 +45,16 @@ def with_a_pool(address):
     asyncio.run(work_once(address, pooled, grace=30))
 
 
+def with_a_fork(address):
+    def forking(job):
+        child = multiprocessing.get_context("fork").Process(target=int)
+        child.start()
+        child.kill()
+        signal.raise_signal(signal.SIGTERM)
+
+    asyncio.run(work_once(address, forking, grace=30))
+
+
 def with_a_stubborn_handler(address):
     async def stubborn(job):
         signal.raise_signal(signal.SIGTERM)

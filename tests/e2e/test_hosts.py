@@ -31,6 +31,12 @@ def test_a_handler_can_end_its_pool(cluster1, monkeypatch):
     assert run("with_a_pool", cluster1).stdout == "completed 1\n"
 
 
+def test_a_fork_that_grpcio_may_crash_is_named_at_once(cluster1, transport, monkeypatch):
+    monkeypatch.delenv("GRPC_ENABLE_FORK_SUPPORT", raising=False)
+    said = run("with_a_fork", cluster1).stderr
+    assert ("GRPC_ENABLE_FORK_SUPPORT=0" in said) == (transport == "grpcio")
+
+
 def test_a_handler_that_ignores_its_cancellation_does_not_keep_the_process(cluster1):
     done = run("with_a_stubborn_handler", cluster1, code=1)
     assert done.stdout == "completed 0\n"
