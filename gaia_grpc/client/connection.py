@@ -113,7 +113,7 @@ class Connection:
         self._carrier = Carrier()
         self._share = random.random()
         """Chooses the peer that gets the metrics for which nobody waits."""
-        self._chores: set[asyncio.Task[None]] = set()
+        self._chores: dict[asyncio.Task[None], str] = {}
 
     @property
     def peers(self) -> PeerSet:
@@ -147,14 +147,25 @@ class Connection:
         """Ends the wait of metrics that were sent with `may_wait`."""
         self._carrier.hurry()
 
-    def start_chore(self, work: Coroutine[Any, Any, None]) -> None:
+    def start_chore(self, work: Coroutine[Any, Any, None], subject: str = "") -> None:
         """Runs work that no caller waits for. `close` gives it a moment to end."""
         if (self._owner or self)._is_closing:
             work.close()  # closing has cancelled a call, and nothing can be sent any more
             return
         task = asyncio.get_running_loop().create_task(work)
-        self._chores.add(task)
-        task.add_done_callback(self._chores.discard)
+        self._chores[task] = subject
+        task.add_done_callback(self._chores.pop)
+
+    async def after_chores(self, subject: str, timeout: Seconds | None) -> float:
+        """Waits for the chores that may hold `subject`; returns what is left of a call's time."""
+        left_s = self.timeout if timeout is None else to_seconds(timeout)
+        if chores := [task for task, each in self._chores.items() if each == subject]:
+            now_s = asyncio.get_running_loop().time
+            until_s = now_s() + left_s
+            if (await asyncio.wait(chores, timeout=left_s))[1]:
+                raise UnavailableError(f"no peer has answered an earlier call for the {subject}")
+            left_s = until_s - now_s()
+        return left_s
 
     async def _end_chores(self) -> None:
         if self._chores:

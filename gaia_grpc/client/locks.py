@@ -89,16 +89,17 @@ class LocksApi:
             wait=duration(wait) if wait else None,
             request_id=request_id,
         )
+        timeout = await self._connection.after_chores(f"lock {name}", timeout)
         try:
             return await self._connection.call(
                 lambda peer: peer.locks.AcquireLock,
                 request,
-                timeout=(self._connection.timeout if timeout is None else timeout) + wait,
+                timeout=timeout + wait,
                 attempt_timeout=self._connection.attempt_timeout + wait,
             )
         except asyncio.CancelledError:
             if request.request_id != request_id:  # the caller does not know the id
-                self._connection.start_chore(self._give_back(request))
+                self._connection.start_chore(self._give_back(request), f"lock {name}")
             raise
 
     async def _give_back(self, request: lock_pb2.AcquireLockRequest) -> None:

@@ -89,13 +89,14 @@ class SessionsApi:
             limit=limit,
             estimate=optional_usage("estimate", estimate),
         )
+        timeout = await self._connection.after_chores(f"session {name}", timeout)
         try:
             return await self._connection.call(
                 lambda peer: peer.sessions.RegisterSession, request, timeout=timeout
             )
         except asyncio.CancelledError:
             if request.request_id != request_id:  # the caller does not know the id
-                self._connection.start_chore(self._give_back(request))
+                self._connection.start_chore(self._give_back(request), f"session {name}")
             raise
 
     async def _give_back(self, request: session_pb2.RegisterSessionRequest) -> None:

@@ -124,3 +124,15 @@ async def test_a_retry_can_fetch_a_grant_with_a_request_id(peer):
     await until_held(peer, 2)
     assert len((await claim(peer, request_id="a")).tasks) == 1
     assert (await acquire(peer, request_id="b")).acquired
+
+
+async def test_a_cancelled_call_does_not_take_the_name_from_the_next_one(peer):
+    peer.node.answers.clear()
+    first = asyncio.create_task(peer.client.sessions.register("second"))
+    await until_held(peer, 1)
+    first.cancel()
+    await asyncio.wait([first])
+    second = asyncio.create_task(peer.client.sessions.register("second"))
+    await until_held(peer, 1)
+    peer.node.answers.set()
+    await peer.client.sessions.heartbeat((await second).session.session_id)

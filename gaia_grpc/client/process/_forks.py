@@ -22,7 +22,8 @@ def _warn_once() -> None:
 
 
 def _before_fork() -> None:
-    if in_handler_on_grpcio.get() and "GRPC_ENABLE_FORK_SUPPORT" not in os.environ:
+    is_off = os.environ.get("GRPC_ENABLE_FORK_SUPPORT", "").lower() in ("0", "false", "no")
+    if in_handler_on_grpcio.get() and not is_off:
         _warn_once()
 
 
