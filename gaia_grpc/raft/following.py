@@ -29,8 +29,7 @@ def on_append_request(core: Core, from_node: NodeId, request: AppendRequest) -> 
         role.round_seen = request.round
     if request.lost_index:
         core.note_loss(EntryId(core.term, request.lost_index))
-    if role.awaited_index <= core.commit_index:
-        role.awaited_index, role.awaited_ticks = request.commit_index, 0
+    _await(core, role, request.commit_index)
     if not core.log.matches(request.previous_index, request.previous_term) and (
         request.previous_index >= core.log.first_index - 1
     ):
@@ -41,8 +40,16 @@ def on_append_request(core: Core, from_node: NodeId, request: AppendRequest) -> 
     # So neither the acknowledgement nor the commit index may look at its end.
     match_index = Index(request.previous_index + len(request.entries))
     core.commit_to(min(request.commit_index, match_index))
+    if role.awaited_index < request.commit_index:
+        _await(core, role, request.commit_index)
     if request.entries or is_new_round:
         _acknowledge(core, from_node, match_index, role.round_seen)
+
+
+def _await(core: Core, role: Follower, commit_index: Index) -> None:
+    if role.awaited_index <= core.commit_index:
+        role.was_late = role.awaited_ticks >= 2 * core.config.election_ticks_max
+        role.awaited_index, role.awaited_ticks = commit_index, 0
 
 
 def is_left_behind(core: Core) -> bool:
@@ -54,7 +61,7 @@ def is_left_behind(core: Core) -> bool:
     return core.lost is not None or (
         isinstance(role, Follower)
         and role.awaited_index > core.commit_index
-        and role.awaited_ticks >= 2 * core.config.election_ticks_max
+        and (role.was_late or role.awaited_ticks >= 2 * core.config.election_ticks_max)
     )
 
 

@@ -106,7 +106,9 @@ def on_append_response(core: Core, from_node: NodeId, response: AppendResponse) 
         leader.round += 1
         leader.must_send = True
         hint_index, _ = core.log.last_at_or_below(response.hint_index, response.hint_term)
-        progress.start_anew(Index(hint_index + 1), leader.term_start, leader.round)
+        # Only committed entries rest on its word. Those of earlier leaders lie before term_start.
+        lost_index = max(leader.term_start, min(progress.match_index, core.commit_index))
+        progress.start_anew(Index(hint_index + 1), lost_index, leader.round)
         return
     if response.round > progress.round_acknowledged and not progress.lost_index:
         invariant(response.round <= leader.round, "an answer to a round that was not sent")

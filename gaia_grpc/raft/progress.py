@@ -44,7 +44,6 @@ class PeerProgress:
     heard_ticks_ago: int
     snapshot_index: Index = Index(0)
     """Last index of the snapshot on its way; 0 if there is none."""
-    lost_index: Index = Index(0)
 
 
 @dataclass(slots=True)
@@ -88,10 +87,9 @@ class Progress:
             refusal.rejected_index <= self.match_index or refusal.hint_index < self.match_index
         )
 
-    def start_anew(self, next_index: Index, term_start: Index, first_round: int) -> None:
-        """Forgets all that the follower confirmed. What it confirmed to earlier leaders matters
-        only as far as it lies before `term_start`."""
-        self.lost_index = max(self.lost_index, self.match_index, term_start)
+    def start_anew(self, next_index: Index, lost_index: Index, first_round: int) -> None:
+        """Forgets all that the follower confirmed."""
+        self.lost_index = max(self.lost_index, lost_index)
         self.match_index, self.round_acknowledged, self.first_round = Index(0), 0, first_round
         self.probe(next_index)
 
@@ -175,7 +173,6 @@ class Progress:
             len(self.window),
             now_ticks - self.last_heard_ticks,
             self.snapshot_index if self.state is ProgressState.SNAPSHOT else Index(0),
-            self.lost_index,
         )
 
     def _replicate(self) -> None:

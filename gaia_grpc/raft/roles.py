@@ -29,6 +29,8 @@ class Follower:
     awaited_index: Index = Index(0)
     """A commit index of the leader. A newer one replaces it only once this peer has reached it."""
     awaited_ticks: int = 0
+    was_late: bool = False
+    """Whether it took too long to reach the index before that."""
 
 
 @dataclass(slots=True)

@@ -195,7 +195,9 @@ class RollBack(Fault):
         cluster.kill(self.target)
         older = shutil.copytree(folder, folder.with_name("older"))
         self.start_again(self.target)
-        self.confirmed = self._go_on()
+        self.term = cluster.status(self.target).term
+        self.warnings = cluster.log(self.target).count("went_back_in_time")
+        self._go_on()
         self.stage.unhealthy.add(self.target)
         cluster.kill(self.target)
         self._go_on()  # what only it and a leader had could be lost: nothing promises otherwise
@@ -204,7 +206,7 @@ class RollBack(Fault):
         older.rename(folder)
         cluster.respawn(self.target)
 
-    def _go_on(self) -> int:
+    def _go_on(self) -> None:
         """Waits until all running peers have applied some new entries."""
         statuses = self.cluster.statuses
         index = max(each.last_log_index for each in statuses().values()) + 5
@@ -213,13 +215,15 @@ class RollBack(Fault):
             "new entries",
             PATIENCE_S,
         )
-        return index
 
     def heal(self) -> None:
         self.start_again()
+        self._go_on()
 
     def evidence(self) -> str:
-        return f"it lost entry {self.confirmed}"
+        if self.cluster.log(self.target).count("went_back_in_time") > self.warnings:
+            return "it logged went_back_in_time"
+        return "a new term hid it" if self.cluster.status(self.target).term > self.term else ""
 
 
 class Pause(Fault):

@@ -149,8 +149,10 @@ class Liveness:
                 waits[client, node_id] = asyncio.create_task(_time_of(wait))
         stack.push_async_callback(_cancel, waits.values())
         async with asyncio.timeout(PATIENCE_S):
-            while (await other.tasks.stats()).waiting_claims < len(groups):
-                pass
+            while True:
+                if (await other.tasks.stats()).waiting_claims >= len(groups):
+                    break
+                await asyncio.sleep(0.05)
         shared = (getattr(self._stage, each.name) for each in fields(Stage))
         fault = BY_KIND[kind](_AimedStage(*shared, role))
         await asyncio.to_thread(fault.inject)

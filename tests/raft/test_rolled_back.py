@@ -125,3 +125,20 @@ def test_a_candidate_whose_disk_hangs_does_not_raise_its_term_again():
         for peer in cluster.peers.values():
             peer.take()
     assert cluster["n1"].node.term == 1
+
+
+def test_a_follower_that_gets_on_too_slowly_stays_left_behind():
+    cluster = Cluster()
+    leader, slow, seen = cluster.elect("n1"), cluster["n2"].node, []
+    for tick in range(12 * TIMEOUT):
+        leader.node.propose([b"x"] * leader.config.max_entries_per_append)
+        leader.node.tick()
+        slow.tick()
+        for _ in range(4):
+            exchange(cluster, lambda each: each.from_node != "n2")
+        if tick % TIMEOUT == 0:
+            exchange(cluster)
+        seen.append((slow.commit_index, slow.is_left_behind))
+    later = seen[6 * TIMEOUT :]
+    assert later[0][0] < later[-1][0]
+    assert all(is_left_behind for _, is_left_behind in later)

@@ -109,7 +109,7 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
     if lost:
         names = ", ".join(sorted(lost))
         text = f"the leader does not reach {names}: check the network between the peers"
-        return Finding("peers", False, text)
+        return Finding("peers", False, "; ".join((*stuck, f"{text}, and whether a disk hangs")))
     if stuck:
         text = (
             f"{', '.join(stuck)}: unless its log says that it gets a snapshot, check its disk and "

@@ -112,7 +112,7 @@ class Engine(Turns):
         self._reads = ReadQueue(peer_uuid, boot, config.max_pending_reads)
         self._gathering_reads = Gathering(self._reads.has_round_under_way, self.wake)
         self._after_write: deque[tuple[int, tuple[Envelope, ...], SnapshotMeta | None]] = deque()
-        self._lost_index = 0
+        self._lost_index, self._is_catching_up = 0, False
         self._may_apply = False
         """Whether the next turn applies entries even while a write is under way."""
         self._has_written_last = False
@@ -121,6 +121,8 @@ class Engine(Turns):
     # --- life ---
 
     def start(self) -> None:
+        if self.core.lost is not None:
+            self._log_loss(self.core.last_index, self.core.lost.index)
         self.writer.start()
         self._start_ticks()
         self.wake()
@@ -324,15 +326,19 @@ class Engine(Turns):
     def _drain_inbox(self) -> None:
         inbox, core, checked = self._inbox, self.core, self.applier.checked
         while inbox:
-            envelope, lost, held = inbox.popleft(), core.lost, core.last_index
+            envelope, held = inbox.popleft(), core.last_index
             core.step(checked(envelope))
+            # Not by `core.lost`: one append may both tell of the loss and mend it.
             payload = envelope.payload
-            # One append may both tell of the loss and mend it.
             if isinstance(payload, AppendRequest) and payload.lost_index > self._lost_index:
-                self._lost_index = payload.lost_index
-                log.warning("went_back_in_time", index=held, confirmed=payload.lost_index)
-            if self._lost_index and core.lost is None and (lost or held < self._lost_index):
-                log.info("caught_up", index=core.last_index)
+                self._log_loss(held, payload.lost_index)
+        if self._is_catching_up and core.lost is None:
+            self._is_catching_up = False
+            log.info("caught_up", index=core.last_index)
+
+    def _log_loss(self, held: int, confirmed: int) -> None:
+        self._lost_index, self._is_catching_up = confirmed, True
+        log.warning("went_back_in_time", index=held, confirmed=confirmed)
 
     def _admit(self) -> None:
         """Passes the collected proposals and reads to the core, if this peer leads."""
