@@ -41,7 +41,7 @@ from gaia_grpc.transport.append_stream import AppendStream
 from gaia_grpc.transport.channels import PeerChannels, PeerSecurity
 from gaia_grpc.transport.forward_stream import ForwardStream
 from gaia_grpc.transport.links import Counters, TaskSet, log
-from gaia_grpc.transport.options import TransportOptions
+from gaia_grpc.transport.options import TransportOptions, for_snapshots
 from gaia_grpc.transport.servicer import RaftServicer
 from gaia_grpc.transport.snapshot_outbox import SnapshotOutbox
 from gaia_grpc.transport.snapshot_stream import SnapshotStream
@@ -105,6 +105,7 @@ class GrpcTransport:
         self._addresses = dict(sorted(addresses.items()))
         self._options = options or TransportOptions()
         self._channels = PeerChannels(self._options, security)
+        self._snapshot_channels = PeerChannels(for_snapshots(self._options), security)
         self._counters: dict[NodeId, Counters] = {}
         self._servicer = RaftServicer(node_id, self._addresses, self._counters, self._options)
         self._inbound: InboundHandler | None = None
@@ -180,7 +181,7 @@ class GrpcTransport:
         appends = AppendStream(self._node_id, peer, stub, inbound, self._options, counters)
         forwards = ForwardStream(peer, stub, inbound, self._options)
         large_forwards = ForwardStream(peer, large_stub, inbound, self._options)
-        open_channel = partial(self._channels.open, address, peer_uuid)
+        open_channel = partial(self._snapshot_channels.open, address, peer_uuid)
         carrier = SnapshotStream(peer, open_channel, inbound, self._options)
         snapshots = SnapshotOutbox(peer, inbound, carrier.carry)
         link = _Link(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.http2.choice import GRPCIO
@@ -26,7 +26,11 @@ class TransportOptions:
     s and more would keep a restarted peer out of its cluster."""
     keepalive_interval_ms: int = 5_000
     keepalive_timeout_ms: int = 3_000
-    """A peer that vanished silently (power, cable) is noticed after both together."""
+    """A peer that vanished silently (power, cable) is noticed after both together. grpcio
+    applies the second only to TCP's acknowledgements, and only on Linux."""
+    ping_timeout_ms: int = 30_000
+    """So long grpcio waits for the response to a ping, even while other data comes. On a slow link
+    the ping waits behind entries and forwarded calls."""
     closing_timeout_ms: int = 300
     """Time that `close` waits for a follower to receive the CLOSING frame."""
     max_message_size_bytes: int = 64 << 20
@@ -53,12 +57,19 @@ class TransportOptions:
     """Time until the receiver has checked and synced the whole snapshot."""
 
 
+def for_snapshots(options: TransportOptions) -> TransportOptions:
+    """A snapshot has deadlines of its own, and on a slow link a ping waits behind its chunks."""
+    longest_ms = options.snapshot_finish_timeout_ms
+    return replace(options, keepalive_timeout_ms=longest_ms, ping_timeout_ms=longest_ms)
+
+
 def channel_arguments(options: TransportOptions) -> ChannelArguments:
     """gRPC options of the channel to one peer."""
     return [
         *CONNECT_OPTIONS,
         ("grpc.keepalive_time_ms", options.keepalive_interval_ms),
         ("grpc.keepalive_timeout_ms", options.keepalive_timeout_ms),
+        ("grpc.http2.ping_timeout_ms", options.ping_timeout_ms),
         ("grpc.http2.max_pings_without_data", 0),
         ("grpc.max_receive_message_length", options.max_message_size_bytes),
         ("grpc.max_send_message_length", options.max_message_size_bytes),
@@ -74,5 +85,4 @@ def server_arguments(options: TransportOptions) -> ChannelArguments:
         ("grpc.max_receive_message_length", options.max_message_size_bytes),
         ("grpc.max_send_message_length", options.max_message_size_bytes),
         ("grpc.http2.min_ping_interval_without_data_ms", options.keepalive_interval_ms // 2),
-        ("grpc.http2.min_recv_ping_interval_without_data_ms", options.keepalive_interval_ms // 2),
     ]

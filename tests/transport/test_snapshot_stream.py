@@ -7,6 +7,7 @@ import hashlib
 import os
 import zlib
 from collections.abc import AsyncIterator
+from contextlib import closing, suppress
 from random import Random
 
 import grpc
@@ -14,6 +15,7 @@ import pytest
 from gaia.raft.v1 import raft_pb2 as pb
 from gaia.raft.v1 import raft_pb2_grpc
 
+from gaia_grpc.common.addresses import split_address
 from gaia_grpc.raft.messages import AppendResponse, Envelope, SnapshotRequest
 from gaia_grpc.raft.types import NodeId, Term
 from gaia_grpc.transport.links import ACCEPTED, reason_of
@@ -197,6 +199,45 @@ async def test_a_slow_receiver_holds_the_sender_back(cluster: Cluster) -> None:
     go_on.set()
     await a.recorder.until(lambda: len(a.recorder.reports) == 1)
     await b.recorder.until(lambda: b.recorder.at_rest)
+
+
+@pytest.mark.slow
+async def test_a_snapshot_outlasts_a_link_that_delays_pings(cluster: Cluster) -> None:
+    options = TransportOptions(
+        keepalive_interval_ms=200,
+        keepalive_timeout_ms=200,
+        ping_timeout_ms=200,
+        snapshot_open_timeout_ms=60_000,
+        snapshot_chunk_timeout_ms=60_000,
+    )
+    a, b = await cluster(2, options)
+    flows, relays = asyncio.Event(), []
+
+    async def copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        with closing(writer), suppress(ConnectionError):
+            while (data := await reader.read(1 << 16)) and await flows.wait():
+                writer.write(data)
+
+    async def relay(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        relays.append(asyncio.current_task())
+        from_b, to_b = await asyncio.open_connection(*split_address(b.address))
+        await asyncio.gather(copy(reader, to_b), copy(from_b, writer))
+
+    async def stall(sink: Sink, data: bytes) -> None:
+        flows.clear()
+        asyncio.get_running_loop().call_later(2, flows.set)
+
+    flows.set()
+    a.recorder.content, b.recorder.before_append = DATA, stall
+    with closing(await asyncio.start_server(relay, "127.0.0.1", 0)) as link:
+        assert a.transport is not None
+        a.transport.set_peers({A: a.address, B: f"127.0.0.1:{link.sockets[0].getsockname()[1]}"})
+        request(a)
+        await a.recorder.until(lambda: bool(a.recorder.reports))
+        await a.stop()
+    await b.stop()
+    await asyncio.gather(*relays, return_exceptions=True)
+    assert a.recorder.reports == [(B, META, True)]
 
 
 async def test_entries_and_heartbeats_pass_a_snapshot(cluster: Cluster) -> None:
