@@ -394,6 +394,8 @@ class Connection(asyncio.Protocol):
         if not limits.keepalive_s:
             self.set_timer(None)
             return
+        if self._is_waiting:  # this end does not read, so it would miss the response to a ping
+            self._heard_s, self._has_pinged = self.loop.time(), False
         if self._has_pinged:
             self.abort("keepalive ping timed out")
             return

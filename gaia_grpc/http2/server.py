@@ -22,7 +22,7 @@ from gaia_grpc.http2.limits import Limits
 from gaia_grpc.http2.pacing import Pacer
 from gaia_grpc.http2.server_connection import ServerConnection
 from gaia_grpc.http2.tls import ServerTls
-from gaia_grpc.http2.types import FlatPath
+from gaia_grpc.http2.types import FlatPath, Hold
 
 BACKLOG: Final = 4_096
 ACCEPTS: Final = 32
@@ -48,9 +48,12 @@ class Server:
         limits: Limits,
         interceptor: grpc.aio.ServerInterceptor | None = None,
         plain: FlatPath | None = None,
+        hold: Hold | None = None,
     ) -> None:
         self.limits = limits
         self.plain = plain
+        self.hold = hold
+        """Counts the responses of `plain`, which pass no interceptor."""
         self.connections: set[ServerConnection] = set()
         self.handshakes = Pacer()
         self.calls = Pacer()

@@ -58,6 +58,7 @@ class ServerCall(Stream):
     has_begun = False
     """Whether the handler was called, so that the call may have had an effect."""
     on_leave: Callable[[], None] | None = None
+    _after_close: Callable[[], None] | None = None
     _task: asyncio.Task[None] | None = None
     _ends_s: float | None = None
     _deadline: asyncio.TimerHandle | None = None
@@ -116,6 +117,9 @@ class ServerCall(Stream):
             )
 
     def answer(self, response: bytes, trailers: Trailers) -> None:
+        # A smaller one weighs less than its open call, which `max_buffered_bytes` bounds.
+        if len(response) > CALL_BYTES and (hold := self.connection.server.hold) is not None:
+            self.when_closed(hold(self.connection.peer, len(response)))
         with suppress(asyncio.CancelledError):  # it has ended, or the response is too large
             self._send(response)
         self.end_with(StatusCode.OK, "", trailers)
@@ -288,8 +292,17 @@ class ServerCall(Stream):
         self._note_end()
         if not had_ended:
             self._cancel_handler()
+        if self._after_close is not None:
+            self._after_close()
 
     # --- for handlers
+
+    def when_closed(self, callback: Callable[[], None]) -> None:
+        """Sets the one function that learns when all responses are sent or dropped."""
+        if self.is_closed:
+            callback()
+        else:
+            self._after_close = callback
 
     async def read(self) -> Any:
         data = await self._next_message()

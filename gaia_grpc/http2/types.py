@@ -13,6 +13,8 @@ Options = Sequence[tuple[str, Any]]
 
 
 Trailers = tuple[tuple[str, Any], ...]
+Hold = Callable[[str, int], Callable[..., None]]
+"""Counts a response, by its client's address and its size, until the result is called."""
 
 
 class PlainCall(Protocol):

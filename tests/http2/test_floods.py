@@ -15,11 +15,12 @@ from itertools import chain
 from pathlib import Path
 
 import pytest
+from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common import open_files
 from gaia_grpc.common.credentials import read_credentials
 from gaia_grpc.common.peer_names import CLUSTER
-from gaia_grpc.http2.choice import NGHTTP2, VARIABLE, open_channel
+from gaia_grpc.http2.choice import NGHTTP2, TRANSPORTS, VARIABLE, open_channel
 from gaia_grpc.http2.tls import ClientTls, TlsSession, client_context
 from gaia_grpc.testing import Cluster
 from tests.e2e.support import report
@@ -33,6 +34,7 @@ CAP_BYTES = 1_536 * MIB
 """With the stacks of threads, most of which is never used."""
 CHECK = "/grpc.health.v1.Health/Check"
 ENQUEUE = "/gaia.task.v1.TaskService/EnqueueTask"
+GET = "/gaia.task.v1.TaskService/GetTask"
 REFLECT = "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo"
 LONG = bool(os.environ.get("GAIA_LONG"))
 SLOW_ELECTIONS = {
@@ -221,6 +223,32 @@ async def test_a_flood_of_eight_connections_costs_neither_leadership_nor_memory(
     limits = sorted(set(re.findall(r"limit=(\w+)", cluster.log(leader))))
     report(f"{flood.__name__}: at most {grown // MIB} MiB more; {limits}")
     assert term_after == term
-    # A handler that waits to write holds its response once more, which the limit does not see.
-    assert grown < (768 if flood is unread_responses else 384) * MIB
+    assert grown < 384 * MIB
     assert "Traceback" not in cluster.log(leader)
+
+
+@pytest.fixture(params=TRANSPORTS)
+def single_peer(request):
+    with Cluster(1, environment={VARIABLE: request.param}) as cluster:
+        resource.prlimit(cluster.peer("n1").pid, resource.RLIMIT_DATA, (1 << 30, 1 << 30))
+        yield cluster
+
+
+async def test_unread_responses_of_1_mib_grow_a_peer_by_at_most_300_mib(single_peer):
+    cluster, count = single_peer, 4_000 if LONG else 400
+    async with (
+        cluster.client(timeout=PATIENCE_S) as client,
+        f.connected(cluster.address("n1")) as wire,
+    ):
+        task_id = (await client.tasks.enqueue("grade", bytes(MIB))).task_id
+        request = task_pb2.GetTaskRequest(task_id=task_id).SerializeToString()
+        before, (*numbers, last) = memory(cluster, "n1"), f.numbers(count + 1)
+        wire.send(f.frame(f.SETTINGS, f.ACK))
+        wire.send(b"".join(f.call(number, GET, request) for number in numbers) + f.call(last, GET))
+        while (found := await wire.next()).stream != last:
+            if found.kind == f.PING:
+                wire.send(f.frame(f.PING, f.ACK, payload=found.payload))
+        assert len((await client.tasks.get(task_id)).task.payload) == MIB
+        grown = memory(cluster, "n1", "VmHWM") - before
+    report(f"{count} unread responses: at most {grown // MIB} MiB more")
+    assert grown < 300 * MIB

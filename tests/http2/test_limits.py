@@ -110,6 +110,19 @@ async def test_a_silent_client_gets_a_ping_and_then_loses_its_calls():
         await eventually(lambda: service.cancelled == 1)
 
 
+async def test_a_client_is_not_silent_while_a_busy_server_does_not_read():
+    async with (
+        serving(keepalive_s=0.02, keepalive_timeout_s=500) as service,
+        f.connected(service.address, f.PREFACE + f.call(1, "Hang")) as wire,
+    ):
+        await wire.until(f.PING)
+        [held] = service.server.connections
+        held.wait_with_reading(True)
+        wire.send(f.frame(f.PING, f.ACK, payload=bytes(8)))
+        held.keep_alive()  # as its timer would
+        assert not held.is_lost
+
+
 # --- streams and resets
 
 
@@ -494,7 +507,10 @@ def test_the_manual_has_each_limit_of_the_client_port():
     limits = Limits.from_options(server_arguments(16 << 20), max_connections=20_000)
     page = (ROOT / "docs/operators/transport.md").read_text(encoding="utf-8")
     rows = dict(re.findall(r"^\| `(\w+)` \| ([\d,]+(?: \w+)?) \|", page, re.M))
-    assert rows.keys() == {each.name for each in fields(Limits)} - {"pings_without_calls"}
+    assert rows.keys() == {each.name for each in fields(Limits)} - {
+        "pings_without_calls",
+        "max_sent_bytes",
+    }
     for name, text in rows.items():
         number, _, unit = text.replace(",", "").partition(" ")
         assert int(number) * {"KiB": KIB, "MiB": 1 << 20}.get(unit, 1) == getattr(limits, name)

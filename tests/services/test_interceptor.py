@@ -181,11 +181,16 @@ async def test_a_small_call_overtakes_large_ones_that_came_in_the_same_round() -
         return request
 
     async def find(details: object) -> Any:
-        return grpc.unary_unary_rpc_method_handler(note, Message.FromString)
+        return grpc.unary_unary_rpc_method_handler(
+            note, Message.FromString, Message.SerializeToString
+        )
 
     details = SimpleNamespace(method="/test.Probe/Note", invocation_metadata=())
     context = SimpleNamespace(
-        invocation_metadata=tuple, time_remaining=lambda: None, set_trailing_metadata=lambda _: None
+        invocation_metadata=tuple,
+        peer=str,
+        time_remaining=lambda: None,
+        set_trailing_metadata=lambda _: None,
     )
     async with serve() as served:
         handler = await served.interceptor.intercept_service(find, details)

@@ -4,6 +4,7 @@
 
 * finds out who calls, in a secure cluster (access/guard.py), and for which school;
 * limits calls and streams separately, so that many watchers can't block calls;
+* holds back calls while too many responses are not sent (budget.py);
 * parses large requests in turn, and refuses unreadable ones (reading.py);
 * answers before the client's deadline, even if a service hangs;
 * ends a stream whose client does not read, and all streams when the peer stops. Those that follow
@@ -35,6 +36,7 @@ from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.config import ConsensusConfig, LimitsConfig
 from gaia_grpc.services.access.caller import clear_origin, take_school
 from gaia_grpc.services.access.guard import Guard
+from gaia_grpc.services.port.budget import ResponseBudget, no_room
 from gaia_grpc.services.port.call_counts import CallCounts
 from gaia_grpc.services.port.cursors import cursor_after, draining_error, with_cursor
 from gaia_grpc.services.port.deadlines import Context, handler_timeout_s
@@ -85,13 +87,15 @@ class Calls:
         guard: Guard | None = None,
         quorum: Quorum | None = None,
         following: Collection[str] = (),
+        reading: Collection[str] = (),
         explain: Callable[[Exception], Awaitable[None]] | None = None,
         trace: Callable[[str, UnaryCall], UnaryCall] | None = None,
     ) -> None:
         """`guard` wants a credential for every call; without one the peer is open.
 
         `explain` adds metadata to the errors of services. `trace` adds a span to a call. The
-        streams of the methods in `following` need the `quorum`.
+        streams of the methods in `following` need the `quorum`. Those in `reading` change nothing,
+        so their responses may be dropped.
         """
         self.running = 0
         self._open = {False: 0, True: 0}
@@ -101,6 +105,9 @@ class Calls:
         """Set once a drain has begun and no call or stream is running."""
         self.leader_address = leader_address
         self.limits = limits
+        self.budget = ResponseBudget(limits, consensus)
+        """A protocol counts its responses here, before it lets other work pass."""
+        self._reading = reading
         self._drain = drain
         self._consensus = consensus
         self._guard = guard
@@ -132,6 +139,8 @@ class Calls:
         limited = not method.startswith("/grpc.")
         consensus, guard = self._consensus, self._guard
         ended = self.ended[method].ended
+        if method in self._reading:
+            behavior = partial(self.budget.read, behavior)
 
         async def call(request: Any, context: Context) -> Any:
             started_s = time.monotonic()
@@ -217,6 +226,7 @@ class Calls:
         """
         guard = self._guard
         quorum = self._quorum if method in self._following else None
+        reads = method in self._reading or method.startswith("/grpc.")
 
         async def call(request: Any, context: Context, send: Send) -> None:
             started_s = time.monotonic()
@@ -224,11 +234,14 @@ class Calls:
             stream = OpenStream(asyncio.current_task())
 
             def noted(answer: Any) -> Awaitable[None]:
+                if reads and not self.budget.fits(answer, context):
+                    raise with_cursor(no_room(), stream.last_sent)
                 if guard is not None:
                     guard.sent(method, request, context, answer)
                 return send(answer)
 
             try:
+                self.budget.admit(context)
                 if quorum is not None:
                     quorum.check(context)  # the guard may wait for a leader
                 if guard is not None:
@@ -315,6 +328,7 @@ class Calls:
         self._admit(
             self.running + count - 1, self.limits.max_concurrent_calls, "calls are in flight"
         )
+        self.budget.admit(context)
         if self._quorum is not None:
             self._quorum.check(context)
 

@@ -1,6 +1,7 @@
 """gRPC's way into `Calls`: wraps all four kinds of handlers, and sends their status and trailers.
 
-The trailer `gaia-leader` has the leader's client address, on success and on errors.
+The trailer `gaia-leader` has the leader's client address, on success and on errors. Responses are
+serialized here, and count in the budget until the transport has sent them.
 """
 
 from __future__ import annotations
@@ -11,14 +12,12 @@ from typing import Any, TypeAlias
 
 import grpc
 
-from gaia_grpc.http2.types import FlatPath, Trailers
+from gaia_grpc.http2.types import FlatPath, Hold, Trailers
 from gaia_grpc.services.port.calls import Calls, StreamCall, UnaryCall
-from gaia_grpc.services.port.error_table import STATUS_DETAILS_KEY, CallFailed
+from gaia_grpc.services.port.error_table import STATUS_DETAILS_KEY, CallFailed, WireError
 from gaia_grpc.services.port.reading import Deserializer, deferring, tolerant
 
 LEADER_KEY = "gaia-leader"
-ABORT_TIMEOUT_S = 1.0
-"""Longest wait for sending a status, which queues behind messages that a client does not read."""
 
 GrpcContext: TypeAlias = "grpc.aio.ServicerContext[Any, Any]"
 Handler: TypeAlias = "grpc.RpcMethodHandler[Any, Any]"
@@ -59,7 +58,16 @@ class _HandedCall:
             self.ended.set_result(ending)
 
 
-def _flat(plain: FlatPath, method: str, parse: Deserializer, usual: Serve) -> Serve:
+def _when_sent(context: GrpcContext, release: Callable[..., None]) -> None:
+    """Calls `release` once the transport holds nothing of the call."""
+    if (when_closed := getattr(context, "when_closed", None)) is not None:
+        when_closed(release)
+    elif (task := asyncio.current_task()) is not None:
+        # grpcio sends in the handler's task. A callback of its context would make a cycle.
+        task.add_done_callback(release)
+
+
+def _flat(plain: FlatPath, method: str, parse: Deserializer, usual: Serve, hold: Hold) -> Serve:
     """Returns a handler for serialized messages, which tries the flat path before `usual`."""
 
     async def serve(data: bytes, context: GrpcContext) -> Any:
@@ -71,23 +79,22 @@ def _flat(plain: FlatPath, method: str, parse: Deserializer, usual: Serve) -> Se
                 if call.on_leave is not None:
                     call.on_leave()
         if ending is None:
-            return (await usual(parse(data), context)).SerializeToString()
+            return await usual(parse(data), context)
         code, content, trailers = ending
         if code is not grpc.StatusCode.OK:
             await _abort(context, code, content, trailers)
         context.set_trailing_metadata(trailers)
+        _when_sent(context, hold(context.peer(), len(content)))
         return content
 
     return serve
 
 
 async def _abort(context: GrpcContext, code: grpc.StatusCode, text: str, trailers: Any) -> None:
-    """Ends the call with a status; always raises."""
+    """Ends the call with a status; always raises. grpcio waits for the messages before it."""
     try:
-        async with asyncio.timeout(ABORT_TIMEOUT_S):
-            await context.abort(code, text, trailers)
-    except TimeoutError as error:
-        # The status is on its way. grpcio accepts only its own AbortError as the end of a call.
+        await context.abort(code, text, trailers)
+    except grpc.aio.InternalError as error:  # the client has left
         raise asyncio.CancelledError from error
 
 
@@ -138,56 +145,70 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
             parse = tolerant(parse, self._calls.limits.max_message_size_bytes)
             if not any(kind):
                 parse = deferring(parse)  # small calls may overtake large ones
+        serialize = handler.response_serializer or bytes
         if handler.response_streaming:
-            serve = self._stream(self._calls.stream(method, behavior))
+            serve = self._stream(self._calls.stream(method, behavior), serialize)
         else:
-            serve = self._unary(self._calls.unary(method, behavior))
+            serve = self._unary(self._calls.unary(method, behavior), serialize)
         if self._plain is not None and parse is not None and method in self._plain.methods:
-            return MAKE_HANDLER[kind](_flat(self._plain, method, parse, serve))
-        return MAKE_HANDLER[kind](serve, parse, handler.response_serializer)
+            hold = self._calls.budget.hold
+            return MAKE_HANDLER[kind](_flat(self._plain, method, parse, serve, hold))
+        return MAKE_HANDLER[kind](serve, parse)
 
-    def _unary(self, call: UnaryCall) -> Serve:
-        leader_address = self._calls.leader_address
+    def _unary(self, call: UnaryCall, serialize: Callable[[Any], bytes]) -> Serve:
+        leader_address, hold = self._calls.leader_address, self._calls.budget.hold
 
-        async def serve(request: Any, context: GrpcContext) -> Any:
+        async def serve(request: Any, context: GrpcContext) -> bytes:
             try:
-                response = await call(request, context)
+                response = serialize(await call(request, context))
             except CallFailed as failed:
-                await self._abort(context, failed)
+                await self._abort(context, failed.wire)
             context.set_trailing_metadata(((LEADER_KEY, leader_address()),))
+            _when_sent(context, hold(context.peer(), len(response)))
             return response
 
         return serve
 
-    def _stream(self, call: StreamCall) -> Serve:
+    def _stream(self, call: StreamCall, serialize: Callable[[Any], bytes]) -> Serve:
+        hold = self._calls.budget.hold
+
         async def serve(request: Any, context: GrpcContext) -> None:
-            has_headers = False
+            has_headers, connection = False, context.peer()
 
             async def send(answer: Any) -> None:
                 nonlocal has_headers
-                if not has_headers:
-                    # Headers go first, since flow control can't delay them. If they went with a
-                    # first message that stalls, the stream could not be closed; see drain.py.
-                    has_headers = True
-                    await context.send_initial_metadata(())
-                await context.write(answer)
+                message = serialize(answer)
+                release = hold(connection, len(message))
+                try:
+                    if not has_headers:
+                        # Headers go first, since flow control can't delay them. If they went with a
+                        # first message that stalls, the stream could not be closed; see drain.py.
+                        has_headers = True
+                        await context.send_initial_metadata(())
+                    await context.write(message)
+                except BaseException:
+                    _when_sent(context, release)  # the transport keeps a message that has stalled
+                    raise
+                release()
 
             try:
                 await call(request, context, send)
             except CallFailed as failed:
-                await self._abort(context, failed)
-            context.set_trailing_metadata(((LEADER_KEY, self._calls.leader_address()),))
+                wire = failed.wire  # its traceback holds messages, and the status may wait long
+            else:
+                context.set_trailing_metadata(((LEADER_KEY, self._calls.leader_address()),))
+                return
+            await self._abort(context, wire)
 
         return serve
 
     def _unknown(self, method: str) -> Serve:
         async def serve(request: Any, context: GrpcContext) -> None:
-            await self._abort(context, await self._calls.unknown(method, context))
+            await self._abort(context, (await self._calls.unknown(method, context)).wire)
 
         return serve
 
-    async def _abort(self, context: GrpcContext, failed: CallFailed) -> None:
+    async def _abort(self, context: GrpcContext, wire: WireError) -> None:
         """Ends the call with the status of an error; always raises."""
-        wire = failed.wire
         trailers = ((STATUS_DETAILS_KEY, wire.details), (LEADER_KEY, self._calls.leader_address()))
         await _abort(context, wire.code, wire.message, trailers)
