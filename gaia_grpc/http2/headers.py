@@ -24,7 +24,7 @@ _RESERVED: Final = frozenset(
 )
 _KEY = re.compile(r"[0-9a-z_.-]+")
 _GRPC = re.compile(rb"application/grpc($|[+;])")
-_TIMEOUT = re.compile(rb"(\d{1,8})([HMSmun])")
+_TIMEOUT = re.compile(rb"(\d{1,9})([HMSmun])")  # grpcio takes one digit more than it must
 _MAX_COUNT: Final = 99_999_999
 _UNITS_S: Final = {b"n": 1e-9, b"u": 1e-6, b"m": 1e-3, b"S": 1.0, b"M": 60.0, b"H": 3600.0}
 _UNQUOTED: Final = bytes(range(0x20, 0x7F)).replace(b"%", b"")

@@ -102,13 +102,15 @@ class Stub:
 
 
 @asynccontextmanager
-async def serving(transport=NGHTTP2, *, tls=None, address="127.0.0.1:0", more=None, **limits):
+async def serving(
+    transport=NGHTTP2, *, tls=None, address="127.0.0.1:0", more=None, options=(), **limits
+):
     """Yields the running service. `limits` are fields of `Limits`, `more` has further handlers."""
     service = Service()
     if transport == NGHTTP2:
-        server = create_nghttp2_server(None, (), **limits)
+        server = create_nghttp2_server(None, options, **limits)
     else:
-        server = grpc.aio.server()
+        server = grpc.aio.server(options=options)
     service.add_to(server, **more or {})
     port = server.add_secure_port(address, tls) if tls else server.add_insecure_port(address)
     service.address = f"127.0.0.1:{port}"

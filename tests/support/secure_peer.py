@@ -30,7 +30,7 @@ def digest(token: str) -> bytes:
 
 def as_(token: str) -> dict[str, Any]:
     """Returns the arguments of a call by the owner of a token."""
-    return {"metadata": (("authorization", f"Bearer {token}"),), "timeout": TIMEOUT_S}
+    return {"metadata": (("authorization", f"Bearer {token}".strip()),), "timeout": TIMEOUT_S}
 
 
 async def appoint(node: HandledLog, token: str = "pat") -> None:

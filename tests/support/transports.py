@@ -25,11 +25,6 @@ ONCE = (
     "test_examples_in_other_languages",
 )  # fmt: skip
 """These are costly, and about what the state or the manual says. Others make the same calls."""
-EMPTY_TOKEN = {
-    "test_11_without_a_credential_only_the_health_is_told": {},
-    "test_9_only_an_invited_machine_is_let_in": {"token": ""},
-}
-"""Tests that send `Bearer ` without a token, with the parameters for which they do."""
 
 
 def opens_port(metafunc):
@@ -67,14 +62,6 @@ def is_needed(item):
 
 def pytest_collection_modifyitems(items):
     items[:] = filter(is_needed, items)
-    for item in items:
-        wanted = EMPTY_TOKEN.get(getattr(item, "originalname", ""))
-        if (
-            wanted is not None
-            and {**wanted, "transport": NGHTTP2}.items() <= parameters(item).items()
-        ):
-            reason = "nghttp2 resets a call whose header ends with a space"
-            item.add_marker(pytest.mark.xfail(reason=reason, raises=AssertionError))
 
 
 @pytest.fixture(autouse=True)
