@@ -9,6 +9,7 @@ import pytest
 from gaia.task.v1 import task_pb2, task_pb2_grpc
 
 from gaia_grpc.common.channels import CONNECT_OPTIONS
+from gaia_grpc.services import client_port
 from gaia_grpc.services.port import budget
 from tests.http2 import frames as f
 from tests.support.served_peer import TIMEOUT_S, eventually, failure_of, serve_peer
@@ -28,6 +29,7 @@ def small_budget(monkeypatch):
         monkeypatch.setattr(budget, f"{name}_BYTES", responses * SIZE)
     monkeypatch.setattr(budget, "RESERVED_BYTES", 2 * SIZE)
     monkeypatch.setattr(budget, "PROMPT_BYTES", SIZE // 4)
+    monkeypatch.setattr(client_port, "KEEPALIVE_TIMEOUT_MS", 600_000)  # raw clients ignore pings
 
 
 @asynccontextmanager
@@ -162,7 +164,7 @@ async def test_a_stream_without_room_ends_with_its_cursor(monkeypatch):
 
 async def test_the_stalled_message_of_a_stream_counts_after_the_streams_end():
     async with (
-        serving(subscriber_write_timeout_ms=100) as (peer, counted),
+        serving(subscriber_write_timeout_ms=3_000) as (peer, counted),
         f.connected(peer.address, NO_WINDOW) as wire,
     ):
         tasks = [{"task_type": "t" * 128, "affinity": "a" * 128}] * 100
