@@ -560,8 +560,8 @@ MUTANTS = (
         "paper",
         "a learner counts for commit",
         LEADING,
-        "else each.match_index for each in leader.progress if each.is_voter]",
-        "else each.match_index for each in leader.progress]",
+        "else each.match_index for each in leader.progress if each.is_voter",
+        "else each.match_index for each in leader.progress",
         (T_TRACES + "test_trace",),
     ),
     Mutant(

@@ -6,6 +6,7 @@ from functools import partial
 
 import grpc
 import pytest
+from gaia.batch.v1 import batch_pb2, batch_pb2_grpc
 from gaia.task.v1 import task_pb2, task_pb2_grpc
 
 from gaia_grpc.common.channels import CONNECT_OPTIONS
@@ -183,3 +184,23 @@ async def test_small_responses_count_too():
             wire.send(f.call(number, TASKS + "GetQueueStats"))
             await wire.until(f.HEADERS)
         assert ended(peer, "GetQueueStats", "RESOURCE_EXHAUSTED")
+
+
+async def test_results_count_while_they_wait_in_a_stream_of_calls():
+    options = [*CONNECT_OPTIONS, ("grpc.http2.bdp_probe", 0), ("grpc.http2.lookahead_bytes", 1_024)]
+    async with (
+        serving(subscriber_write_timeout_ms=600_000) as (peer, counted),
+        grpc.aio.insecure_channel(peer.address, options) as channel,
+    ):
+        await large_task(peer)
+        session_id = (await peer.register()).session_id
+        claim = task_pb2.ClaimTasksRequest(session_id=session_id, request_id="the-same")
+        stream = batch_pb2_grpc.BatchServiceStub(channel).StreamCalls()
+        for count in range(1, 4):
+            call = {"methods": [TASKS + "ClaimTasks"], "requests": [claim.SerializeToString()]}
+            await stream.write(
+                batch_pb2.StreamCallsRequest(call_ids=[count], timeouts_ms=[0], numbers=[0], **call)
+            )
+            await eventually(lambda count=count: ended(peer, "ClaimTasks", "OK") == count)
+        assert counted.unsent_bytes // SIZE == 3
+        stream.cancel()

@@ -13,6 +13,7 @@ from gaia.batch.v1 import batch_pb2
 from gaia_grpc.services.batches.merging import MOST_CALLS, Group, Merger, SmallCall, without_news
 from gaia_grpc.services.batches.single import CallContext, Result, perform
 from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
+from gaia_grpc.services.port.budget import SMALL_BYTES
 from gaia_grpc.services.port.calls import UnaryCall
 from gaia_grpc.services.port.deadlines import Context
 
@@ -43,7 +44,8 @@ class CallStream:
         self._context = CallContext(context)
         self._parts = parts
         self._owed = 0
-        self._answers: deque[tuple[int, Result]] = deque()
+        self._answers: deque[tuple[int, Result, Callable[[], None] | None]] = deque()
+        """A large one counts in the peer's budget until its function is called."""
         self._received: batch_pb2.Receipt | None = None
         self._has_news = asyncio.Event()
         self._has_room = asyncio.Event()
@@ -71,6 +73,9 @@ class CallStream:
     async def aclose(self) -> None:
         """Reads no more. Calls that have begun go on."""
         self._context.close()
+        while self._answers:
+            if (release := self._answers.pop()[2]) is not None:
+                release()
         self._reading.cancel()
         await asyncio.gather(self._reading, return_exceptions=True)
 
@@ -83,12 +88,14 @@ class CallStream:
         responses: list[bytes] = []
         answers, size_bytes = self._answers, 0
         while answers:
-            call_id, result = answers[0]
+            call_id, result, release = answers[0]
             own_bytes = len(result) if isinstance(result, bytes) else result.ByteSize()
             if size_bytes and size_bytes + own_bytes > MAX_ANSWER_SIZE_BYTES:
                 break
             size_bytes += own_bytes
             answers.popleft()
+            if release is not None:
+                release()
             self._owed -= 1
             if isinstance(result, bytes):
                 call_ids.append(call_id)
@@ -138,7 +145,10 @@ class CallStream:
     # --- merging.Answers
 
     def answer(self, call_id: int, result: Result) -> None:
-        self._answers.append((call_id, result))
+        release = None
+        if isinstance(result, bytes) and len(result) > SMALL_BYTES and not self._context.is_closed:
+            release = self._parts.merger.calls.budget.hold(self._context.peer(), len(result))
+        self._answers.append((call_id, result, release))
         self._has_news.set()
 
     def go_alone(self, call: SmallCall, context: Context) -> None:
