@@ -10,6 +10,8 @@ MAX_PLACES: Final = 1_000
 """Places in a seating plan."""
 MAX_GROUPS: Final = 32
 """Groups of one member of a classroom."""
+MAX_URL_CHARACTERS: Final = 1_000
+"""Of the address at which an LMS lists the members."""
 
 # An import is applied without a pause.
 MAX_IMPORT_CLASSROOMS: Final = 20_000

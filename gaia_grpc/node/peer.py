@@ -229,6 +229,7 @@ class Peer:
         self._note_lag()
         self._end_streams_of_removed()
         self.snapshots.on_tick()
+        self.snapshots.erase_late_text()
         self._promoter.on_tick()
         self._levels.on_tick()
         self._lost_peers.on_tick()

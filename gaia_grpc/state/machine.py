@@ -203,11 +203,16 @@ class StateMachine:
 
     @property
     def deletion_index(self) -> int:
-        """Index of the last command that deleted a student's data; 0 if there was none.
+        """Index of the last deletion of a student, or of late text; 0 if there was none.
 
         The log up to this index may still hold data of deleted students.
         """
-        return self._student_data.last_index
+        return max(self._student_data.last_index, self.late_text_index)
+
+    @property
+    def late_text_index(self) -> int:
+        """Index of the last command that may have brought text about a deleted student, or 0."""
+        return self._student_data.late_index
 
     def lost_peers(self) -> tuple[str, ...]:
         """Returns the members that have an open "peer lost" alert, sorted."""
@@ -417,6 +422,8 @@ class StateMachine:
         """Returns the result of a command, which may be the call `number` of a series."""
         declared, body = COMMANDS[name], getattr(command, name)
         self._context.sight = None
+        if name in self._student_data.with_text:
+            self._student_data.note_text(name, body)
         if self._context.secure:
             try:
                 self._rules.command(declared.check, command, body)

@@ -36,6 +36,10 @@ _SLICE_S = SLICE_NS / 1e9
 _WRITE_BYTES = 256 << 10
 _RECORDS = 2
 _FULL_PAUSE_MS = 30_000
+_LATE_TEXT_DELAY_MS = 1_000
+"""Lets followers get the entry, or they would need the snapshot."""
+_LATE_TEXT_PAUSE_MS = 30_000
+"""Any app can send such text, and must not keep the peers taking snapshots."""
 
 log = structlog.get_logger("gaia.node")
 
@@ -94,6 +98,7 @@ class Snapshots:
         self._config = config
         self._tick_ms = tick_ms
         self._pause_ticks = 0
+        self._late_text_wait_ms = _LATE_TEXT_DELAY_MS
         self._refusal = ""
         self._ticked = asyncio.Event()
         self._counted_bytes = 0
@@ -129,6 +134,15 @@ class Snapshots:
             or size_bytes >= patience * config.snapshot_every_size_bytes
         ):
             self._begin()
+
+    def erase_late_text(self) -> None:
+        """At each tick: starts a snapshot if the log has got text about a deleted student."""
+        is_late = self._engine.applier.machine.late_text_index > self.newest_index
+        least_ms = 0 if is_late else _LATE_TEXT_DELAY_MS
+        self._late_text_wait_ms = max(least_ms, self._late_text_wait_ms - self._tick_ms)
+        if not self._late_text_wait_ms and self._making is None:
+            self._late_text_wait_ms = _LATE_TEXT_PAUSE_MS
+            self.renew()
 
     async def take(self, timeout_s: float) -> SnapshotSummary:
         applier = self._engine.applier

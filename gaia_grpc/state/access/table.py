@@ -30,7 +30,7 @@ from gaia_grpc.state.access.record import (
     signed_in_id,
 )
 from gaia_grpc.state.base import page_tokens, refusal, topics
-from gaia_grpc.state.base.commands import DOORS_LEVEL, PROBATION_LEVEL, SHARES_LEVEL
+from gaia_grpc.state.base.commands import DOORS_LEVEL, LEAVING_LEVEL, PROBATION_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import refused
 from gaia_grpc.state.base.snapshot import Part, Section
@@ -199,7 +199,7 @@ class AccessTable:
         self._check_secure()
         check_digest("token_sha256", body.token_sha256)
         if not self._classrooms.classrooms_of(body.teacher_id):
-            raise refusal.not_found("teacher", body.teacher_id)
+            body.teacher_id = self._in_other_case(body.teacher_id)
         if body.token_sha256 in self._tokens:
             raise refused(
                 refusal.ALREADY_EXISTS,
@@ -223,6 +223,17 @@ class AccessTable:
         credential = self._credential(body.token_sha256, "sign-in", end_ms)
         self._store(replace(known, credentials=(*others, credential)))
         return command_pb2.CommandResult(credential=credential.message())
+
+    def _in_other_case(self, address: str) -> str:
+        """Returns the one id that differs from an address only in case. Raises `Refused`."""
+        found = self._classrooms.addresses.spellings(address)
+        if not found or self._context.feature_level < LEAVING_LEVEL:
+            raise refusal.not_found("teacher", address)
+        if len(found) > 1:
+            text = f"several teachers' ids differ from {address!r} only in letter case"
+            details = {"teacher": address, "cause": "AMBIGUOUS"}
+            raise refused(refusal.NOT_FOUND, "NOT_FOUND", text, details=details)
+        return found[0]
 
     def sign_out(self, body: command_pb2.SignOut) -> command_pb2.CommandResult:
         """Ends the token of a sign-in. That of a link stays: only an operator could replace it."""

@@ -41,7 +41,7 @@ FEATURE_LEVEL = 24
    21  records that follow hand-ins and marks, and budgets that tell reserved from spent money
    22  sets of questions, codes and holds of students who join, and classes that a teacher makes
    23  an LMS that registers itself, and teachers of some groups
-   24  numbers with powers of ten and all vulgar fractions
+   24  numbers with powers of ten and all vulgar fractions; students and teachers who have left
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -106,6 +106,9 @@ LMS_LEVEL: Final = 23
 """The cluster keeps the registration of an LMS, and a teacher may see only some groups."""
 SCIENCE_LEVEL: Final = 24
 """A number may have a power of ten, and a student's page learns that spelling counts."""
+LEAVING_LEVEL: Final = 24
+"""Late text about a deleted student is erased, a roster knows its list in an LMS, and an address
+signs in in any letter case."""
 
 
 def tag_of(name: str) -> bytes:

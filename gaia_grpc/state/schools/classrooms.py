@@ -17,9 +17,10 @@ from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
 from gaia_grpc.common.ids import name_first
 from gaia_grpc.common.roster_limits import MAX_STUDENTS, MAX_TEACHERS
 from gaia_grpc.state.base import page_tokens, refusal, topics
-from gaia_grpc.state.base.commands import LMS_LEVEL, ROSTERS_LEVEL, SHARES_LEVEL
+from gaia_grpc.state.base.commands import LEAVING_LEVEL, LMS_LEVEL, ROSTERS_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
+from gaia_grpc.state.schools.addresses import Addresses
 from gaia_grpc.state.schools.groups import Entries, Groups
 from gaia_grpc.state.schools.roster import (
     Classroom,
@@ -62,6 +63,7 @@ class ClassroomTable:
         self.followers: list[Callable[[str, Collection[str], bool], None]] = []
         """Each gets a classroom, the students who have left it, and whether it is deleted."""
         self.groups = Groups()
+        self.addresses = Addresses()
         self.seats = Seats(context, self.names)
         self.commands: Mapping[str, CommandHandler] = {
             "put_classroom": self.put,
@@ -180,6 +182,8 @@ class ClassroomTable:
             teacher_ids=checked_members("add_teacher_ids", sorted(teachers), MAX_TEACHERS),
             student_ids=checked_members("add_student_ids", sorted(students), MAX_STUDENTS),
         )
+        if self._context.feature_level >= LEAVING_LEVEL:
+            record = replace(record, members_url=body.members_url)
         result = self._put(record)
         has_groups = body.student_groups or body.limit_teachers or body.unlimit_teacher_ids
         if has_groups and self._context.feature_level >= LMS_LEVEL:
@@ -333,7 +337,8 @@ class ClassroomTable:
 
     def _successor(self, known: Classroom | None, record: Classroom) -> Classroom:
         """Returns the record with its school and time, or `known` if nothing differs."""
-        record = replace(record, school_id=self._school_of(known))
+        url = record.members_url or (known.members_url if known else "")
+        record = replace(record, school_id=self._school_of(known), members_url=url)
         if known is not None and replace(record, update_ms=known.update_ms) == known:
             return known
         return replace(record, update_ms=self._update_ms(known))
@@ -391,6 +396,9 @@ class ClassroomTable:
             left = old - new
             _unlist(index, before.classroom_id, left)
             _list(index, before.classroom_id, new - old)
+            if role == "teacher":
+                self.addresses.remove([each for each in left if each not in index])
+                self.addresses.add(new - old)
             if role == "student" and (left or not after.classroom_id):
                 for follow in self.followers:
                     follow(before.classroom_id, left, not after.classroom_id)
@@ -459,6 +467,7 @@ class ClassroomTable:
             tuple(stored.student_ids),
             stored.update_ms,
             stored.school_id,
+            stored.members_url,
         )
         if stored.further_piece:
             if not self._pieces:

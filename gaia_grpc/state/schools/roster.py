@@ -27,6 +27,7 @@ class Classroom:
     student_ids: tuple[str, ...]
     update_ms: int
     school_id: str = ""
+    members_url: str = ""
 
     @property
     def size(self) -> int:
@@ -45,6 +46,7 @@ class Classroom:
             student_ids=self.student_ids,
             update_time=timestamp(self.update_ms),
             school_id=self.school_id,
+            members_url=self.members_url,
         )
 
 
@@ -87,6 +89,7 @@ def encode(records: Sequence[Classroom]) -> Iterator[bytes]:
             name=record.name,
             update_ms=record.update_ms,
             school_id=record.school_id,
+            members_url=record.members_url,
         )
         room = PIECE_MEMBERS
         for field, members in (

@@ -35,6 +35,7 @@ LOG_TIMES: Final[Mapping[str, str]] = {
     "ClassroomRecord": "update_ms",
     "Code": "end_ms",
     "CredentialRecord": "create_ms retire_ms",
+    "Deletions": "last_ms",
     "DroppedLessons": "through_ms",
     "EndedTasks": "due_ms",
     "FinishedTasks": "finish_ms",

@@ -4,21 +4,27 @@ Each table spares the records that the call's school does not reach (`Context.se
 
 The log still holds the student's data until it is compacted, and this command holds the id. So the
 node drops the log up to `last_index` as soon as a snapshot covers it.
+
+A command that was under way reaches the log later, with its text, even if apply refuses it. The
+state no longer knows whom it has deleted. So for a day, any text about an unknown answer, alert or
+student sets `late_index`, and each peer then cleans its disk again.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Final
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any, Final
 
 from gaia.classroom.v1 import classroom_pb2
-from gaia.command.v1 import command_pb2, snapshot_pb2
+from gaia.command.v1 import answer_record_pb2, command_pb2, join_record_pb2, snapshot_pb2
 
+from gaia_grpc.common.roster_limits import OWN_PREFIX
 from gaia_grpc.state.access.table import AccessTable
 from gaia_grpc.state.alerts.table import AlertsTable
+from gaia_grpc.state.answers.record import answer_number_of
 from gaia_grpc.state.answers.table import AnswerTable
 from gaia_grpc.state.base import refusal
-from gaia_grpc.state.base.commands import SHARES_LEVEL
+from gaia_grpc.state.base.commands import LEAVING_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.history.histories import Histories
@@ -28,6 +34,8 @@ from gaia_grpc.state.requests.table import RequestTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 
 NO_QUERIES: Final[Mapping[str, QueryHandler]] = {}
+LATE_MS: Final = 86_400_000
+"""As long as a browser keeps an unsent answer."""
 
 
 class StudentDataTable:
@@ -54,6 +62,21 @@ class StudentDataTable:
         self._histories = histories
         self.last_index = 0
         """Index of the last deletion; 0 if there was none."""
+        self.late_index = 0
+        self._last_ms = 0
+        self.with_text: Mapping[str, Callable[[Any], bool]] = {
+            "submit_answer": self._is_stray_answer,
+            "report_marks": lambda body: any(
+                each.proposal.hint and self._lacks_answer(each.answer_id) for each in body.marks
+            ),
+            "mark_answers": lambda body: (
+                bool(body.hint) and any(map(self._lacks_answer, body.answer_ids))
+            ),
+            "resolve_alert": lambda body: bool(body.note) and self._lacks_alert(body.alert_id),
+            "record_intervention": self._is_stray_note,
+            "put_own_class": self._has_stray_name,
+        }
+        """The commands with text by or about a student, and whether that student may be gone."""
         self.commands: Mapping[str, CommandHandler] = {"delete_student_data": self.delete}
         self.queries = NO_QUERIES
         self.parts: Sequence[Part] = (Section("deletions", self._freeze, self._load),)
@@ -86,7 +109,40 @@ class StudentDataTable:
         )
         self._access.forget_student(student_id)
         self.last_index = self._context.index
+        if context.feature_level >= LEAVING_LEVEL:
+            self._last_ms = context.now_ms
         return command_pb2.CommandResult(deleted=answer)
+
+    # --- text that comes after a deletion
+
+    def note_text(self, name: str, body: Any) -> None:
+        """Looks at a command of `with_text`, before it is judged or found to be a retry."""
+        is_recent = self._last_ms and self._context.now_ms < self._last_ms + LATE_MS
+        if is_recent and self.with_text[name](body):
+            self.late_index = self._context.index
+
+    def _lacks_answer(self, answer_id: str) -> bool:
+        return answer_number_of(answer_id) not in self._answers.store.answers
+
+    def _lacks_alert(self, alert_id: str) -> bool:
+        try:
+            self._alerts.existing(alert_id)
+        except refusal.Refused:
+            return True
+        return False
+
+    def _is_stray_answer(self, body: answer_record_pb2.SubmitAnswer) -> bool:
+        needs_roster = self._context.secure or body.student_id.startswith(OWN_PREFIX)
+        return needs_roster and not self._classrooms.names(body.classroom_id, "", body.student_id)
+
+    def _is_stray_note(self, body: command_pb2.RecordIntervention) -> bool:
+        if body.alert_id:
+            return bool(body.note) and self._lacks_alert(body.alert_id)
+        return bool(body.note) and not self._classrooms.classrooms_with(body.student_id)
+
+    def _has_stray_name(self, body: join_record_pb2.PutOwnClass) -> bool:
+        names = self._classrooms.names
+        return not all(names(body.classroom_id, "", each.student_id) for each in body.names)
 
     # --- snapshots
 
@@ -94,8 +150,12 @@ class StudentDataTable:
         # No record if nothing was deleted: an older version could not read it.
         if not self.last_index:
             return iter(())
-        stored = snapshot_pb2.Deletions(last_index=self.last_index)
+        stored = snapshot_pb2.Deletions(
+            last_index=self.last_index, last_ms=self._last_ms, late_index=self.late_index
+        )
         return iter((stored.SerializeToString(deterministic=True),))
 
     def _load(self, data: bytes) -> None:
-        self.last_index = snapshot_pb2.Deletions.FromString(data).last_index
+        stored = snapshot_pb2.Deletions.FromString(data)
+        self.last_index, self.late_index = stored.last_index, stored.late_index
+        self._last_ms = stored.last_ms

@@ -8,9 +8,10 @@ from gaia.access.v1 import access_pb2
 from gaia_grpc.common.ids import is_plain_id
 from gaia_grpc.state.access.record import signed_in_id
 from gaia_grpc.state.access.table import SIGN_IN_MS
-from gaia_grpc.state.base.commands import TERM_LEVEL
+from gaia_grpc.state.base.commands import LEAVING_LEVEL, TERM_LEVEL
 from tests.state.access.school import OPERATOR, digest, with_class
 from tests.state.metrics.lessons import ROOM
+from tests.state.snapshot_checks import restored, whole
 
 
 def asking(teacher, token):
@@ -99,3 +100,36 @@ def test_each_teacher_has_a_plain_principal_id_of_their_own():
 
 def test_an_older_level_signs_nobody_in():
     assert with_class(TERM_LEVEL - 1).refuse(sign_in=asking("kim", "t")).reason == "FEATURE_LEVEL"
+
+
+def teach(school, *teacher_ids, room="7c"):
+    school.do(put_classroom={"classroom_id": room, "teacher_ids": teacher_ids})
+
+
+def test_an_address_matches_in_any_case_unless_two_ids_differ_only_by_it(school):
+    teach(school, "Ö.B@oak.example", "lms:A@oak.example")
+    school.machine = restored(whole(school.machine))
+    sign_in(school, "ö.b@Oak.example", "one")
+    teach(school, "ö.b@oak.example", room="8d")
+    sign_in(school, "ö.b@oak.example", "exact")
+    assert [classes_of(school, each) for each in ("one", "exact")] == [["7c"], ["8d"]]
+    for other in ("ö.B@oak.example", "KIM", "LMS:A@oak.example", "lms:a@oak.example"):
+        assert school.refuse(sign_in=asking(other, "t")).reason == "NOT_FOUND"
+    teach(school)
+    sign_in(school, "Ö.B@oak.example", "left")
+    assert classes_of(school, "left") == ["8d"]
+
+
+@pytest.mark.parametrize(("level", "url"), [(LEAVING_LEVEL - 1, ""), (LEAVING_LEVEL, "https://a")])
+def test_a_roster_keeps_the_address_of_its_list_from_its_level_on(level, url):
+    school = with_class(level)
+    school.do(change_classroom={"classroom_id": ROOM, "members_url": "https://a"})
+    teach(school, "kim", room=ROOM)
+    school.machine = restored(whole(school.machine))
+    assert school.do(change_classroom={"classroom_id": ROOM}).classroom.members_url == url
+
+
+def test_an_older_level_compares_addresses_letter_by_letter():
+    school = with_class(LEAVING_LEVEL - 1)
+    teach(school, "A.B@oak.example")
+    assert school.refuse(sign_in=asking("a.b@oak.example", "t")).reason == "NOT_FOUND"

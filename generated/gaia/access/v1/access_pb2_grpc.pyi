@@ -63,7 +63,8 @@ class AccessServiceStub:
     """SignIn accepts a token for a teacher whose identity the caller has checked. It works only if a
     roster names the teacher; otherwise it is NOT_FOUND. The token ends after 12 hours, and a fifth
     replaces the oldest. It belongs to a principal whose id begins with `signin:`, which goes some
-    time after its last token. It needs feature level 17.
+    time after its last token. It needs feature level 17. From level 24 on, a mail address without a
+    prefix matches an id in any letter case, unless two ids differ only in case.
     """
     SignOut: _grpc.UnaryUnaryMultiCallable[_access_pb2.SignOutRequest, _access_pb2.SignOutResponse]
     """SignOut ends a token that SignIn accepted. Any other token stays, and is no error."""
@@ -133,7 +134,8 @@ class AccessServiceAsyncStub(AccessServiceStub):
     """SignIn accepts a token for a teacher whose identity the caller has checked. It works only if a
     roster names the teacher; otherwise it is NOT_FOUND. The token ends after 12 hours, and a fifth
     replaces the oldest. It belongs to a principal whose id begins with `signin:`, which goes some
-    time after its last token. It needs feature level 17.
+    time after its last token. It needs feature level 17. From level 24 on, a mail address without a
+    prefix matches an id in any letter case, unless two ids differ only in case.
     """
     SignOut: _aio.UnaryUnaryMultiCallable[_access_pb2.SignOutRequest, _access_pb2.SignOutResponse]  # type: ignore[assignment]
     """SignOut ends a token that SignIn accepted. Any other token stays, and is no error."""
@@ -235,7 +237,8 @@ class AccessServiceServicer:
         """SignIn accepts a token for a teacher whose identity the caller has checked. It works only if a
         roster names the teacher; otherwise it is NOT_FOUND. The token ends after 12 hours, and a fifth
         replaces the oldest. It belongs to a principal whose id begins with `signin:`, which goes some
-        time after its last token. It needs feature level 17.
+        time after its last token. It needs feature level 17. From level 24 on, a mail address without a
+        prefix matches an id in any letter case, unless two ids differ only in case.
         """
 
     def SignOut(

@@ -34,6 +34,7 @@ class Classroom(_message.Message):
     UPDATE_TIME_FIELD_NUMBER: _builtins.int
     SCHOOL_ID_FIELD_NUMBER: _builtins.int
     LIMITED_TEACHER_IDS_FIELD_NUMBER: _builtins.int
+    MEMBERS_URL_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """Id; see ClassroomService."""
     name: _builtins.str
@@ -42,6 +43,8 @@ class Classroom(_message.Message):
     """School to which it belongs: the one that a change named in the metadata `gaia-school`. Another
     school of the same cell can't change it.
     """
+    members_url: _builtins.str
+    """Where its LMS lists the members, if it is a course."""
     @_builtins.property
     def teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Teachers, sorted."""
@@ -70,10 +73,11 @@ class Classroom(_message.Message):
         update_time: _timestamp_pb2.Timestamp | None = ...,
         school_id: _builtins.str = ...,
         limited_teacher_ids: _abc.Iterable[_builtins.str] | None = ...,
+        members_url: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["update_time", b"update_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "limited_teacher_ids", b"limited_teacher_ids", "name", b"name", "school_id", b"school_id", "student_ids", b"student_ids", "teacher_ids", b"teacher_ids", "update_time", b"update_time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "limited_teacher_ids", b"limited_teacher_ids", "members_url", b"members_url", "name", b"name", "school_id", b"school_id", "student_ids", b"student_ids", "teacher_ids", b"teacher_ids", "update_time", b"update_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -232,10 +236,15 @@ class ChangeClassroomRequest(_message.Message):
     STUDENT_GROUPS_FIELD_NUMBER: _builtins.int
     LIMIT_TEACHERS_FIELD_NUMBER: _builtins.int
     UNLIMIT_TEACHER_IDS_FIELD_NUMBER: _builtins.int
+    MEMBERS_URL_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """Id; required."""
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    members_url: _builtins.str
+    """Where an LMS lists the members of this course; empty changes nothing. Below feature level 24
+    it is ignored.
+    """
     @_builtins.property
     def add_teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Teachers to add, at most 1,000."""
@@ -278,10 +287,11 @@ class ChangeClassroomRequest(_message.Message):
         student_groups: _abc.Iterable[Global___MemberGroups] | None = ...,
         limit_teachers: _abc.Iterable[Global___MemberGroups] | None = ...,
         unlimit_teacher_ids: _abc.Iterable[_builtins.str] | None = ...,
+        members_url: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["add_student_ids", b"add_student_ids", "add_teacher_ids", b"add_teacher_ids", "classroom_id", b"classroom_id", "limit_teachers", b"limit_teachers", "remove_student_ids", b"remove_student_ids", "remove_teacher_ids", b"remove_teacher_ids", "request_id", b"request_id", "student_groups", b"student_groups", "unlimit_teacher_ids", b"unlimit_teacher_ids"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["add_student_ids", b"add_student_ids", "add_teacher_ids", b"add_teacher_ids", "classroom_id", b"classroom_id", "limit_teachers", b"limit_teachers", "members_url", b"members_url", "remove_student_ids", b"remove_student_ids", "remove_teacher_ids", b"remove_teacher_ids", "request_id", b"request_id", "student_groups", b"student_groups", "unlimit_teacher_ids", b"unlimit_teacher_ids"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -2228,8 +2228,11 @@ class ChangeClassroom(_message.Message):
     STUDENT_GROUPS_FIELD_NUMBER: _builtins.int
     LIMIT_TEACHERS_FIELD_NUMBER: _builtins.int
     UNLIMIT_TEACHER_IDS_FIELD_NUMBER: _builtins.int
+    MEMBERS_URL_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """Id; an unknown classroom is created if members are added."""
+    members_url: _builtins.str
+    """Where an LMS lists the members; empty changes nothing."""
     @_builtins.property
     def add_teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Teachers to add, sorted."""
@@ -2269,10 +2272,11 @@ class ChangeClassroom(_message.Message):
         student_groups: _abc.Iterable[_classroom_pb2.MemberGroups] | None = ...,
         limit_teachers: _abc.Iterable[_classroom_pb2.MemberGroups] | None = ...,
         unlimit_teacher_ids: _abc.Iterable[_builtins.str] | None = ...,
+        members_url: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["add_student_ids", b"add_student_ids", "add_teacher_ids", b"add_teacher_ids", "classroom_id", b"classroom_id", "limit_teachers", b"limit_teachers", "remove_student_ids", b"remove_student_ids", "remove_teacher_ids", b"remove_teacher_ids", "student_groups", b"student_groups", "unlimit_teacher_ids", b"unlimit_teacher_ids"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["add_student_ids", b"add_student_ids", "add_teacher_ids", b"add_teacher_ids", "classroom_id", b"classroom_id", "limit_teachers", b"limit_teachers", "members_url", b"members_url", "remove_student_ids", b"remove_student_ids", "remove_teacher_ids", b"remove_teacher_ids", "student_groups", b"student_groups", "unlimit_teacher_ids", b"unlimit_teacher_ids"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

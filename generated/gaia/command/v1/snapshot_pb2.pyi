@@ -1806,6 +1806,7 @@ class ClassroomRecord(_message.Message):
     STUDENT_IDS_FIELD_NUMBER: _builtins.int
     FURTHER_PIECE_FIELD_NUMBER: _builtins.int
     SCHOOL_ID_FIELD_NUMBER: _builtins.int
+    MEMBERS_URL_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """Id."""
     name: _builtins.str
@@ -1816,6 +1817,8 @@ class ClassroomRecord(_message.Message):
     """It goes on with the classroom before; only members are set then."""
     school_id: _builtins.str
     """School; may be empty."""
+    members_url: _builtins.str
+    """Where an LMS lists the members."""
     @_builtins.property
     def teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Teachers, sorted. Those of a further piece go on where the ones before end."""
@@ -1834,10 +1837,11 @@ class ClassroomRecord(_message.Message):
         student_ids: _abc.Iterable[_builtins.str] | None = ...,
         further_piece: _builtins.bool = ...,
         school_id: _builtins.str = ...,
+        members_url: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "further_piece", b"further_piece", "name", b"name", "school_id", b"school_id", "student_ids", b"student_ids", "teacher_ids", b"teacher_ids", "update_ms", b"update_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "further_piece", b"further_piece", "members_url", b"members_url", "name", b"name", "school_id", b"school_id", "student_ids", b"student_ids", "teacher_ids", b"teacher_ids", "update_ms", b"update_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1892,16 +1896,24 @@ class Deletions(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     LAST_INDEX_FIELD_NUMBER: _builtins.int
+    LAST_MS_FIELD_NUMBER: _builtins.int
+    LATE_INDEX_FIELD_NUMBER: _builtins.int
     last_index: _builtins.int
     """Index of the last DeleteStudentData."""
+    last_ms: _builtins.int
+    """Log time of that command, from feature level 24 on."""
+    late_index: _builtins.int
+    """Index of the last command that may have brought text about a deleted student."""
     def __init__(
         self,
         *,
         last_index: _builtins.int = ...,
+        last_ms: _builtins.int = ...,
+        late_index: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["last_index", b"last_index"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["last_index", b"last_index", "last_ms", b"last_ms", "late_index", b"late_index"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1,0 +1,66 @@
+"""Text that reaches the log after its student was deleted makes the peers clean it again."""
+
+import pytest
+
+from gaia_grpc.state.base.commands import LEAVING_LEVEL
+from tests.state.access.school import APP, TEACHER
+from tests.state.answers.quiz import ROOM, WRONG, Quiz
+from tests.state.answers.test_privacy import DAY_MS, SECRET
+from tests.state.snapshot_checks import restored, whole
+
+KINDS = ("proposal", "mark", "hand-in", "end of alert", "visit", "visit without alert", "name")
+
+
+def under_way(kind, **level):
+    """Returns a class, and the caller and command of a text about ana."""
+    quiz = Quiz(("classroom.own_classes", "on"), **level).secure()
+    quiz.do(put_classroom={"classroom_id": ROOM, "teacher_ids": ["kim"], "student_ids": ["ana"]})
+    quiz.add("kim", TEACHER)
+    quiz.add("tablets", APP, classroom_ids=[ROOM])
+    for _ in range(3):
+        quiz.graded(WRONG)
+    quiz.put("next")
+    answer_id = quiz.submit(question_id="next")
+    note = {"alert_id": quiz.alerts()[0].alert_id, "note": SECRET}
+    visit = {"student_id": "ana", "kind": "help", "note": SECRET}
+    names = [{"student_id": "ana", "name": SECRET}]
+    calls = (
+        ("pat", {"report_marks": quiz.proposals(quiz.take(), WRONG, answer_id, hint=SECRET)}),
+        ("kim", {"mark_answers": quiz.marks(WRONG, answer_id, hint=SECRET)}),
+        ("tablets", {"submit_answer": quiz.hand_in(SECRET, question_id="next")}),
+        ("kim", {"resolve_alert": note}),
+        ("kim", {"record_intervention": visit | note}),
+        ("kim", {"record_intervention": visit}),
+        ("kim", {"put_own_class": {"classroom_id": ROOM, "names": names}}),
+    )
+    return quiz, *calls[KINDS.index(kind)]
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_late_text_is_refused_and_marks_the_log_for_erasure(kind):
+    quiz, caller, command = under_way(kind)
+    quiz.do(delete_student_data={"student_id": "ana"})
+    quiz.machine = restored(whole(quiz.machine))
+    with quiz.caller(caller):
+        quiz.refuse(**command)
+    machine = restored(whole(quiz.machine))
+    assert machine.late_text_index == machine.deletion_index == machine.applied_index
+    assert SECRET.encode() not in whole(machine)
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_text_about_a_classmate_costs_no_snapshot(kind):
+    quiz, caller, command = under_way(kind)
+    quiz.do(delete_student_data={"student_id": "ben"})
+    with quiz.caller(caller):
+        quiz.do(**command)
+    assert quiz.machine.late_text_index == 0
+
+
+@pytest.mark.parametrize(("level", "later_ms"), [(LEAVING_LEVEL - 1, 1), (LEAVING_LEVEL, DAY_MS)])
+def test_nor_does_any_at_an_older_level_or_a_day_later(level, later_ms):
+    quiz, _, command = under_way("proposal", level=level)
+    quiz.do(delete_student_data={"student_id": "ana"})
+    quiz.advance(later_ms)
+    quiz.refuse(**command)
+    assert quiz.machine.late_text_index == 0
