@@ -194,6 +194,9 @@ def _targets(web: Web, url: str, tokens) -> dict[str, Target]:
         "statements with a pass": door("/xapi/statements", pass_, *statements),
         "lti login": door("/lti/login", "", login),
         "lti launch": door("/lti/launch", "", request(launch, form, "", *browser)),
+        "lti choose": door(
+            "/lti/choose", "", request(b"choice=%b" % state.partition(b'"')[0], form)
+        ),
         "lti board": door("/lti/board", "", request(b"ticket=%b" % state.partition(b'"')[0], form)),
         # No secret is right, so nothing is fetched from the address in an input.
         "lti register": door(

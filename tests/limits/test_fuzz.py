@@ -53,7 +53,14 @@ def test_the_files_to_begin_from_are_valid(readers):
 
 
 def test_the_requests_to_begin_from_get_behind_the_doors(doors):
-    need_secrets = {"credential", "lti launch", "lti board", "lti register", "sign-in"}
+    need_secrets = {
+        "credential",
+        "lti launch",
+        "lti board",
+        "lti choose",
+        "lti register",
+        "sign-in",
+    }
     for name in doors.keys() - {"socket", *need_secrets}:
         for seed in doors[name].seeds:
             status, body = doors[name].run(seed)

@@ -11,6 +11,7 @@ linking.py        the activity of a link, and the list from which a teacher pick
 admission.py      where a launch leads: the board, an activity, or its preview
 courses.py        what an LMS says of a course: roles, groups and members
 rosters.py        what a launch does to the roster in the cluster
+leaving.py        takes from a teacher the courses that she has left
 provider.py       requests to a provider or an LMS, and the check of its ID tokens
 browser.py        what a browser sends and keeps: forms, cookies, sealed state
 tokens.py         asks the cluster for a teacher's token, and ends it

@@ -19,10 +19,12 @@ from google.protobuf.json_format import MessageToJson
 
 from gaia_grpc.client import Client
 from gaia_grpc.errors import NotFoundError
+from gaia_grpc.web.access import client_of
 from gaia_grpc.web.doors.passes import Pass, Seal
 from gaia_grpc.web.signin import browser, courses, linking
 from gaia_grpc.web.signin.config import FRAGMENT, Activity, Platform
 from gaia_grpc.web.signin.courses import Members, Visit
+from gaia_grpc.web.signin.leaving import CourseCheck
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.signin.pages import Page, RefusalError
 from gaia_grpc.web.signin.platforms import Platforms
@@ -166,12 +168,14 @@ class Admission:
             "not_enrolled": is_guest and not roster.has_teacher,
             "own_groups": roster.is_limited,
         }
+        trusts_roles = courses.is_canvas(launch.claims)
         # A teacher has few tokens, and an LMS may open a window by itself each time she looks. So
         # only a press makes one, or the first window of a browser.
         if launch.in_tab and not launch.has_board and members is not None and not is_guest:
-            await self._send_to_board(page, visit)
+            await self._send_to_board(page, launch.platform, visit, trusts_roles, has_joined=True)
             return
-        ticket = self._tickets.close({"visit": json.dumps(asdict(visit)), "joins": "1" * is_guest})
+        flags = {"joins": "1" * is_guest, "trusts_roles": "1" * trusts_roles}
+        ticket = self._tickets.close({"visit": json.dumps(asdict(visit)), **flags})
         html = f"<p>{page.words('board_help')}</p>"
         place = f'method="post" {"" if launch.in_tab else _NEW_TAB}'  # no site may frame the board
         html += page.form("/lti/board", {"ticket": ticket}, page.words("open_board"), place)
@@ -198,7 +202,8 @@ class Admission:
             roster = await Roster.open(self._door, visit, secrets.token_hex(24))
             members = await self._members(platform, visit, MEMBERS_TIMEOUT_S)
             await self._add_teacher(platform, roster, members)
-        await self._send_to_board(page, visit)
+        trusts_roles, has_joined = bool(ticket.get("trusts_roles")), bool(ticket["joins"])
+        await self._send_to_board(page, platform, visit, trusts_roles, has_joined=has_joined)
 
     async def _add_teacher(
         self, platform: Platform, roster: Roster, members: Members | None
@@ -207,11 +212,19 @@ class Admission:
         if members is not None:
             self._names.remember(members.names)
 
-    async def _send_to_board(self, page: Page, visit: Visit) -> None:
+    async def _send_to_board(
+        self, page: Page, platform: Platform, visit: Visit, trusts_roles: bool, *, has_joined: bool
+    ) -> None:
+        """A course that she `has_joined` in this request needs no check."""
         try:
             token = await sign_in(self._door, visit.person_id, secrets.token_hex(24))
         except NotFoundError:
             raise RefusalError("stale_launch", "the teacher has left the roster") from None
+        checked = visit.classroom_id if has_joined else ""
+        hers = client_of(self._door, token).classrooms.list()  # a door may list none
+        others = [each async for each in hers if each.classroom_id != checked]
+        check = CourseCheck(self._door, self._remote, platform, visit.person_id, trusts_roles)
+        await check.run(self._platforms.key, others)
         cookie = "set-cookie", f"{BOARD_COOKIE}=1; {_BOARD_RULES}"
         await page.send_to(f"/class/{quote(visit.classroom_id, safe='')}#{token}", [cookie])
 

@@ -18,7 +18,7 @@ from gaia_grpc.common.roster_limits import MAX_GROUPS, MAX_STUDENTS
 from gaia_grpc.web.signin.config import Platform
 from gaia_grpc.web.signin.names import Name, make_name
 from gaia_grpc.web.signin.pages import RefusalError
-from gaia_grpc.web.signin.provider import Json, Remote, text_in
+from gaia_grpc.web.signin.provider import Json, Remote, RemoteRefusalError, text_in
 
 CLAIM: Final = "https://purl.imsglobal.org/spec/lti/claim/"
 TEACHER: Final = "teacher"
@@ -52,6 +52,10 @@ def role_in_course(roles: object) -> str:
 
 def is_moodle(claims: Json) -> bool:
     return text_in(claims, f"{CLAIM}tool_platform", "product_family_code") == "moodle"
+
+
+def is_canvas(claims: Json) -> bool:
+    return text_in(claims, f"{CLAIM}tool_platform", "product_family_code") == "canvas"
 
 
 def id_at(platform: Platform, given: str) -> str:
@@ -131,7 +135,12 @@ async def read_members(remote: Remote, key: RSAKey, platform: Platform, url: str
     """Returns all pages of the list at `url`, or raises `RefusalError`: never a part of it."""
     if not url:
         raise RefusalError("setup", "the LMS does not offer Names and Role Provisioning")
-    bearer = f"Bearer {await _access_token(remote, key, platform)}"
+    return await read_list(remote, await access_token(remote, key, platform), platform, url)
+
+
+async def read_list(remote: Remote, token: str, platform: Platform, url: str) -> Members:
+    """The same with an access token."""
+    bearer = f"Bearer {token}"
     members = Members()
     for _ in range(MAX_PAGES):
         page = await remote.ask(url, accept=_CONTAINER, authorization=bearer)
@@ -150,7 +159,7 @@ async def read_members(remote: Remote, key: RSAKey, platform: Platform, url: str
     raise RefusalError("setup", f"the course has over {MAX_STUDENTS} students or {MAX_PAGES} pages")
 
 
-async def _access_token(remote: Remote, key: RSAKey, platform: Platform) -> str:
+async def access_token(remote: Remote, key: RSAKey, platform: Platform) -> str:
     now_s = int(time.time())
     claims = {
         "iss": platform.client_id,
@@ -169,6 +178,7 @@ async def _access_token(remote: Remote, key: RSAKey, platform: Platform) -> str:
     try:
         return text_in((await remote.ask(platform.token_url, form)).json, "access_token")
     except RefusalError as error:
-        # Moodle answers with a 404 page if it may not fetch the keys.
-        hint = "" if error.why == "unreachable" else "; check that the LMS can fetch /lti/keys"
+        # An LMS that can't fetch the keys seldom says so: Moodle answers with a 404 page.
+        is_vague = isinstance(error, RemoteRefusalError) and not error.is_explained
+        hint = "; check that the LMS can fetch /lti/keys" * (is_vague and error.why == "invalid")
         raise RefusalError(error.why, f"no access token: {error.detail}{hint}") from None

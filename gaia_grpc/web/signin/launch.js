@@ -14,6 +14,7 @@ const inName = {
 };
 
 function carry(form, storage) {
+  if (!form.dataset.nonce) return; // a chosen activity, on its way to the LMS
   const key = `gaia.launch.${form.dataset.nonce}`;
   if (form.dataset.proof) {
     storage.setItem(key, form.dataset.proof);

@@ -3,6 +3,7 @@
     /lti/login      the LMS begins a launch; the browser gets a secret and goes back to the LMS
     /lti/launch     the LMS posts its ID token; it counts only in the browser with that secret
     /lti/board      a teacher has pressed "Open the board"
+    /lti/choose     a teacher has picked the activity of a link
     /lti/preview    the students' page asks for the questions of a teacher's preview
     /lti/keys       the public key with which the LMS checks what GAIA sends it
     /lti/register/  an LMS registers itself
@@ -31,7 +32,7 @@ from gaia_grpc.web.signin.courses import CLAIM
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.signin.pages import SCRIPT, Page, RefusalError
 from gaia_grpc.web.signin.platforms import Platforms
-from gaia_grpc.web.signin.provider import Issuer, Json, Remote, text_in
+from gaia_grpc.web.signin.provider import Issuer, Json, Remote, reason_in, text_in
 from gaia_grpc.web.signin.registration import Registrar
 
 HINTS: Final[tuple[str, ...]] = ("login_hint", "lti_message_hint")
@@ -62,12 +63,18 @@ class LtiDoor:
         self._admission = Admission(config.public_url, door, names, remote, secret, platforms)
         self._registrar = Registrar(config.public_url, door, remote, platforms)
         self._states = browser.States(secret, "lti")
+        self._choices = linking.Choices(secret, platforms, self._launch_url)
         self._script = (Path(__file__).parent / "launch.js").read_bytes()
 
     async def __call__(self, exchange: Exchange) -> None:
         exchange.require_method("GET", "POST")
         page, path = Page(exchange), exchange.path.rstrip("/")
-        steps = {"/lti/login": self._login, "/lti/launch": self._launch, "/lti/board": self._board}
+        steps = {
+            "/lti/login": self._login,
+            "/lti/launch": self._launch,
+            "/lti/board": self._board,
+            "/lti/choose": self._choose,
+        }
         if path in steps:
             await page.explaining(partial(steps[path], exchange, page), "not_opened", "")
         elif path.startswith(_REGISTER):
@@ -143,14 +150,15 @@ class LtiDoor:
         if platform is None:
             raise RefusalError("stale_launch")
         if "id_token" not in fields:
-            raise RefusalError("denied", f"the LMS answered {fields.get('error', '')[:40]!r}")
+            why = "stale_launch" if fields.get("error") == "launch_no_longer_valid" else "denied"
+            raise RefusalError(why, f"the LMS answered {reason_in(fields)!r}")
         if not self._is_same_browser(exchange, fields, state):
             await _ask_for_proof(page, fields, nonce)
             return
         claims = await self._check(platform, fields["id_token"], nonce)
         exchange.add_header(*_set_cookie(nonce, "", 0))
         if claims[f"{CLAIM}message_type"] == linking.DEEP_LINKING:
-            await linking.offer(page, platform, claims, platforms.key, self._launch_url)
+            await self._choices.offer(page, platform, claims)
             return
         in_tab = exchange.header("sec-fetch-dest") == "document"
         has_board = bool(browser.cookie_of(exchange, BOARD_COOKIE))
@@ -161,6 +169,11 @@ class LtiDoor:
         exchange.require_method("POST")
         fields = await browser.fields_of(exchange)
         await self._admission.open_board(page, fields.get("ticket", ""))
+
+    async def _choose(self, exchange: Exchange, page: Page) -> None:
+        exchange.require_method("POST")
+        fields = await browser.fields_of(exchange)
+        await self._choices.send(page, fields.get("choice", ""))
 
     def _is_same_browser(
         self, exchange: Exchange, fields: dict[str, str], state: dict[str, str]

@@ -273,7 +273,11 @@ class Names:
     async def is_two_people(self, text: str) -> bool:
         """Returns whether the file has one person with this id, and another with this user name."""
         people = await self._current()
-        return text in people.teachers and text.lower() in people.user_names
+        if text.lower() not in people.user_names:
+            return False
+        if "@" in text:  # it signs in in any letter case
+            return text.lower() in map(str.lower, people.teachers)
+        return text in people.teachers
 
     def remember(self, names: Mapping[str, Name]) -> None:
         """Keeps names from an LMS for 12 hours."""

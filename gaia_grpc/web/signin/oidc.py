@@ -209,7 +209,7 @@ class _Flow:
         if claim == "email" and not is_verified and not is_trusted:
             detail = "the claim email_verified is not true; see trust_addresses in the manual"
             raise RefusalError("unverified", detail)
-        return identity.lower() if claim in ADDRESS_CLAIMS else identity
+        return identity.lower() if claim in ADDRESS_CLAIMS and "@" not in identity else identity
 
     async def _is_of_an_lms(self, teacher_id: str) -> bool:
         """Only an LMS says who its people are."""
@@ -223,13 +223,19 @@ class _Flow:
         listed = await self._names.id_of(identity) if is_listed else ""
         # Nor is the student whose user name is 17 the teacher whose id is 17.
         own = "" if is_listed and await self._names.is_two_people(identity) else identity
-        for attempt, teacher_id in enumerate((listed, own)):
+        # Below feature level 24 the cluster compares addresses letter by letter.
+        lower = own.lower() if self._provider.claim in ADDRESS_CLAIMS else own
+        for attempt, teacher_id in enumerate(dict.fromkeys((listed, own, lower))):
             if await self._is_of_an_lms(teacher_id):
                 continue
             try:
-                with suppress(ValueError, NotFoundError):
+                with suppress(ValueError):
                     teacher_id = normalize_school_id(teacher_id)
                     return await sign_in(self._door, teacher_id, f"{nonce}:{attempt}")
+            except NotFoundError as error:
+                if error.metadata.get("cause") == "AMBIGUOUS":
+                    detail = "the rosters have this address twice, in different letter case"
+                    raise RefusalError("setup", detail) from None
             except AlreadyExistsError:
                 raise RefusalError("stale", "the sign-in was used before") from None
         raise RefusalError("stranger", who=identity)

@@ -70,6 +70,11 @@ WORDS: Final[Mapping[str, tuple[str, str, str]]] = {
         "Ahora activa la herramienta en tu LMS.",
     ),
     "not_registered": ("Not registered", "Nicht registriert", "Sin registrar"),
+    "lms_refused": (
+        "The LMS has refused the registration.",
+        "Das LMS hat die Registrierung abgelehnt.",
+        "El LMS ha rechazado el registro.",
+    ),
     "stale_address": (
         "This address was used already, or is too old.",
         "Diese Adresse wurde schon benutzt oder ist zu alt.",

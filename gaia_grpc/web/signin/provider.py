@@ -9,8 +9,9 @@ import os
 import socket
 import ssl
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
+from itertools import islice
 from typing import Any, Final, NamedTuple
 from urllib.parse import urlsplit
 
@@ -24,6 +25,7 @@ from gaia_grpc.web.signin.pages import RefusalError
 
 TIMEOUT_S: Final = 10.0
 MAX_ANSWER_BYTES: Final = 8 << 20
+MAX_REASON_CHARACTERS: Final = 300
 CLOCK_LEEWAY_S: Final = 60
 KEYS_LIFETIME_S: Final = 3_600
 """After this time, a key that its owner has withdrawn no longer counts."""
@@ -31,6 +33,8 @@ UNKNOWN_KEY_PAUSE_S: Final = 60
 FAILURE_PAUSE_S: Final = 2
 _REGISTRY: Final = jws.JWSRegistry(algorithms=["RS256", "ES256"], strict_check_header=False)
 _MALFORMED: Final = (JoseError, ValueError, TypeError, KeyError, RecursionError)
+_EXPLANATIONS: Final = ("error_description", "errorMessage", "errors", "message")
+_SECRET_FIELDS: Final = ("client_secret", "client_assertion", "code", "code_verifier")
 
 Json = dict[str, Any]
 
@@ -41,6 +45,36 @@ class Answer(NamedTuple):
     json: Json
     next_url: str
     """Address of the next page, by the header Link."""
+
+
+class RemoteRefusalError(RefusalError):
+    """Another server has answered, but not as asked."""
+
+    def __init__(self, where: str, status: int, found: object, secrets: Iterable[str]) -> None:
+        what = reason_in(found, secrets) if isinstance(found, dict) else "no JSON object"
+        why = "unreachable" if httpx.codes.is_server_error(status) else "invalid"
+        super().__init__(why, f"{where} answered {status} {what}".strip())
+        self.is_explained = isinstance(found, dict) and any(map(found.get, _EXPLANATIONS))
+
+
+def reason_in(found: Mapping[str, object], secrets: Iterable[str] = ()) -> str:
+    """Returns why a server refuses, as one line for the log: without secrets and mail addresses."""
+    given = [found.get(name) for name in ("error", *_EXPLANATIONS)]
+    text = ": ".join(dict.fromkeys(islice(_texts(given, depth=5), 20)))
+    for each in secrets:
+        if len(each) >= 8:  # a shorter one may be a part of any word
+            text = text.replace(each, "…")
+    text = "".join(at if at.isprintable() else " " for at in text[: 2 * MAX_REASON_CHARACTERS])
+    return " ".join("…" if "@" in word else word for word in text.split())[:MAX_REASON_CHARACTERS]
+
+
+def _texts(found: object, depth: int) -> Iterator[str]:
+    """Canvas has its `errors` as a text, in lists, and in objects by field."""
+    if isinstance(found, str) and found:
+        yield found
+    elif isinstance(found, list | dict) and depth:
+        for each in islice(found.values() if isinstance(found, dict) else found, 10):
+            yield from _texts(each, depth - 1)
 
 
 class Remote:
@@ -84,9 +118,9 @@ class Remote:
         with suppress(ValueError, RecursionError):
             found = json.loads(body)
         if not response.is_success or not isinstance(found, dict):
-            what = text_in(found, "error")[:40] if isinstance(found, dict) else "no JSON object"
-            why = "unreachable" if response.is_server_error else "invalid"
-            raise RefusalError(why, f"{where} answered {response.status_code} {what}".strip())
+            sent = [(content.get("data") or {}).get(name, "") for name in _SECRET_FIELDS]
+            sent.append(headers.get("authorization", "").partition(" ")[2])
+            raise RemoteRefusalError(where, response.status_code, found, sent)
         return Answer(found, response.links.get("next", {}).get("url", ""))
 
     async def close(self) -> None:

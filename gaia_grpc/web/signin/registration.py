@@ -6,9 +6,11 @@ Nothing is sent to any server before the cluster has confirmed the secret.
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Awaitable
 from typing import Final
 from urllib.parse import urlsplit
 
+import structlog
 from gaia.access.v1 import access_pb2
 
 from gaia_grpc.client import Client
@@ -19,7 +21,7 @@ from gaia_grpc.web.signin.config import is_safe_url, origin_of
 from gaia_grpc.web.signin.linking import DEEP_LINKING
 from gaia_grpc.web.signin.pages import SCRIPT, Page, RefusalError
 from gaia_grpc.web.signin.platforms import Platforms
-from gaia_grpc.web.signin.provider import Json, Remote, text_in
+from gaia_grpc.web.signin.provider import Answer, Json, Remote, text_in
 from gaia_grpc.web.signin.tokens import TIMEOUT_S
 
 TOOL: Final = "https://purl.imsglobal.org/spec/lti-tool-configuration"
@@ -35,6 +37,8 @@ _PARAMETERS: Final = {
     },
 }
 """By product, the custom parameters that tell about groups."""
+
+log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
 
 
 class Registrar:
@@ -55,11 +59,11 @@ class Registrar:
             await page.show(page.words("register"), f"<p>{page.words('register_help')}</p>")
             return
         bearer = {"authorization": f"Bearer {token}"} if token else {}
-        offer = (await self._remote.ask(url, None, **bearer)).json
-        issuer = _checked_issuer(offer, lms)
+        offer = await _granted(self._remote.ask(url, None, **bearer))
+        issuer = _checked_issuer(offer, url, lms)
         product = text_in(offer, PLATFORM, "product_family_code")
         tool = self._tool(product)
-        made = (await self._remote.send(offer["registration_endpoint"], tool, **bearer)).json
+        made = await _granted(self._remote.send(offer["registration_endpoint"], tool, **bearer))
         # The hosted Canvas has one issuer for all schools, and their pages at other origins.
         origins = {origin_of(url), origin_of(exchange.header("referer"))} - {""}
         registration = access_pb2.LmsRegistration(
@@ -137,7 +141,16 @@ class Registrar:
         self._platforms.changed()
 
 
-def _checked_issuer(offer: Json, lms: access_pb2.Lms) -> str:
+async def _granted(request: Awaitable[Answer]) -> Json:
+    """Here a refusal is about GAIA, and not about the person."""
+    try:
+        return (await request).json
+    except RefusalError as error:
+        why = "lms_refused" if error.why == "invalid" else error.why
+        raise RefusalError(why, error.detail) from None
+
+
+def _checked_issuer(offer: Json, url: str, lms: access_pb2.Lms) -> str:
     """Returns the issuer of an LMS's configuration that has all that GAIA needs."""
     for name in _ENDPOINTS:
         if not is_safe_url(text_in(offer, name)):
@@ -147,7 +160,16 @@ def _checked_issuer(offer: Json, lms: access_pb2.Lms) -> str:
         raise RefusalError("setup", "the LMS names no issuer")
     if known not in ("", issuer):
         raise RefusalError("setup", f"{lms.lms_id} is the name of the LMS {known}")
+    if not is_safe_url(issuer) or _server(issuer) != _server(url):
+        detail = f"the issuer {issuer[:200]!r} is not at {_server(url)}, which has named it"
+        if not known:
+            raise RefusalError("setup", f"{detail}; if that is right, enter the LMS by hand")
+        log.warning("issuer_elsewhere", detail=detail)  # an older release has accepted it
     return issuer
+
+
+def _server(url: str) -> str:
+    return origin_of(url) or urlsplit(url).netloc.rpartition("@")[2]
 
 
 def _used_up() -> RefusalError:

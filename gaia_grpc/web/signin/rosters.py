@@ -15,7 +15,9 @@ from gaia.classroom.v1.classroom_pb2 import ChangeClassroomRequest, Classroom, M
 
 from gaia_grpc.client import Client
 from gaia_grpc.common.ids import MAX_CHARACTERS
+from gaia_grpc.common.roster_limits import MAX_URL_CHARACTERS
 from gaia_grpc.errors import AlreadyExistsError, NotFoundError
+from gaia_grpc.web.signin.config import is_safe_url
 from gaia_grpc.web.signin.courses import Members, Visit
 from gaia_grpc.web.signin.pages import NOT_UPGRADED, RefusalError
 from gaia_grpc.web.signin.tokens import TIMEOUT_S
@@ -114,6 +116,8 @@ class Roster:
 
     async def _change(self, **fields: Any) -> None:
         request = ChangeClassroomRequest(classroom_id=self.visit.classroom_id, **fields)
+        if is_safe_url(url := self.visit.members_url) and len(url) <= MAX_URL_CHARACTERS:
+            request.members_url = url
         answer = await self.door.call(
             lambda peer: peer.classrooms.ChangeClassroom, request, timeout=TIMEOUT_S
         )

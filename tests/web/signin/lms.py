@@ -1,7 +1,9 @@
 """An LMS on loopback: the platform's side of LTI 1.3, with the habits of Moodle or of Canvas.
 
 Like them it takes each hint, registration token and assertion once, launches no tool before its
-admin has activated it, and gives names and members only to a tool that has asked for them.
+admin has activated it, and gives names and members only to a tool that has asked for them. As
+Canvas it takes nothing that was signed 5 minutes ago, makes a new client of each registration, and
+explains its refusals in JSON.
 """
 
 from __future__ import annotations
@@ -70,7 +72,7 @@ class Lms:
     def __init__(self, port, product):
         self.origin = f"http://localhost:{port}"  # another site than the tool's 127.0.0.1
         self.product = product
-        self.issuer = "https://canvas.invalid" if product == "canvas" else self.origin
+        self.issuer = self.origin
         self.audience = "canvas.invalid" if product == "canvas" else f"{self.origin}/token"
         self.key = RSAKey.generate_key(2048, auto_kid=True)
         self.client_id = f"client-{port}"
@@ -83,6 +85,10 @@ class Lms:
         """The link of each course."""
         self.serves_pages = 99
         self.may_fetch_keys = True
+        self.ahead_s = 0
+        """By how much its clock is ahead, where it checks what the tool has signed."""
+        self.refusals = {}
+        """For a path, the status and the JSON that it answers instead."""
         self.requests = []
         self._hints, self._tokens, self._assertions = {}, set(), set()
 
@@ -136,7 +142,12 @@ class Lms:
         require(asked["lti_message_hint"] in self._hints, "Invalid request")
         course, user_id, action = self._hints.pop(asked["lti_message_hint"])
         fixed = {"scope": "openid", "response_type": "id_token", "response_mode": "form_post"}
-        fixed |= {"client_id": self.client_id, "login_hint": user_id, "tenant": "oak"}
+        fixed |= {
+            "client_id": self.client_id,
+            "login_hint": user_id,
+            "prompt": "none",
+            "tenant": "oak",
+        }
         require(fixed.items() <= asked.items(), "Invalid request")
         require(asked["redirect_uri"] in self.tool["redirect_uris"], "Invalid redirect_uri")
         person, link = self.courses[course][user_id], self.links.get(course, {})
@@ -192,6 +203,9 @@ class Lms:
     def answer(self, path, asked, headers, body):
         """Returns HTML or JSON, and the address of the next page."""
         self.requests.append(path)
+        if path in self.refusals:
+            raise RefusedError(*self.refusals[path])
+        require(headers["User-Agent"] or self.product != "canvas", "no user agent", 403)
         bearer = (headers["Authorization"] or "").removeprefix("Bearer ")
         if path == "/members":
             require(bearer == "granted" and "lti-nrps.v2" in headers["Accept"], "refused", 401)
@@ -201,9 +215,7 @@ class Lms:
             "/configuration": lambda: self._configuration(bearer),
             "/register": lambda: self._register(bearer, json.loads(body)),
             "/course": lambda: self._course_page(asked),
-            "/auth": lambda: form(
-                asked["redirect_uri"], {"state": asked["state"], "id_token": self.id_token(asked)}
-            ),
+            "/auth": lambda: form(asked["redirect_uri"], self.authorize(asked)),
             "/chosen": lambda: self.keep_link(asked["course"], asked["JWT"]),
             "/activity": self._activity_page,
             "/keys": lambda: KeySet([self.key]).as_dict(private=False),
@@ -211,6 +223,25 @@ class Lms:
         }
         require(path in answers, "no such page", 404)
         return answers[path](), ""
+
+    def authorize(self, asked):
+        """Returns what the browser posts to the tool."""
+        if self.product == "canvas" and asked["lti_message_hint"] not in self._hints:
+            error = {"error": "launch_no_longer_valid", "error_description": "used or too old"}
+            return {"state": asked["state"], **error}
+        return {"state": asked["state"], "id_token": self.id_token(asked)}
+
+    def refusal(self, path, status, reason):
+        """Returns the status and the body."""
+        if isinstance(reason, dict):
+            return status, reason
+        if self.product != "canvas":
+            return status, f"<p>The LMS says: {reason}"
+        if path == "/token":
+            return 400, {"error": "invalid_request", "error_description": reason}
+        if path == "/register":
+            return (401, {"errorMessage": reason}) if status == 401 else (422, {"errors": [reason]})
+        return status, {"errors": {"base": [{"message": reason}]}}
 
     def _admin_page(self, address):
         closes = "event.data.subject == 'org.imsglobal.lti.close'"
@@ -254,6 +285,7 @@ class Lms:
         self.tool, self.is_active = tool, False
         if self.product == "canvas":
             require("link_selection" in tool[TOOL]["messages"][0]["placements"], "no placement")
+            self.client_id = str(10**13 + secrets.randbelow(10**9))
             return tool | {"client_id": self.client_id}
         return tool | {"client_id": self.client_id, TOOL: tool[TOOL] | {"deployment_id": "1"}}
 
@@ -263,10 +295,15 @@ class Lms:
         with opener.open(self.tool["jwks_uri"]) as keys:
             claims = jwt.decode(token, KeySet.import_key_set(json.load(keys))).claims
         require((claims["iss"], claims["aud"]) == (self.client_id, audience), "invalid_client")
-        require(claims["iat"] <= time.time() < claims["exp"], "expired")
+        now_s = time.time() + self.ahead_s
+        require(claims["iat"] <= now_s < claims["exp"], "the token has expired")
+        require(claims["iat"] > now_s - 300 or self.product != "canvas", "iat is too old")
+        require(self.is_active, "the tool is not active")
         return claims
 
     def _access_token(self, asked):
+        require(asked["grant_type"] == "client_credentials", "unsupported_grant_type")
+        require(asked["client_assertion_type"].endswith(":jwt-bearer"), "unknown assertion")
         claims = self._signed_by_tool(asked["client_assertion"], self.audience)
         require(claims["sub"] == self.client_id and claims["jti"] not in self._assertions, "used")
         self._assertions.add(claims["jti"])
@@ -286,7 +323,11 @@ class Lms:
 
     def _members(self, course, at):
         require(at < 2 * self.serves_pages, "database error", 500)
+        require(course in self.courses, "no such course", 404)
         prefix = "" if self.product == "moodle" else ROLE
+        listed = {kind: role for kind, (_, role) in ROLES.items()}
+        if self.product == "canvas":
+            listed["assistant"] = "Instructor"
         members = [
             {
                 "user_id": user_id,
@@ -295,7 +336,7 @@ class Lms:
                 **self._name(each),
             }
             for user_id, each in self.courses[course].items()
-            if (role := ROLES[each.kind][1])
+            if (role := listed[each.kind])
         ]
         more = f"{self.origin}/members?course={course}&at={at + 2}"
         return {"members": members[at : at + 2]}, more * (at + 2 < len(members))
@@ -313,7 +354,7 @@ def running_lms(port, product="moodle"):
             try:
                 status, (body, more) = 200, lms.answer(url.path, asked, self.headers, sent)
             except RefusedError as error:
-                status, body, more = error.args[0], f"<p>The LMS says: {error.args[1]}", ""
+                (status, body), more = lms.refusal(url.path, *error.args), ""
             is_page = isinstance(body, str)
             self.send_response(status)
             self.send_header("Content-Type", "text/html" if is_page else "application/json")

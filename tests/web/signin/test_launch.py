@@ -8,6 +8,7 @@ import json
 import re
 import subprocess
 import sys
+import time
 from functools import partial
 from pathlib import Path
 from urllib.parse import parse_qsl, urlencode, urlsplit
@@ -16,6 +17,7 @@ import pytest
 import pytest_asyncio
 from gaia.access.v1 import access_pb2
 from gaia.answer.v1.answer_pb2 import Question
+from joserfc import jws
 from joserfc.jwk import RSAKey
 from playwright.async_api import expect
 
@@ -25,6 +27,7 @@ from gaia_grpc.rosters.writer import preview
 from gaia_grpc.testing import free_ports
 from tests.state.answers.sets import NUMBER, OPEN
 from tests.support.doors import PUBLISH, batch, fetch
+from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
 from tests.web.browser import check_access
 from tests.web.signin.lms import Person, running_lms
@@ -403,6 +406,78 @@ async def test_canvas_registers_and_its_section_limits_a_teacher(school):
     assert 'origins = ["https://learn.oak.example"] to [lti.canvas]' in html.unescape(shown)
 
 
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def hosted(school):
+    """A Canvas that has registered as `hosted`."""
+    with running_lms(*free_ports(1), "canvas") as canvas:
+        address = await gaia_lms(school, "add", "hosted")
+        assert "is registered" in await register(school, canvas, address)
+        yield canvas
+
+
+async def test_a_refused_registration_shows_the_reason_and_a_foreign_issuer_is_refused(school):
+    address = await gaia_lms(school, "add", "refusing")
+    with running_lms(*free_ports(1), "canvas") as canvas:
+        for status, body, shown in (
+            (422, {"errors": ["no <uri>"]}, "422 no &lt;uri&gt;"),
+            (422, {"errors": [{"field": "scope", "message": "unknown"}]}, "scope: unknown"),
+            (401, {"errorMessage": "not for\nkim@oak.example"}, "401 not for …<"),
+            (400, {"error": "invalid", "error_description": "x" * 9_000}, f": {'x' * 291}<"),
+        ):
+            canvas.refusals["/register"] = status, body
+            page = await register(school, canvas, address)
+            assert shown in page
+            assert "The LMS has refused" in page
+        path = canvas.registration_url(address).removeprefix(school.web.origin)
+        canvas.refusals["/register"] = 401, {"errorMessage": f"bad {path.rpartition('=')[2]}"}
+        assert "401 bad …<" in (await fetch(school.web, path, method="GET")).body.decode()
+        canvas.refusals = {}
+        for canvas.issuer in ("https://canvas.invalid", school.lms.origin, "canvas"):
+            assert f"is not at {canvas.origin}" in await register(school, canvas, address)
+        assert canvas.tool is None
+
+
+async def test_the_reasons_of_canvas_for_a_token_and_a_launch_are_told(school, hosted, monkeypatch):
+    add_course(hosted, "late")
+    monkeypatch.setattr(hosted, "ahead_s", 120)
+    await launch(school.web, hosted, "late", "t")
+    [line] = [each for each in school.web.log().splitlines() if "hosted:late" in each]
+    assert ("the token has expired" in line, "/lti/keys" in line) == (True, False)
+    asked = fields_in(await post(school.web, "/lti/login", hosted.login("late", "t")))
+    hosted.authorize(asked)
+    page = (await post(school.web, "/lti/launch", hosted.authorize(asked))).body
+    assert re.search(b"Open it again.*used or too old", page)
+
+
+async def test_an_activity_is_signed_at_the_press(school, hosted):
+    add_course(hosted, "slow")
+    choice = fields_in(await launch(school.web, hosted, "slow", "t", "choose"))
+    shown_s = int(time.time())
+    await until(lambda: int(time.time()) > shown_s)
+    signed = fields_in(await post(school.web, "/lti/choose", choice))["JWT"]
+    assert json.loads(jws.extract_compact(signed.encode()).payload)["iat"] > shown_s - 5
+    assert "Saved" in await asyncio.to_thread(hosted.keep_link, "slow", signed)
+    ticket = fields_in(await launch(school.web, hosted, "slow", "t"))["ticket"]
+    assert (await post(school.web, "/lti/choose", {"choice": ticket})).status == 403
+
+
+@pytest.mark.parametrize(("name", "in_doubt"), [("hosted", []), ("lms", ["learns"])])
+async def test_a_teacher_loses_the_boards_of_courses_that_she_left(school, hosted, name, in_doubt):
+    lms, pages = hosted if name == "hosted" else school.lms, {}
+    for course in ("stays", "assists", "left", "inactive", "learns", "unreadable"):
+        add_course(lms, course, mover=Person("Mover", "teacher"))
+        pages[course] = await launch(school.web, lms, course, "mover")
+    del lms.courses["left"]["mover"], lms.courses["unreadable"]
+    lms.courses["inactive"]["mover"].status = "Inactive"
+    lms.courses["assists"]["mover"].kind = "assistant"
+    lms.courses["learns"]["mover"].kind = "student"
+    token = await press_open_board(school.web, pages["left"])  # her page was still open
+    async with open_socket(school.web, token) as socket:
+        listed = (await first_message(socket, "classrooms"))["classrooms"]
+    kept = sorted(each["classroomId"].partition(":")[2] for each in listed)
+    assert kept == ["assists", *in_doubt, "stays", "unreadable"]
+
+
 async def test_a_registration_holds_at_a_later_web_process_until_it_is_removed(school):
     with running_lms(*free_ports(1)) as moodle, running_lms(*free_ports(1)) as other:
         await register(school, moodle, await gaia_lms(school, "add", "apart"))
@@ -484,6 +559,7 @@ async def test_the_import_at_the_end_of_a_year_spares_the_courses(school, tmp_pa
 async def test_a_link_of_another_lms_than_moodle_has_its_activity_in_its_address_too(school):
     add_course(school.lms, "c12")
     chosen = fields_in(await launch(school.web, school.lms, "c12", "t", "choose"))  # the last one
+    chosen = fields_in(await post(school.web, "/lti/choose", chosen))
     await asyncio.to_thread(school.lms.keep_link, "c12", chosen["JWT"])
     del school.lms.links["c12"]["custom"]
     answer = await launch(school.web, school.lms, "c12", "z")

@@ -113,6 +113,16 @@ async def test_others_are_refused_with_a_sentence_and_may_try_another_account(sc
         await check_access(page)
 
 
+async def test_an_address_finds_its_id_in_any_case_unless_that_is_in_doubt(school):
+    put = school.doors.client.classrooms.put
+    await put("7c", name="Class 7c", teacher_ids=["A.B@school.example", "C.D@school.example"])
+    await put("8d", name="Class 8d", teacher_ids=["c.d@school.example"])
+    for name, shown in (("a.b", "Class 7c"), ("C.D", "Class 7c"), ("C.d", "this address twice")):
+        async with new_browser(school, f"{school.web.origin}/signin") as page:
+            await log_in(page, f"{name}@school.example")
+            await expect(page.get_by_text(shown).first).to_be_visible()
+
+
 async def test_a_sign_in_with_another_nonce_or_from_another_browser_is_refused(school):
     started = await fetch(school.web, "/signin/start", method="GET")
     url, cookie = started.headers["Location"], started.headers["Set-Cookie"].partition(";")[0]

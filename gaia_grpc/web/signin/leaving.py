@@ -1,0 +1,76 @@
+"""Takes from a teacher the courses that she has left.
+
+No LMS reports that, and her token opens all her classes. So before she gets a token, the list of
+each is read. A course whose list can't be read stays hers.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import random
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+import structlog
+from gaia.classroom.v1.classroom_pb2 import ChangeClassroomRequest, Classroom
+from joserfc.jwk import RSAKey
+
+from gaia_grpc.client import Client
+from gaia_grpc.errors import GaiaError
+from gaia_grpc.web.signin import courses
+from gaia_grpc.web.signin.config import Platform
+from gaia_grpc.web.signin.pages import RefusalError
+from gaia_grpc.web.signin.provider import Remote
+from gaia_grpc.web.signin.tokens import TIMEOUT_S
+
+LISTS_TIMEOUT_S: Final = 10.0
+LISTS_AT_ONCE: Final = 4
+
+log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
+
+
+@dataclass(frozen=True, slots=True)
+class CourseCheck:
+    """The check of one teacher's courses."""
+
+    door: Client
+    remote: Remote
+    platform: Platform
+    teacher_id: str
+    trusts_roles: bool
+    """Whether the LMS lists no teacher as a learner; Moodle does."""
+
+    async def run(self, key: RSAKey, classrooms: Sequence[Classroom]) -> None:
+        prefix = f"{self.platform.name}:"
+        todo = [at for at in classrooms if at.members_url and at.classroom_id.startswith(prefix)]
+        if not todo:
+            return
+        random.shuffle(todo)  # or a slow LMS would always spare the same
+        try:
+            async with asyncio.timeout(LISTS_TIMEOUT_S):
+                token = await courses.access_token(self.remote, key, self.platform)
+                await asyncio.gather(*(self._work(token, todo) for _ in range(LISTS_AT_ONCE)))
+        except (RefusalError, TimeoutError) as error:
+            detail = error.detail if isinstance(error, RefusalError) else "the LMS is too slow"
+            log.warning("members_unreadable", lms=self.platform.name, detail=detail)
+
+    async def _work(self, token: str, todo: list[Classroom]) -> None:
+        while todo:
+            classroom = todo.pop()
+            try:
+                await self._check(token, classroom)
+            except (RefusalError, GaiaError) as error:
+                detail = error.detail if isinstance(error, RefusalError) else error.instance_reason
+                log.warning("members_unreadable", classroom=classroom.classroom_id, detail=detail)
+
+    async def _check(self, token: str, classroom: Classroom) -> None:
+        members = await courses.read_list(self.remote, token, self.platform, classroom.members_url)
+        may_assist = not self.trusts_roles and self.teacher_id in members.student_ids
+        if self.teacher_id not in members.teacher_ids and not may_assist:
+            request = ChangeClassroomRequest(
+                classroom_id=classroom.classroom_id, remove_teacher_ids=[self.teacher_id]
+            )
+            await self.door.call(
+                lambda peer: peer.classrooms.ChangeClassroom, request, timeout=TIMEOUT_S
+            )
