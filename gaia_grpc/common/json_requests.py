@@ -14,11 +14,14 @@ from google.protobuf import json_format
 MAX_DEPTH: Final = 20
 """No request is nested half as deep."""
 _PLAIN_WORDS: Final = (
-    (r'^Message type "([\w.]+\.)?(\w+)" has no field named "(\w+)".*', r"\2 has no field \3"),
-    (r"invalid literal for int\(\) with base 10: ", "not an integer: "),
-    (r"could not convert string to float: ", "not a number: "),
-    (r"expected string or bytes-like object, got '?\w+'?", "not a string"),
-    (r"Failed to parse (\w+) field: ", r"\1: "),
+    (
+        re.compile(r'^Message type "([\w.]+\.)?(\w+)" has no field named "(\w+)".*'),
+        r"\2 has no field \3",
+    ),
+    (re.compile(r"invalid literal for int\(\) with base 10: "), "not an integer: "),
+    (re.compile(r"could not convert string to float: "), "not a number: "),
+    (re.compile(r"expected string or bytes-like object, got '?\w+'?"), "not a string"),
+    (re.compile(r"Failed to parse (\w+) field: "), r"\1: "),
 )
 
 
@@ -89,7 +92,7 @@ def _in_plain_words(message: str) -> str:
     first, _, rest = message[:4_000].partition("\n")
     text = first[:500].strip()
     for pattern, replacement in _PLAIN_WORDS:
-        text = re.sub(pattern, replacement, text)
+        text = pattern.sub(replacement, text)
     text = text.rstrip(".")
-    known = re.search(r"Available Fields\(except extensions\): \"\[(.*)\]\"", rest)
+    known = re.search(r"Available Fields\(except extensions\): \"\[([^][]*)\]\"", rest)
     return f"{text}; it has {known[1].replace(chr(39), '')}" if known else text

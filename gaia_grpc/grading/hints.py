@@ -19,12 +19,14 @@ GIVES_AWAY = 0.6
 SHORT_WORDS = 3
 """In a reference of so few words, each may be the result, even one that the question has."""
 
-_LINK = re.compile(r"://|\bwww\.|\w@\w|\w\.[a-z]{2,}\b|\d+\.\d+\.\d+\.\d+", re.IGNORECASE)
+_LINK = re.compile(r"://|\bwww\.|\w@\w|\w\.[a-z]{2,}\b|\d\.\d+\.\d+\.\d", re.IGNORECASE)
 _UNSPACED = "\u0e00-\u0eff\u1000-\u109f\u1780-\u17ff\u3040-\u9fff\uac00-\ud7af"
 """In these scripts spaces do not end each word, so each letter counts as one."""
 _WORD = re.compile(rf"\d+|[{_UNSPACED}]|(?:(?![{_UNSPACED}])[^\W\d_])+")
 _CHOICE = re.compile(
-    r"\b(?:or|oder|o|which|welche\w?|cual de)\b|\ba[:).].*\bb[:).]|\b1[:)].*\b2[:)]", re.DOTALL
+    r"\b(?:or|oder|o|which|welche\w?|cual de)\b|"
+    r"\A(?>.*?\ba[:).]).*\bb[:).]|\A(?>.*?\b1[:)]).*\b2[:)]",
+    re.DOTALL,
 )
 _LARGER_NUMBER = re.compile(
     r"teen|\b(?:eleven|twel[vf]|(?:twen|thir|for|fif|six|seven|eigh|nine)t[yi]|hal[fb]|third|"

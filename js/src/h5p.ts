@@ -38,7 +38,7 @@ export function follow(
   const parents = new Set<unknown>();
   dispatcher.on("xAPI", (event) => {
     const statement = (event?.data?.statement ?? {}) as Statement;
-    const verb = String(statement.verb?.id).toLowerCase().replace(/\/+$/, "").replace(/.*\//, "");
+    const verb = String(statement.verb?.id).toLowerCase().split("/").filter(Boolean).pop() ?? "";
     if (verb.includes("hint")) return record("hint", 1);
     const share = shareOf(statement);
     if (verb !== "answered" || share === undefined || isTotal(statement, parents)) return;

@@ -193,7 +193,7 @@ class Connection:
         )
 
     def _note_version(self, text: str) -> None:
-        found = re.search(r"(\d+)\.(\d+)", text)
+        found = re.search(r"(?<!\d)(\d+)\.(\d+)", text)
         version = WANTED_VERSION if found is None else (int(found[1]), int(found[2]))
         if version < WANTED_VERSION and version != self.version:
             log.warning(
