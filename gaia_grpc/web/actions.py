@@ -39,6 +39,7 @@ READINGS: Mapping[str, Callable[[Client, Request, Names], Awaitable[dict[str, An
     "write_set": set_tables.write_set,
 }
 """The actions that change nothing, and so are for readers too."""
+EXPORTS = ("export_lessons", "export_set", "write_set")
 
 Action = Callable[[Client, Visitor, Request], Awaitable[dict[str, Any]]]
 

@@ -12,6 +12,7 @@ from gaia_grpc.web.access import TEACHER, Tokens, Visitor, ask_who
 from gaia_grpc.web.cells import Cells, open_cell
 from gaia_grpc.web.config import WebConfig, netloc
 from gaia_grpc.web.doors.entrance import Entrance
+from gaia_grpc.web.shares import Shares
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.signin.provider import Remote
 from gaia_grpc.web.topics.cluster import ClusterFeed
@@ -37,6 +38,7 @@ class Site:
         """Origins of other web processes, where a page can go on."""
         self.closing = self.entrance.closing
         """Set when all sockets must end."""
+        self.shares = Shares()
         self.sockets = 0
         self._empty = asyncio.Event()
 

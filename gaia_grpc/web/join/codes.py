@@ -11,7 +11,9 @@ import ipaddress
 import math
 import time
 import unicodedata
+from collections import OrderedDict
 from collections.abc import Callable
+from dataclasses import dataclass
 from typing import Final
 
 from gaia_grpc.common.rate import Rate
@@ -51,20 +53,39 @@ def read_code(pass_key: str, text: str) -> tuple[str, bool]:
     return code, hmac.compare_digest(tag, tag_of(pass_key, code))
 
 
+@dataclass(slots=True)
+class Guess:
+    """One code from one network, however often it comes within a minute."""
+
+    network: str
+    code: str
+    end_s: float
+    is_wrong: bool = False
+    """Whether that is known, so that a repetition costs the cluster nothing."""
+
+
 class Guesses:
-    """Counts the wrong codes of each address, and of all together."""
+    """Counts the different wrong codes of each address, and of all together."""
 
     def __init__(self, now_s: Callable[[], float] = time.monotonic) -> None:
         self._each = Rate(now_s, MINUTE_S, KEPT_ADDRESSES)
         self._all = Rate(now_s, MINUTE_S, 1)
+        self._now_s = now_s
+        self._counted: OrderedDict[tuple[str, str], Guess] = OrderedDict()
+        """Oldest first. The limit of all together bounds their number."""
 
-    def count(self, address: str) -> None:
+    def count(self, address: str, code: str) -> Guess:
         """Counts a typed code before it is looked up, or many would pass on the same credit.
 
         Raises `ResourceExhaustedError`.
         """
+        counted, network = self._counted, _network(address)
+        while counted and next(iter(counted.values())).end_s <= self._now_s():
+            counted.popitem(last=False)
+        if (network, code) in counted:
+            return counted[network, code]
         wait_s = max(
-            self._each.missing_s(_network(address), WRONG_AN_ADDRESS / MINUTE_S),
+            self._each.missing_s(network, WRONG_AN_ADDRESS / MINUTE_S),
             self._all.missing_s("", WRONG_IN_ALL / MINUTE_S),
         )
         if wait_s := round(wait_s, 6):
@@ -73,14 +94,18 @@ class Guesses:
                 retry_after_ms=math.ceil(wait_s * 1000),
                 reason="TOO_MANY_CODES",
             )
-        self._add(address, 1)
+        self._add(network, 1)
+        guess = counted[network, code] = Guess(network, code, self._now_s() + MINUTE_S)
+        return guess
 
-    def take_back(self, address: str) -> None:
-        """Takes back the count of a code that was not wrong."""
-        self._add(address, -1)
+    def take_back(self, guess: Guess) -> None:
+        """Takes back the count of a code that was not wrong, once for all who have sent it."""
+        if self._counted.get((guess.network, guess.code)) is guess:
+            del self._counted[guess.network, guess.code]
+            self._add(guess.network, -1)
 
-    def _add(self, address: str, amount: int) -> None:
-        self._each.count(_network(address), WRONG_AN_ADDRESS / MINUTE_S, amount)
+    def _add(self, network: str, amount: int) -> None:
+        self._each.count(network, WRONG_AN_ADDRESS / MINUTE_S, amount)
         self._all.count("", WRONG_IN_ALL / MINUTE_S, amount)
 
 

@@ -83,13 +83,15 @@ class JoinDoor:
         code, is_scanned = read_code(site.config.pass_key, text)
         if not code:
             raise errors.InvalidArgumentError("a code has 8 letters", reason="NOT_A_CODE")
-        address = await self._address(exchange)
-        if not is_scanned:
-            self._guesses.count(address)
+        guess = None if is_scanned else self._guesses.count(await self._address(exchange), code)
+        if guess and guess.is_wrong:
+            raise self._refusal(errors.NotFoundError(""))
         found = await self._classes.get(code, lambda: self._look_up(code))
         failures = found if isinstance(found, list) else []
-        if not is_scanned and not any(map(_is_wrong, failures)):
-            self._guesses.take_back(address)
+        if guess and any(map(_is_wrong, failures)):
+            guess.is_wrong = all(isinstance(each, errors.DomainError) for each in failures)
+        elif guess:
+            self._guesses.take_back(guess)
         if isinstance(found, list):
             # It may be the code of a cell that does not answer.
             silent = [each for each in found if not isinstance(each, errors.DomainError)]

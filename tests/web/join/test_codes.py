@@ -1,5 +1,6 @@
 """Typed and scanned codes, and the limits on wrong ones."""
 
+import itertools
 from contextlib import suppress
 
 import pytest
@@ -8,6 +9,7 @@ from gaia_grpc.errors import ResourceExhaustedError
 from gaia_grpc.web.join.codes import Guesses, read_code, scan_path
 
 KEY, CODE = "a key of the passes", "BKTMRDXF"
+OTHER_CODES = map(str, itertools.count())
 
 
 @pytest.mark.parametrize(
@@ -35,7 +37,7 @@ def taken(guesses, addresses):
     count = 0
     for address in addresses:
         with suppress(ResourceExhaustedError):
-            guesses.count(address)
+            guesses.count(address, next(OTHER_CODES))
             count += 1
     return count
 
@@ -43,10 +45,21 @@ def taken(guesses, addresses):
 def test_an_address_has_100_wrong_codes_a_minute_and_all_have_600():
     now = [0.0]
     guesses = Guesses(lambda: now[0])
-    assert taken(guesses, ["192.0.2.1", "::ffff:192.0.2.1"] * 500) == 100
+    right = [guesses.count("192.0.2.1", CODE) for _ in range(150)]
+    assert taken(guesses, ["192.0.2.1", "::ffff:192.0.2.1"] * 500) == 99
     assert taken(guesses, [f"2001:db8::{each:x}" for each in range(500)]) == 100
-    guesses.take_back("192.0.2.1")
+    for each in right:
+        guesses.take_back(each)
     assert taken(guesses, ["192.0.2.1"] * 5) == 1
     assert taken(guesses, [f"198.51.100.{each % 250}" for each in range(1_000)]) == 400
     now[0] = 60
     assert taken(guesses, ["192.0.2.1"] * 500) == 100
+
+
+def test_a_repeated_code_counts_anew_after_a_minute():
+    now = [0.0]
+    guesses = Guesses(lambda: now[0])
+    guesses.count("192.0.2.1", CODE).is_wrong = True
+    for now[0], is_known in ((59, True), (60, False)):
+        assert guesses.count("192.0.2.1", CODE).is_wrong == is_known
+    assert taken(guesses, ["192.0.2.1"] * 500) == 99

@@ -142,7 +142,8 @@ async def test_wrong_codes_keep_no_scan_out_and_students_outlast_their_code(door
     reasons = []
     for number in range(wrong):
         guesser = Device(door.http, **{"X-Forwarded-For": f"10.0.0.{number % 250}, 192.0.2.1"})
-        reasons.append(await guesser.post("/join/names", code="BBBBBBBB.AAAAAAAAAAAA"))
+        code = "".join("BCDFGHJKLM"[int(digit)] for digit in f"{number:08}")
+        reasons.append(await guesser.post("/join/names", code=f"{code}.AAAAAAAAAAAA"))
     assert reasons == ["NO_SUCH_CODE"] * 100 + ["TOO_MANY_CODES"] * (wrong - 100)
     assert await Device(door.http, **school).post("/join/names", code=room.code) == "TOO_MANY_CODES"
     assert await Device(door.http, **{"X-Forwarded-For": "192.0.2.2"}).tickets(room.code)
@@ -154,6 +155,14 @@ async def test_wrong_codes_keep_no_scan_out_and_students_outlast_their_code(door
     assert await Device(door.http, **school).post("/join/names", code=scan) == "NO_SUCH_CODE"
     await asyncio.gather(*(each.hand_in(room.set.question_ids[0], "Ice") for each in devices))
     assert len({each.student_id for each in await room.answers()}) == 30
+
+
+async def test_one_wrong_code_sent_again_and_again_keeps_no_classmate_out(door, monkeypatch):
+    monkeypatch.setattr(codes, "WRONG_AN_ADDRESS", 2)
+    room, child = await open_room(door.client), Device(door.http)
+    for _ in range(5):
+        assert await child.post("/join/names", code="BBBBBBBB") == "NO_SUCH_CODE"
+    assert await Device(door.http).tickets(room.code)
 
 
 async def test_right_codes_are_no_guesses(door, monkeypatch):

@@ -78,6 +78,15 @@ async def stored(page):
     return await page.evaluate("JSON.stringify([{ ...localStorage }, { ...sessionStorage }])")
 
 
+async def test_a_held_enter_key_sends_the_code_once(school):
+    async with phone(school) as page:
+        await page.locator("#code").fill("BBBBBBBB")
+        await page.evaluate("window.sent = 0; addEventListener('submit', () => sent++, true)")
+        for _ in range(5):
+            await page.keyboard.down("Enter")
+        assert await page.evaluate("sent") == 1
+
+
 async def test_a_lesson_from_the_code_to_the_marks(school):
     wicked = answer_pb2.Question(text=WICKED, references=["No"], hint=WICKED)
     room = await open_room(school.client, [NUMBER, wicked], ["Ben", f"<b>{WICKED[:30]}"])

@@ -122,6 +122,11 @@ export class Entry {
   }
 }
 
+/** @param {KeyboardEvent} event */
+function ignoreHeldEnter(event) {
+  if (event.repeat && event.key === "Enter") event.preventDefault();
+}
+
 /** @param {{ entry: Entry, seats: Seat[], sit: (seat: Seat) => void }} props */
 export function EntryScreen({ entry, seats, sit }) {
   if (entry.offer) return html`<${Names} entry=${entry} offer=${entry.offer} />`;
@@ -129,7 +134,7 @@ export function EntryScreen({ entry, seats, sit }) {
   return html`
     <header>GAIA</header>
     <main>
-      <form onSubmit=${onSubmit(() => entry.submit())}>
+      <form onSubmit=${onSubmit(() => entry.submit())} onKeyDown=${ignoreHeldEnter}>
         <h1 tabindex="-1"><label for="code">${words.typeCode}</label></h1>
         <input id="code" class="code" value=${entry.typed} onInput=${type} aria-describedby="notice"
           autocomplete="off" autocapitalize="characters" autocorrect=${false} spellcheck=${false} enterkeyhint="go" />
