@@ -231,7 +231,7 @@ class AccessTable:
             raise refusal.not_found("teacher", address)
         if len(found) > 1:
             text = f"several teachers' ids differ from {address!r} only in letter case"
-            details = {"teacher": address, "cause": "AMBIGUOUS"}
+            details = {"teacher": address, "spellings": str(len(found))}
             raise refused(refusal.NOT_FOUND, "NOT_FOUND", text, details=details)
         return found[0]
 

@@ -233,7 +233,7 @@ class _Flow:
                     teacher_id = normalize_school_id(teacher_id)
                     return await sign_in(self._door, teacher_id, f"{nonce}:{attempt}")
             except NotFoundError as error:
-                if error.metadata.get("cause") == "AMBIGUOUS":
+                if "spellings" in error.metadata:
                     detail = "the rosters have this address twice, in different letter case"
                     raise RefusalError("setup", detail) from None
             except AlreadyExistsError:
