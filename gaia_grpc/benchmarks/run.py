@@ -39,7 +39,7 @@ from gaia_grpc.benchmarks.figures import Figure, Report
 from gaia_grpc.benchmarks.others.compare import ETCD, JETSTREAM, SYSTEMS, compare
 from gaia_grpc.benchmarks.others.lines import lines
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
-from gaia_grpc.benchmarks.web import browsers, capacity, grid, pages, passes
+from gaia_grpc.benchmarks.web import browsers, capacity, grid, imports, pages, passes
 from gaia_grpc.errors import ConfigError, GaiaError
 from gaia_grpc.http2.choice import choose_transport
 from gaia_grpc.testing.cluster import Cluster
@@ -90,13 +90,14 @@ FRESH_CASES: Mapping[str, Case] = {
     "capacity": capacity.capacity,
     "passes": passes.passes,
     "grid": grid.grid,
+    "imports": imports.imports,
     "load": scenarios.load,
     "cells": cells.cells,
     "monitoring": monitoring.monitoring,
     "steady": steady.steady,
 }
 """Cases that get a new cluster each, because they stop peers or fill them with data."""
-SECURE_CASES = ("browsers", "capacity", "grid", "passes", "reconnect")
+SECURE_CASES = ("browsers", "capacity", "grid", "imports", "passes", "reconnect")
 ECHO = "echo"
 OTHERS = "peers"
 ONE_OTHER = {"jetstream": JETSTREAM, "etcd": ETCD}
@@ -111,6 +112,7 @@ ONLY_WHEN_NAMED = (
     "capacity",
     "passes",
     "grid",
+    "imports",
     "load",
     "cells",
     "monitoring",

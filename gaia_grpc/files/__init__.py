@@ -8,6 +8,10 @@
     workbooks.py    reads workbooks of Excel and LibreOffice
     sheet_process.py  the process in which a workbook is read
     number_formats.py  what a workbook's formats add to its numbers: 25%, 1/2, 000417
+    rich_text.py    the underlined, bold and raised parts of a workbook's cells
+    grids.py        a teacher's small table, whole and in memory
+    apart.py        runs a reader in a process with little time
+    class_lists.py  the names of a class, pasted or in a file
     numbers.py      reads numbers, also with decimal commas
     times.py        reads times in the forms of people, programs and spreadsheets
     zones.py        finds a time zone by its name

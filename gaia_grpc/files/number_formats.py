@@ -10,6 +10,7 @@ import posixpath
 import re
 import zipfile
 from collections.abc import Callable
+from contextlib import suppress
 from decimal import Decimal
 from fractions import Fraction
 from functools import reduce
@@ -18,7 +19,7 @@ from xml.parsers import expat
 Formats = dict[tuple[int, int], str]
 """The format of each cell that has a telling one, by its row and column from 0."""
 
-UNREADABLE = (zipfile.BadZipFile, expat.ExpatError, KeyError, ValueError)
+UNREADABLE = (zipfile.BadZipFile, expat.ExpatError, SyntaxError, KeyError, ValueError)
 
 _BUILT_IN = {
     **dict.fromkeys(("5", "6", "7", "8", "42", "44"), "$0"),
@@ -27,7 +28,7 @@ _BUILT_IN = {
     "12": "# ?/?",
     "13": "# ??/??",
 }
-_LAYOUT = re.compile(r"[_*].|\[[^$\]]*\]|\[\$-[^\]]*\]")
+_LAYOUT = re.compile(r"[_*].|\[[^$\[\]]*\]|\[\$-[^\[\]]*\]")
 """Padding, colours, conditions and languages."""
 _LITERAL = re.compile(r'"[^"]*"|\\.')
 _PLAIN = re.compile(r"general|@|[#,]*0?(\.[0#]*)?(e[+-]0+)?", re.IGNORECASE)
@@ -41,17 +42,17 @@ class Workbook:
     """The formats of a workbook. Raises `UNREADABLE` for a file that is no .xlsx."""
 
     def __init__(self, content: bytes) -> None:
-        self._archive = zipfile.ZipFile(io.BytesIO(content))
+        self.archive = zipfile.ZipFile(io.BytesIO(content))
         targets = {
             each["Id"]: posixpath.normpath(posixpath.join("/xl", each["Target"]))[1:]
             for each in self._elements("xl/_rels/workbook.xml.rels", "Relationship")
         }
-        self._paths = {
+        self.paths = {
             each["name"]: targets[each["id"]] for each in self._elements("xl/workbook.xml", "sheet")
         }
-        self._styles = self._read_styles() if "xl/styles.xml" in self._archive.namelist() else {}
+        self._styles = self._read_styles() if "xl/styles.xml" in self.archive.namelist() else {}
 
-    def formats(self, sheet: str) -> Formats:
+    def formats(self, sheet: str, last_row: int) -> Formats:
         found: Formats = {}
         row, column, code = -1, -1, ""
 
@@ -59,15 +60,17 @@ class Workbook:
             nonlocal row, column, code
             if name == "row":
                 row, column = int(attributes.get("r", row + 2)) - 1, -1
+                if row > last_row:
+                    raise EOFError
             elif name == "c":
-                place = _REFERENCE.fullmatch(attributes.get("r", ""))
-                row, column = (int(place[2]) - 1, _column(place[1])) if place else (row, column + 1)
+                row, column = place_of(attributes.get("r", "")) or (row, column + 1)
                 code = self._styles.get(attributes.get("s", "0"), "")
             elif name == "v" and code:
                 found[row, column] = code
 
         if self._styles:
-            self._parse(self._paths[sheet], take)
+            with suppress(EOFError):
+                self._parse(self.paths[sheet], take)
         return found
 
     def _read_styles(self) -> dict[str, str]:
@@ -101,7 +104,7 @@ class Workbook:
     def _parse(self, path: str, take: Callable[[str, dict[str, str]], None]) -> None:
         parser = expat.ParserCreate()
         parser.StartElementHandler = lambda name, found: take(name.rpartition(":")[2], found)
-        with self._archive.open(path) as part:
+        with self.archive.open(path) as part:
             parser.ParseFile(part)
 
 
@@ -126,8 +129,14 @@ def shown(value: float, code: str) -> str | None:
 def _telling(code: str) -> str:
     """Returns the format of positive numbers; nothing for a date, or if it only rounds."""
     code = _LAYOUT.sub("", code.partition(";")[0]).replace("\\ ", " ").strip()
-    is_date = _DATE.search(re.sub(r"\[[^\]]*\]", "", _LITERAL.sub("", code)))
+    is_date = _DATE.search(re.sub(r"\[[^\[\]]*\]", "", _LITERAL.sub("", code)))
     return "" if is_date or _PLAIN.fullmatch(code) else code
+
+
+def place_of(reference: str) -> tuple[int, int] | None:
+    """Returns the row and column of `B7`, from 0."""
+    found = _REFERENCE.fullmatch(reference)
+    return (int(found[2]) - 1, _column(found[1])) if found else None
 
 
 def _column(letters: str) -> int:

@@ -6,7 +6,7 @@ Its errors and notes go to a log, so they have counts and line numbers, and no t
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Final, NamedTuple
 from unicodedata import east_asian_width
@@ -33,6 +33,18 @@ _SPELLINGS: Final = {
 }  # fmt: skip
 """Columns of a table. `whole` may also hold just the part that has no column of its own."""
 _ANY_NAME: Final = (*(each for names in _SPELLINGS.values() for each in names), *_GIVEN, *_FAMILY)
+NAME_COLUMNS: Final = {
+    **{each: (each,) for each in (*_GIVEN, *_FAMILY)},
+    **_SPELLINGS,
+    "First Name": ("First Name", "First", "Student First Name"),
+    "Last Name": ("Last Name", "Last", "Student Last Name"),
+    "whole": (
+        *_SPELLINGS["whole"], "Names", "Students", "Pupil", "Namen", "Schüler", "Schülerin",
+        "Schülerinnen", "Schülername", "Alumno", "Alumna", "Alumno/a", "Alumnos", "Alumnas",
+        "Estudiante", "Estudiantes", "Nombre y apellidos", "Apellidos y nombre",
+    ),
+}  # fmt: skip
+"""All that `name_in` reads, with the further headings that the list of one class may have."""
 _EMAIL: Final = (
     "email", "Email address", "E-Mail-Adresse", "Correo", "Correo electrónico",
     "Dirección de correo", "Courriel", "Adresse de courriel",
@@ -61,7 +73,8 @@ def find_people(path: Path, id_column: str, notes: list[str]) -> Iterator[Person
     """
     for file, table, key in _tables(path, id_column, notes):
         has_name, one_word = False, []
-        is_part, heading = not file and _holds_parts(table), {*map(name_key, (*_IDS, id_column))}
+        is_part = not file and "whole" in table.columns and holds_parts(table.scan())
+        heading = {*map(name_key, (*_IDS, id_column))}
         for row in table:
             try:
                 person_id = checked_id(row[key], "id")
@@ -73,7 +86,7 @@ def find_people(path: Path, id_column: str, notes: list[str]) -> Iterator[Person
                 continue
             if word(row["status"]) in (DELETED, INACTIVE):
                 continue
-            parts = _name_in(row, is_part=is_part)
+            parts = name_in(row, is_part=is_part)
             name = " ".join(parts).strip()
             has_name = has_name or bool(name)
             one_word += [row.line] * (not file and _words(name).total() == 1)
@@ -88,20 +101,20 @@ def find_people(path: Path, id_column: str, notes: list[str]) -> Iterator[Person
             )
 
 
-def _holds_parts(table: Table) -> bool:
+def holds_parts(rows: Iterable[Row]) -> bool:
     """Returns whether `whole` holds just what the only other column of names lacks.
 
     Most rows decide, since one can't: beside the family name Martín, `Martín Luis` may be either.
     """
     votes = 0
-    for row in table.scan() if "whole" in table.columns else ():
-        given, family, whole = map(_words, _name_in(row, is_part=False))
+    for row in rows:
+        given, family, whole = map(_words, name_in(row, is_part=False))
         if whole and bool(given) != bool(family):
             votes += -1 if (given or family) < whole else 1
     return votes > 0
 
 
-def _name_in(row: Row, *, is_part: bool) -> tuple[str, str, str]:
+def name_in(row: Row, *, is_part: bool) -> tuple[str, str, str]:
     """Returns the given name, the family name and the whole name."""
     given, whole = _first(row, _GIVEN), row.get("whole", "")
     family = f"{_first(row, _FAMILY)} {row.get('secondFamilyName', '')}".strip()

@@ -20,17 +20,22 @@ Record = tuple[int, list[str]]
 """Number of its first line, and its cells."""
 
 
-def read_records(text: TextIO, separator: str, width: int, name: str) -> Iterator[Record]:
-    """Yields the records of a text; `width` is the usual number of cells."""
+def read_records(
+    text: TextIO, separator: str, width: int, name: str, *, spaced: bool = False
+) -> Iterator[Record]:
+    """Yields the records of a text; `width` is the usual number of cells.
+
+    With `spaced`, spaces may stand before a quote and at the end of a line, as people type them.
+    """
     lines = _Lines(text, name)
     while line := lines.take():
         number = lines.number
         if '"' not in line:
             yield number, line.rstrip("\n").split(separator)
             continue
-        cells = _unquote(line, separator)
+        cells = _unquote(line, separator, spaced)
         if cells is None:
-            cells = _join(line, lines, separator, width)
+            cells = _join(line, lines, separator, width, spaced)
         if cells is None:
             cells = [_strip_quotes(cell) for cell in line.rstrip("\n").split(separator)]
         yield number, cells
@@ -68,21 +73,22 @@ class _Lines:
         return line
 
 
-def _unquote(record: str, separator: str) -> list[str] | None:
+def _unquote(record: str, separator: str, spaced: bool) -> list[str] | None:
     """Returns the cells, or None if the quotes are not sound."""
+    record = record.rstrip(" \n") if spaced else record
     try:
-        return next(csv.reader([record], delimiter=separator, strict=True))
+        return next(csv.reader([record], delimiter=separator, strict=True, skipinitialspace=spaced))
     except csv.Error:
         return None
 
 
-def _join(line: str, lines: _Lines, separator: str, width: int) -> list[str] | None:
+def _join(line: str, lines: _Lines, separator: str, width: int, spaced: bool) -> list[str] | None:
     """Returns the cells of a record with line breaks in its quotes, or None if it is none."""
     record = line
     for place in range(MAX_LINES_PER_RECORD):
         following = lines.peek(place)
         record += following
-        cells = _unquote(record, separator) if '"' in following else None
+        cells = _unquote(record, separator, spaced) if '"' in following else None
         # A line that is a whole record shows that the quote was ordinary text. Free text can look
         # like one, so not if it gives the first line just the cells that it lacks.
         completes = line.count(separator) < width - 1 and len(cells or ()) == width

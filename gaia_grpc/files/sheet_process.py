@@ -4,11 +4,11 @@ calamine holds each sheet as a full rectangle, so one far cell in a tiny file ma
 gigabytes. If it does not get them it aborts its process, and on some damaged files it panics. So it
 has a process of its own, with caps on memory and time.
 
-The arguments are bytes of memory, seconds of CPU, and characters of a row. The workbook comes on
-stdin. Each line of the gzip on stdout is `{"name", "hidden"}` for a sheet, or for a row of that
-sheet `[number, cells, shown]`. `shown` has `[place, text]` for each number whose format adds to its
-value; the text is null if the format could not be read. A refusal is a line on stderr and the exit
-code `REFUSED`.
+The arguments are the characters of a row, and the fields of `Caps`. The workbook comes on stdin.
+Each line of the gzip on stdout is `{"name", "hidden"}` for a sheet, or for a row of that sheet
+`[number, cells, shown, rich]`. `shown` has `[place, text]` for each number whose format adds to its
+value; the text is null if the format could not be read. `rich` has `[place, HTML]`. A refusal is a
+line on stderr and the exit code `REFUSED`.
 """
 
 from __future__ import annotations
@@ -17,12 +17,16 @@ import datetime
 import gzip
 import io
 import json
+import os
+import signal
 import sys
-from collections.abc import Iterator, Sequence
-from contextlib import suppress
-from typing import Final
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from itertools import islice
+from typing import Final, NamedTuple
 
 from gaia_grpc.files import number_formats
+from gaia_grpc.files.rich_text import RichCells
 
 REFUSED: Final = 3
 BYTES_A_CELL: Final = 32
@@ -33,18 +37,29 @@ TOO_LARGE: Final = (
 PASSWORD: Final = "has a password: save it without one, or as CSV"
 
 
+class Caps(NamedTuple):
+    memory_bytes: int
+    cpu_s: int
+    rows: int = 0
+    """Only so many rows of each sheet are read, but with their rich text; 0 for all."""
+    columns: int = 0
+    """A wider sheet is refused; 0 for none."""
+
+
 class _RefusedError(Exception):
     """Says what follows the file's name in the error."""
 
 
-def main(memory_bytes: int, cpu_s: int, row_length: int) -> int:
+def main(row_length: int, caps: Caps) -> int:
     """Converts the workbook on stdin; returns the exit code."""
     import python_calamine
 
-    _set_caps(memory_bytes, cpu_s)
     try:
-        with gzip.open(sys.stdout.buffer, "wt", compresslevel=1, encoding="ascii") as out:
-            for line in _lines(sys.stdin.buffer.read(), memory_bytes, row_length):
+        with (
+            set_caps(caps.memory_bytes, caps.cpu_s),
+            gzip.open(sys.stdout.buffer, "wt", compresslevel=1, encoding="ascii") as out,
+        ):
+            for line in _lines(sys.stdin.buffer.read(), caps, row_length):
                 out.write(f"{json.dumps(line)}\n")
         return 0
     except python_calamine.PasswordError:
@@ -61,7 +76,8 @@ def main(memory_bytes: int, cpu_s: int, row_length: int) -> int:
     return REFUSED
 
 
-def _set_caps(memory_bytes: int, cpu_s: int) -> None:
+@contextmanager
+def set_caps(memory_bytes: int, cpu_s: int) -> Iterator[None]:
     """Sets what this system allows: Windows has no caps, and macOS none on memory."""
     with suppress(ImportError):
         import resource
@@ -69,42 +85,70 @@ def _set_caps(memory_bytes: int, cpu_s: int) -> None:
         caps = {
             resource.RLIMIT_CORE: 0,  # a dump would hold students' names
             resource.RLIMIT_AS: memory_bytes,
-            resource.RLIMIT_CPU: cpu_s,
         }
         for kind, most in caps.items():
             soft, hard = resource.getrlimit(kind)
             if soft == resource.RLIM_INFINITY or most < soft:
                 with suppress(ValueError, OSError):
                     resource.setrlimit(kind, (most, hard))
+    # The signal ends the process. Unlike RLIMIT_CPU, the timer leaves out the start of Python.
+    with suppress(AttributeError):
+        signal.signal(signal.SIGPROF, signal.SIG_DFL)
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGPROF])
+        signal.setitimer(signal.ITIMER_PROF, max(cpu_s, 0.001))  # 0 would be no limit
+    try:
+        yield
+    finally:
+        with suppress(AttributeError):
+            signal.setitimer(signal.ITIMER_PROF, 0)
 
 
-def _lines(content: bytes, memory_bytes: int, row_length: int) -> Iterator[object]:
+def count_children() -> None:
+    """Takes the time of ended child processes off that of `set_caps`, if it runs."""
+    with suppress(AttributeError):
+        if left_s := signal.getitimer(signal.ITIMER_PROF)[0]:
+            used_s = os.times().children_user + os.times().children_system
+            signal.setitimer(signal.ITIMER_PROF, max(left_s - used_s, 0.001))
+
+
+def _lines(content: bytes, caps: Caps, row_length: int) -> Iterator[object]:
     import python_calamine
 
     workbook = python_calamine.load_workbook(io.BytesIO(content))
     styles = None
     with suppress(*number_formats.UNREADABLE):
         styles = number_formats.Workbook(content)
+    rich_cells = RichCells(styles.archive) if styles and caps.rows else None
     for about in workbook.sheets_metadata:
         sheet = workbook.get_sheet_by_name(about.name)
         if not sheet.height or sheet.end is None:
             continue
-        if sheet.height * sheet.width * BYTES_A_CELL > memory_bytes:
+        is_wide = 0 < caps.columns < sheet.width
+        if is_wide or sheet.height * sheet.width * BYTES_A_CELL > caps.memory_bytes:
             raise _RefusedError(TOO_LARGE)
         hidden = about.visible != python_calamine.SheetVisibleEnum.Visible
         yield {"name": about.name, "hidden": hidden}
-        formats = None
+        rows: Iterable[tuple[int, Sequence[object]]] = (
+            each for each in enumerate(sheet.iter_rows()) if each[1].count("") < len(each[1])
+        )
+        last, formats, rich = sheet.end[0], None, {}
+        if caps.rows:
+            rows = list(islice(rows, caps.rows))
+            last = max((number for number, _ in rows), default=0)
         with suppress(*number_formats.UNREADABLE):
-            formats = styles.formats(about.name) if styles else None
-        for number, row in enumerate(sheet.iter_rows(), 1):
-            if row.count("") < len(row):
-                cells = [_text(cell) for cell in row]
-                if sum(map(len, cells)) > row_length:
-                    raise _RefusedError(
-                        f"is not a table: row {number:,} has more than {row_length:,} characters"
-                    )
-                left = sheet.end[1] + 1 - len(row)  # empty columns that the row leaves out
-                yield number, cells, list(_shown(row, formats, number - 1, left))
+            if styles:
+                formats = styles.formats(about.name, last)
+                rich = rich_cells.of_sheet(styles.paths[about.name], last) if rich_cells else {}
+        for number, row in rows:
+            cells = [_text(cell) for cell in row]
+            if sum(map(len, cells)) > row_length:
+                raise _RefusedError(
+                    f"is not a table: row {number + 1:,} has more than {row_length:,} characters"
+                )
+            left = sheet.end[1] + 1 - len(row)  # empty columns that the row leaves out
+            places = range(len(row) if rich else 0)
+            marked = [(at, text) for at in places if (text := rich.get((number, left + at)))]
+            yield number + 1, cells, list(_shown(row, formats, number, left)), marked
 
 
 def _shown(
@@ -128,4 +172,4 @@ def _text(cell: object) -> str:
 
 
 if __name__ == "__main__":
-    sys.exit(main(*map(int, sys.argv[1:])))
+    sys.exit(main(int(sys.argv[1]), Caps(*map(int, sys.argv[2:]))))

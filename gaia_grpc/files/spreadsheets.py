@@ -11,8 +11,8 @@ BYTE_ORDER_MARK = "\ufeff"
 """Without it, Excel reads UTF-8 in the encoding of the machine."""
 _CHANGED = re.compile(
     r"""\s*[=+\-@'\t\r]                                  # a formula, or the mark of a text
-    | [\d\s.,:/\-+e]*\d[\d\s.,:/\-+e]*(am|pm)?\Z         # a number, date or time: 007, 1e5, 5/1
-    | (?=.*\d)[\d\s\-/.]*(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\d\s\-/.]*\Z
+    | [\s.,:/\-+e]*+\d[\d\s.,:/\-+e]*+(am|pm)?\Z         # a number, date or time: 007, 1e5, 5/1
+    | (?=.*\d)[\d\s\-/.]*+(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\d\s\-/.]*+\Z
     | (true|false)\Z""",
     re.IGNORECASE | re.VERBOSE,
 )

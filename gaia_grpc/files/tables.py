@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from itertools import islice
@@ -29,7 +29,6 @@ MAX_CELL_LENGTH = 32_767
 MAX_NAME_LENGTH = 256
 """A longer cell is not taken for the name of a column."""
 MAX_SHOWN_NAMES = 200
-TOO_WIDE = "more cells than the header"
 
 
 class MissingColumnError(InvalidArgumentError):
@@ -54,17 +53,13 @@ class Table:
         optional: Sequence[str] = (),
         *,
         values: bool = False,
-        prose: bool = False,
         spellings: Mapping[str, Sequence[str]] | None = None,
-        rename: Callable[[Sequence[str]], Sequence[str]] = list,
         sheet: Sheet | None = None,
     ) -> None:
         """Finds the columns. Raises `InvalidArgumentError` if a required one is missing.
 
-        A workbook's `25%` stays that text, or with `values` is 0.25. With `prose`, a line within
-        quotes belongs to them even if it looks like a row. A column in `spellings` is the first of
-        these that the file has. `rename` gives the names for the cells of a header, such as those
-        that repeat. With `sheet`, no other sheet of the workbook is looked at.
+        A workbook's `25%` stays that text, or with `values` is 0.25. A column in `spellings` is
+        the first of these that the file has. With `sheet`, no other sheet is looked at.
         """
         refuse_other_kinds(source)
         self.name = source.name
@@ -74,14 +69,12 @@ class Table:
         """Rows of the last loop. Callers add those that they can't use."""
         self._source = source
         self._values = values
-        self._prose = prose
         self._names = (*required, *optional)
         self._required = tuple(required)
         self._spellings = {
             name: [(each, name_key(each)) for each in (spellings or {}).get(name, (name,))]
             for name in self._names
         }
-        self._rename = rename
         self._sheet: Sheet | None = None
         self._separator = ""
         self._encoding = ""
@@ -152,13 +145,13 @@ class Table:
         width = len(header.cells)
         missing = dict.fromkeys(self._names, "")
         places = list(header.places.items())
-        with self._records(self._separator, 0 if self._prose else width) as records:
+        with self._records(self._separator, width) as records:
             for line, cells in records:
                 if line <= header.line or not any(map(tidy, cells)) or cells == header.cells:
                     continue
                 counts.read += 1
                 if len(cells) > width and any(map(tidy, cells[width:])):
-                    counts.skip(line, f"{TOO_WIDE}, which has {width}")
+                    counts.skip(line, f"more cells than the header, which has {width}")
                     continue
                 row = Row(missing)
                 row.line = line
@@ -240,7 +233,7 @@ class Table:
         return header
 
     def _places(self, cells: Sequence[str]) -> dict[str, int]:
-        cells = self._rename([each if len(tidy(each)) <= MAX_NAME_LENGTH else "" for each in cells])
+        cells = [each if len(tidy(each)) <= MAX_NAME_LENGTH else "" for each in cells]
         by_key: dict[str, list[int]] = {}
         for place, cell in enumerate(cells):
             if tidy(cell):

@@ -35,6 +35,8 @@ _MARKS = {
 _CODE_PAGES = {"cp1252": "Windows-1252", "mac_roman": "Mac Roman"}
 _LETTERS = frozenset("àáâãäåæçèéêëìíîïñòóôõöøùúûüýÿœßÀÁÂÃÄÅÆÇÈÉÊËÌÍÎÏÑÒÓÔÕÖØÙÚÛÜŒ")
 _WORD = re.compile(rb"[A-Za-z\x80-\xff]+")
+_SIGNS = re.compile(r"\A[¿¡«„“\u2018]|[»“”…²]\Z|\A[\u2013—§£\u00d7÷]\Z|[\xa0°€\u2019]")
+"""Signs of sentences, in their usual places. Elsewhere they are letters of other code pages."""
 _CONTROL = re.compile(r"[\x00-\x08\x0e-\x1f]")
 _INVISIBLE = "\ufeff\u200b\u200e\u200f\u2060\x00"
 
@@ -134,7 +136,12 @@ def _code_page(lines: list[bytes], source: Source) -> tuple[str, str]:
     }
     best = max(likely, key=likely.__getitem__)
     example = shorten(next((word.decode(best, "replace") for word in words), ""))
-    if likely[best] < 0.8 * len(words) or len(set(likely.values())) < len(likely):
+    is_unsure = likely[best] < 0.8 * len(words) or len(set(likely.values())) < len(likely)
+    sentences = [word.decode("cp1252", "replace") for word in words]
+    with_signs = sum(all(map(_is_western, _SIGNS.split(each))) for each in sentences)
+    if is_unsure and likely[best] < with_signs >= 0.9 * len(words):
+        best, example = "cp1252", shorten(sentences[0])
+    elif is_unsure:
         guess = "" if source.private else f" ({example!r}?)"
         raise UnknownEncodingError(
             f"{name}: the encoding of its accented letters can't be told{guess}: save it as UTF-8"

@@ -33,9 +33,9 @@ MAX_ROUGH_DAY_DIGITS = 7
 """With so many digits or fewer, a day does not tell milliseconds."""
 
 _MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
-_MONTH = rf"(?P<month>{'|'.join(_MONTHS)})[a-z]*\.?"
+_MONTH = rf"(?P<month>{'|'.join(_MONTHS)})[a-z]{{0,20}}\.?"
 _DATES = tuple(
-    re.compile(rf"(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,?\s+)?{date}", re.IGNORECASE)
+    re.compile(rf"(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]{{0,20}}\.?,?\s+)?{date}", re.IGNORECASE)
     for date in (
         r"(?P<year>\d{4})([-/.])(?P<month>\d\d?)\2(?P<day>\d\d?)",
         rf"(?P<day>\d\d?)[-\s]+{_MONTH}[-,\s]+(?P<year>\d{{4}}|\d\d)",
@@ -44,9 +44,9 @@ _DATES = tuple(
 )
 _DAY_AND_MONTH = re.compile(r"(\d\d?)([-/.])(\d\d?)\2(\d{4}|\d\d)")
 _CLOCK = re.compile(
-    r"""(?:T|,?\s+)(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?  # 9:30:00.5
+    r"""(?:T|,?\s{1,99})(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?  # 9:30:00.5
     (?:\s*([ap])\.?m\.?)?
-    \s*(Z|UTC|GMT)?\s*([+-]\d\d:?\d\d)?(?:\s*\(.*\))?$""",
+    \s*+(Z|UTC|GMT)?\s*+([+-]\d\d:?\d\d)?(?:\s*\(.{0,200}\))?$""",
     re.IGNORECASE | re.VERBOSE,
 )
 _COMPACT = re.compile(r"((?:19|20)\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)?(\d{3})?")

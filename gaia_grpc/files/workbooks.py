@@ -17,6 +17,7 @@ from gaia_grpc.common.bounded import size_text
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.files import sheet_process
 from gaia_grpc.files.records import Record
+from gaia_grpc.files.sheet_process import Caps
 from gaia_grpc.files.sources import DAMAGE, Source, check_unpacked
 from gaia_grpc.files.text import MAX_LINE_LENGTH
 
@@ -48,7 +49,7 @@ class Sheet:
         A number has the form of its format, such as `25%`. With `values` it keeps only its zeros in
         front, which an id needs.
         """
-        for number, cells, shown in self._lines():
+        for number, cells, shown, _ in self._lines():
             for place, text in shown:
                 if text and (not values or text.isdecimal()):
                     cells[place] = text
@@ -56,7 +57,11 @@ class Sheet:
 
     def bare_places(self) -> set[int]:
         """Returns the columns with a number whose format could not be read."""
-        return {place for _, _, shown in self._lines() for place, text in shown if text is None}
+        return {place for _, _, shown, _ in self._lines() for place, text in shown if text is None}
+
+    def rich(self) -> dict[tuple[int, int], str]:
+        """Returns the HTML of the cells in which a part has a format, by row and place."""
+        return {(row, place): text for row, _, _, rich in self._lines() for place, text in rich}
 
     def _lines(self) -> Iterator[Any]:
         with gzip.open(io.BytesIO(self._packed)) as lines:
@@ -69,12 +74,14 @@ def is_workbook(source: Source) -> bool:
     return source.head().startswith((b"PK\x03\x04", _OLD_FORMAT))
 
 
-def read_sheets(source: Source) -> list[Sheet]:
+def read_sheets(source: Source, caps: Caps | None = None) -> list[Sheet]:
     """Returns the sheets. Raises `InvalidArgumentError` if the workbook can't be read."""
     content = source.read(MAX_UNPACKED_SIZE)
     if content.startswith(_OLD_FORMAT) and _ENCRYPTED in content:
         raise InvalidArgumentError(f"{source.name} {sheet_process.PASSWORD}")
-    packed = _convert(content, unpacked_size(content, source.name), source.name)
+    size = unpacked_size(content, source.name)
+    caps = caps or Caps(MEMORY_BYTES + MEMORY_A_BYTE * size, CPU_S + (size >> 20))
+    packed = _convert(content, caps, source.name)
     sheets = []
     with gzip.open(io.BytesIO(packed)) as lines:
         for line in lines:
@@ -98,10 +105,9 @@ def unpacked_size(content: bytes, name: str) -> int:
     return size
 
 
-def _convert(content: bytes, size: int, name: str) -> bytes:
-    caps = (MEMORY_BYTES + MEMORY_A_BYTE * size, CPU_S + (size >> 20), MAX_LINE_LENGTH)
+def _convert(content: bytes, caps: Caps, name: str) -> bytes:
     # Without -P, modules beside the program would hide those of Python, such as `numbers`.
-    command = [sys.executable, "-P", sheet_process.__file__, *map(str, caps)]
+    command = [sys.executable, "-P", sheet_process.__file__, *map(str, (MAX_LINE_LENGTH, *caps))]
     done = subprocess.run(command, input=content, capture_output=True, check=False)
     if not done.returncode:
         return done.stdout
@@ -115,4 +121,7 @@ def _convert(content: bytes, size: int, name: str) -> bytes:
     else:
         cause = said.strip().rpartition("\n")[2]
         reason = f"is not a workbook that can be read ({cause}): save it as CSV"
-    raise InvalidArgumentError(f"{name} {reason}")
+    is_costly = done.returncode < 0 or reason == sheet_process.TOO_LARGE
+    raise InvalidArgumentError(
+        f"{name} {reason}", metadata={"code": "too_costly"} if is_costly else {}
+    )

@@ -23,7 +23,7 @@ from gaia_grpc.errors import (
 from gaia_grpc.web.access import OPERATOR, Visitor
 from gaia_grpc.web.messages import MAX_TEXT, Request, plain
 from gaia_grpc.web.signin.names import Names
-from gaia_grpc.web.topics import own_classes, set_tables, sets
+from gaia_grpc.web.topics import imports, own_classes, set_tables, sets
 from gaia_grpc.web.topics.answers import delete_question, mark_answers, put_question
 from gaia_grpc.web.topics.failures import failed_tasks, kind_of
 from gaia_grpc.web.topics.lessons import export_lessons, read_latest
@@ -35,7 +35,8 @@ REQUEUED_AT_ONCE = 50
 READINGS: Mapping[str, Callable[[Client, Request, Names], Awaitable[dict[str, Any]]]] = {
     "export_lessons": export_lessons,
     "export_set": set_tables.export_set,
-    "read_set": set_tables.read_set,
+    "read_names": imports.read_names,
+    "read_set": imports.read_set,
     "write_set": set_tables.write_set,
 }
 """The actions that change nothing, and so are for readers too."""

@@ -198,3 +198,10 @@ def test_every_answer_of_a_class_that_has_joined_reaches_the_grid(tmp_path):
     assert main(["bench", "--quick", "--only", "grid", "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     assert [figure["samples"] for figure in figures] == [10, 5, 10, 10]
+
+
+@pytest.mark.benchmark
+def test_the_students_page_loads_during_imports_and_a_whole_export_in_parts(tmp_path):
+    assert main(["bench", "--quick", "--only", "imports", "--out", str(tmp_path)]) == 0
+    figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
+    assert [figure["samples"] for figure in figures[1:]] == [1, 1]

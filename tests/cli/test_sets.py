@@ -65,3 +65,17 @@ def test_a_set_goes_from_a_file_to_a_class_and_back(capsys, monkeypatch, tmp_pat
         [student] = shown["studentIds"]
         assert shown["typedNames"] == {student: "Ana Berg"}
         assert f"{student}  Ana Berg" in run(f"classrooms show {room['classroomId']}").out
+
+
+def test_flags_settle_how_a_table_is_read(tmp_path, capsys):
+    (tmp_path / "a.csv").write_text("Of Peru?,Quito,Lima,La Paz,1\nLargest?,Mars,Venus,Jupiter,2")
+    command = ["sets", "import", "5b", str(tmp_path / "a.csv")]
+    flags = "--columns question,choice,choice,choice,right --no-header"
+    assert main(command) == 1
+    said = " ".join(capsys.readouterr().err.split())
+    assert f"confirm or change {flags}" in said
+    assert "pick --key from-1 or --key from-0" in said
+    assert main([*command, *flags.split(), "--key", "from-0", "--dry-run", "--json"]) == 0
+    found = json.loads(capsys.readouterr().out)
+    assert [each["references"] for each in found["questions"]] == [["Lima"], ["Jupiter"]]
+    assert (found["notes"], found["table"]["guessed"]) == ([], False)

@@ -11,7 +11,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from gaia_grpc.errors import InvalidArgumentError
-from gaia_grpc.files.questions import sets as question_sets
+from gaia_grpc.files import grids
 from gaia_grpc.files.questions.drafts import KINDS, LEFT_OUT, NOTES
 from gaia_grpc.files.questions.sets import read_set, write_set
 from tests.support.saved_files import saved_forms, to_workbook, to_zip
@@ -202,9 +202,9 @@ def test_kahoots_workbook_gives_choices():
     ]
     found = read_set("quiz.xlsx", to_workbook(cells))
     first, _ = found.questions
-    assert first == question("choice", "Densest?", "water", choices=["ice", "steam", "water"])
-    assert told(found.left_out) == [(4, "several_right"), (5, "bad_value")]
-    assert told(found.notes) == [(0, "other_columns"), (6, "date")]
+    assert first == question("choice", "Densest?", "water", choices=["steam", "water", "ice"])
+    assert told(found.left_out) == [(4, "several_right"), (5, "bad_key")]
+    assert told(found.notes) == [(6, "date")]
 
 
 @pytest.mark.parametrize(
@@ -258,8 +258,8 @@ def test_saved_as_a_table_and_imported_a_set_is_the_same(texts, comma):
         ("a.xml", b'<?xml version="1.0"?><quiz>{a}</quiz>', "unknown_format"),
         ("a.gift", "Łódź czy Żary? {=Łódź}".encode("cp1250"), "unknown_encoding"),
         ("a.pdf", b"%PDF-1.7 {}", "unreadable"),
-        ("a.gz", gzip.compress(b" " * (question_sets.MAX_FILE_BYTES + 1)), "file_too_large"),
-        ("a.xlsx", to_zip({"a": " " * (question_sets.MAX_WORKBOOK_BYTES + 1)}), "file_too_large"),
+        ("a.gz", gzip.compress(b" " * (grids.MAX_FILE_BYTES + 1)), "file_too_large"),
+        ("a.xlsx", to_zip({"a": " " * (grids.MAX_WORKBOOK_BYTES + 1)}), "file_too_large"),
     ],
     ids=lambda each: "" if isinstance(each, bytes) else each,
 )
@@ -277,5 +277,7 @@ def test_a_long_file_is_read_until_the_set_or_its_list_of_lines_is_full():
         49,
         [(250, "no_text"), (251, "gave_up")],
     )
-    assert read_set("a.csv", b"question,nr\n" + b",1\n" * 9_000).left_out[-1].line == 1_202
+    assert told(read_set("a.csv", b"question,nr\n" + b",1\n" * 9_000).left_out) == [
+        (1_001, "many_rows")
+    ]
     assert not LEFT_OUT.keys() & NOTES.keys()

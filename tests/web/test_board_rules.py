@@ -282,21 +282,6 @@ async def test_a_page_that_is_refused_behind_a_proxy_says_so(page):
         assert "#" not in visitor.page.url
 
 
-@pytest.mark.parametrize(
-    "text",
-    [
-        "Lena Müller\nBo Chen\n",
-        "Nr.\tNachname\tVorname\tKlasse\n1\tMüller\tLena\t5b\n2\tChen\tBo\t5b",
-        "Name\tVorname\r\nMüller\tLena\r\nChen\tBo\r\n",
-        "Name\n1. Lena Müller\n2. Bo Chen",
-        '"Lena Müller" <l.m@school.example>; Bo Chen <bo@school.example>',
-        "Lena Müller, Bo Chen, ",
-    ],
-)
-async def test_pasted_names_are_read_as_meant(page, text):
-    assert await call(page, "../sets/names", "pastedNames", text) == ["Lena Müller", "Bo Chen"]
-
-
 async def test_a_student_is_at_her_wrong_question_or_else_at_the_next(page):
     script = """async (given) => {
         const { placesOf } = await import("/static/sets/progress.js");

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Awaitable, Callable
+from dataclasses import asdict
+from functools import partial
 from pathlib import Path
 from typing import Annotated, TypeVar
 
@@ -38,7 +40,10 @@ from gaia_grpc.cli.output import (
 from gaia_grpc.cli.schools.lessons import ClassroomArgument
 from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
-from gaia_grpc.files.questions.sets import MAX_FILE_BYTES, ImportedSet, read_set, write_set
+from gaia_grpc.files.apart import read_apart
+from gaia_grpc.files.grids import MAX_FILE_BYTES
+from gaia_grpc.files.questions.sets import ImportedSet, read_set, write_set
+from gaia_grpc.files.questions.tables import Layout, Reading
 from gaia_grpc.files.sources import one_source
 
 Result = TypeVar("Result")
@@ -47,15 +52,37 @@ MAX_SETS = 1_000
 app = typer.Typer(help="Sets of questions: import, open, close and copy.", rich_markup_mode=None)
 
 SetArgument = Annotated[str, typer.Argument(metavar="SET", help="Id of the set.")]
+ColumnsOption = Annotated[
+    str,
+    typer.Option(
+        "--columns",
+        help="What each column of a table holds, such as ignore,question,choice,choice,right. "
+        "GAIA decides where an entry is empty.",
+    ),
+]
+KeyOption = Annotated[
+    str,
+    typer.Option(
+        "--key",
+        help="How a table names the right choice: text, letter, from-1, from-0, "
+        "extra (it is one more choice) or first.",
+    ),
+]
+HeaderOption = Annotated[
+    bool | None, typer.Option("--header/--no-header", help="Whether a table has headings.")
+]
 
 
 @app.command("import")
 def import_set(
     classroom: ClassroomArgument,
     file: Annotated[
-        Path, typer.Argument(metavar="FILE", help="A table, Kahoot's workbook, or GIFT.")
+        Path, typer.Argument(metavar="FILE", help="A table, a quiz game's template, or GIFT.")
     ],
     title: Annotated[str, typer.Option("--title", help="Default: the name of the file.")] = "",
+    columns: ColumnsOption = "",
+    key: KeyOption = "",
+    header: HeaderOption = None,
     dry_run: Annotated[
         bool, typer.Option("--dry-run", help="Show the questions; needs no cluster.")
     ] = False,
@@ -63,35 +90,56 @@ def import_set(
     json_output: JsonOption = False,
 ) -> None:
     """Make a draft from a file, and name each line that is left out."""
-    found = _read(file)
+    roles = [each.strip() for each in columns.split(",")] if columns else []
+    found = _read(file, Reading(roles, key, header))
     if not json_output or not found.questions:
         for remark in sorted([*found.left_out, *found.notes], key=lambda each: each.line):
             print_note(remark.text if remark in found.left_out else f"note: {remark.text}")
+        _print_flags(found)
     if not found.questions:
         raise InvalidArgumentError(f"{file} has no question that GAIA can ask")
+    if found.table and found.table.guessed and not dry_run:
+        cure = f"look at it with --dry-run, and confirm or change {_column_flags(found.table)}"
+        raise InvalidArgumentError(f"{file} lacks the column question: {cure}")
     found.title = title or found.title
     request = found.as_draft(classroom)
     made = None if dry_run else ask(cluster, lambda peer: peer.answers.PutSet, request).set
     if json_output:
         remarks = {
-            key: [
+            name: [
                 {"line": at.line, "code": at.code, "parameters": at.parameters, "text": at.text}
                 for at in each
             ]
-            for key, each in (("leftOut", found.left_out), ("notes", found.notes))
+            for name, each in (("leftOut", found.left_out), ("notes", found.notes))
         }
         result = MessageToDict(request) if made is None else {"set": MessageToDict(made)}
-        print_plain_json(result | remarks)
+        print_plain_json(result | remarks | ({"table": asdict(found.table)} if found.table else {}))
     elif made is None:
         _print_questions(found.questions)
     else:
         _print_set(made, json_output=False)
 
 
-def _read(file: Path) -> ImportedSet:
+def _column_flags(table: Layout) -> str:
+    roles = ",".join(each["role"] for each in table.columns)
+    return f"--columns {roles} --{'' if table.header else 'no-'}header"
+
+
+def _print_flags(found: ImportedSet) -> None:
+    """Says how to settle what the notes leave open."""
+    codes = {each.code for each in found.notes}
+    if found.table and codes & {"guessed_columns", "unknown_columns", "no_right_column"}:
+        print_note(f"note: it is read with {_column_flags(found.table)}")
+    if found.table and "open_key" in codes:
+        now = f"it is read with --key {found.table.key}; " if found.table.key else ""
+        print_note(f"note: {now}pick --key {' or --key '.join(found.table.keys)}")
+
+
+def _read(file: Path, reading: Reading) -> ImportedSet:
     try:
         source = one_source(file, MAX_FILE_BYTES)
-        return read_set(source.name, source.read(MAX_FILE_BYTES))
+        data = source.read(MAX_FILE_BYTES)
+        return read_apart(partial(read_set, source.name, data, reading=reading))
     except OSError as error:
         raise ConfigError(f"can't read {file}: {error.strerror}") from error
 

@@ -48,6 +48,12 @@ LEFT_OUT: Final = {
     "matching": "it is a matching question, which GAIA can't ask",
     "picture": "it has a picture, a sound or a table, which GAIA can't show",
     "several_tolerances": "its right numbers have different tolerances",
+    "bad_key": "its right answer {value} names none of its choices",
+    "unclear_key": "the table does not show which choice {value} means",
+    "cloze": "it is in Moodle's Cloze format, which GAIA does not read",
+    "empty_choice": "a choice has only feedback: write \\# for a # that is text",
+    "other_header": "it is another header, so the file is not read from here on",
+    "many_rows": "a table has at most {most} rows, so the file is not read from here on",
     "set_full": "a set has at most {most} questions, so the file is not read from here on",
     "gave_up": "{most} lines were left out, so the file is not read from here on",
 }
@@ -55,6 +61,25 @@ NOTES: Final = {
     "encoding": "{text}",
     "workbook": "{text}",
     "other_columns": "these columns are not read: {value}",
+    "unknown_columns": "these columns were not understood, and are not read: {value}",
+    "guessed_columns": "what these columns hold is guessed: {value}",
+    "bare_numbers": "numbers under {value} are read without their format, such as a unit",
+    "open_key": "the table does not show for sure how it names the right choice",
+    "no_right_column": "no column of right answers was found, so no question gets a mark",
+    "no_choice_columns": "the right answers may name choices, but no column of choices was found",
+    "no_key": "it has no right answer, so it is a free question",
+    "no_choices": "it has no choices, so students type their answer",
+    "uneven": "its cells or choices may be divided at the wrong place",
+    "one_answer": "{value} is read as one answer",
+    "decimal": "{value} is read as a decimal, not as thousands",
+    "lost_picture": "its picture or sound is not imported",
+    "sorted": "the right choice always came first, so the choices are sorted",
+    "order": "a choice names others, and the table has no order: check theirs",
+    "same_choices": "a choice that came twice is shown once",
+    "emphasis": "it speaks of marked words, but none is marked",
+    "markup": "HTML is shown as it is typed",
+    "bare_sign": "a = ~ # or {{ in it may be meant as text: check its answers",
+    "follows_text": "the text above it, which is left out, may belong to it",
     "date": "the workbook holds {value} as a date or time; if you typed a text, format it as one",
     "feedback": "feedback is not imported, since it may give the answer away",
     "partial_credit": "an answer with a part of the points counts as wrong",
@@ -63,6 +88,32 @@ NOTES: Final = {
 }
 """The English sentences by their codes. Pages have them in their own languages."""
 _EXPONENT: Final = re.compile(r"[+-]?[0-9]{1,20}([.,][0-9]{1,20})?[eE][+-]?[0-9]{1,2}")
+TRUTHS: Final = (("True", "False"), ("Wahr", "Falsch"), ("Verdadero", "Falso"))
+_UNITS: Final = re.compile(
+    r"[%‰€$£¥]|[°º] ?[CF]?|(?:[kcdmµμnMGh]?(?:m|g|l|L|s|N|J|W|Wh|V|A|Hz|Pa|Ω|mol|eV|cal)"
+    r"|h|min|K|t|ha|ft|lbs?|oz|mph)[²³23]?(?:/[a-zL]{1,3}[²³23]?)?"
+)
+_NAMES_OTHERS: Final = re.compile(
+    r"\b(?:above|below|previous|preceding|(?:all|none|both|neither|any) of the(?:se|m)?"
+    r"|oben|obige[nrs]?|genannten?|vorherigen?|davon|anteriore?s?|arriba|ci-dessus|acima"
+    r"|[a-f]\)? (?:and|or|nor|und|oder|noch|als auch|y|e|o|ni|et|&) \(?[a-f]"
+    r"|(?:both|options?|answers?|antwort(?:en)?|opci[oó]n(?:es)?) \(?[a-f1-6])\b"
+    r"|\A(?:both|neither|beides?|amb[ao]s)\b",
+    re.IGNORECASE,
+)
+_LABEL: Final = re.compile(r"\(?[a-fA-F1-6](?:\)|\. )")
+_EMPHASIS: Final = re.compile(
+    r"underlined|in bold|bold(?:ed|faced)? word|italici[sz]ed|in italics|highlighted|words? in red"
+    r"|unterstrichen|fett ?gedruckt|kursiv\w{0,2} (?:ge|W)|hervorgehoben|markierte"
+    r"|subrayad|en negrita|en cursiva|resaltad",
+    re.IGNORECASE,
+)
+_SHOWN_AS_TYPED: Final = {
+    "formula": re.compile(
+        r"\\[(\[]|\$\$|\\(?:frac|sqrt|times|cdot|[nlg]eq)|\$[^\s$\d][^$\n]{0,80}+(?<! )\$"
+    ),
+    "markup": re.compile(r"</[a-z]{1,10}>|<img |<br ?/?>|&#?[a-z0-9]{2,8};", re.IGNORECASE),
+}
 _CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 
 
@@ -107,6 +158,10 @@ class Draft:
     wrong: Sequence[str] = ()
     place: int = 0
     """Place of the right choice, from 1. Without it the choices are sorted."""
+    may_sort: bool = False
+    """Whether `place` is only where the file happens to have it."""
+    is_verbatim: bool = False
+    """Whether HTML in its texts is surely meant to be seen."""
     tolerance: str = ""
     unit: str = ""
     form: str = ""
@@ -118,6 +173,21 @@ class Draft:
 
     def note(self, code: str, **parameters: str) -> None:
         self.notes.append(Remark(self.line, code, parameters))
+
+    def offer(self, choices: Sequence[tuple[str, bool]]) -> None:
+        """Makes it a choice in this order. Each text comes with whether it is right."""
+        filled = [each for each in choices if each[0]]
+        kept = list(dict.fromkeys(filled))
+        if kept != filled:
+            self.note("same_choices")
+        self.kind, self.may_sort = "choice", True
+        self.right = [text for text, is_right in kept if is_right]
+        self.wrong = [text for text, is_right in kept if not is_right]
+        self.place = next((place for place, each in enumerate(kept, 1) if each[1]), 0)
+
+    def ask_truth(self, is_true: bool, true_false: tuple[str, str]) -> None:
+        self.kind, self.place = "choice", 2 - is_true
+        self.right, self.wrong = [true_false[not is_true]], [true_false[is_true]]
 
 
 _ONLY_FOR: Final = {
@@ -163,7 +233,24 @@ def make_question(draft: Draft, decimal_comma: bool) -> answer_pb2.Question:
             raise UnfitError("bad_value", column="tolerance", value=draft.tolerance)
         question.number.CopyFrom(rule)
     question.references.extend(right)
+    _note_losses(draft, question)
     return question
+
+
+def _note_losses(draft: Draft, question: answer_pb2.Question) -> None:
+    shown = "\n".join([question.text, *question.choices])
+    for code, sign in _SHOWN_AS_TYPED.items():
+        if sign.search(shown) and not (code == "markup" and draft.is_verbatim):
+            draft.note(code)
+    if _EMPHASIS.search(question.text) and not re.search(r"[_*][^\W_]", shown):
+        draft.note("emphasis")
+    if not draft.place and any(map(_NAMES_OTHERS.search, question.choices)):
+        draft.note("order")
+
+
+def needs_order(choices: Sequence[str]) -> bool:
+    """Whether one is like `Both A and B` or `None of the above`, or all have a label."""
+    return any(map(_NAMES_OTHERS.search, choices)) or all(map(_LABEL.match, choices or [""]))
 
 
 def _one_line(text: str) -> str:
@@ -195,6 +282,8 @@ def _choices(right: list[str], wrong: list[str], place: int) -> list[str]:
         raise UnfitError("bad_value", column="place", value=place)
     if place:
         return [*wrong[: place - 1], *right, *wrong[place - 1 :]]
+    if any(map(_NAMES_OTHERS.search, [*right, *wrong])):
+        return sorted([*right, *wrong], key=lambda each: bool(_NAMES_OTHERS.search(each)))
     return sorted_choices([*right, *wrong])
 
 
@@ -225,19 +314,44 @@ def value_of(text: str, unit: str = "", decimal_comma: bool = False) -> Fraction
 
 
 def without_exponent(text: str, decimal_comma: bool = False) -> str:
-    """Returns `0.00001` for `1E-05`, as spreadsheets save it; any other text as it is."""
-    if not _EXPONENT.fullmatch(text):
+    """Returns `0.00001` for `1E-05`, as spreadsheets save it, unless that has too many zeros."""
+    if (
+        not _EXPONENT.fullmatch(text)
+        or abs((value := Decimal(text.replace(",", "."))).adjusted()) > 9
+    ):
         return text
-    return f"{Decimal(text.replace(',', '.')):f}".replace(".", "," if decimal_comma else ".")
+    return f"{value:f}".replace(".", "," if decimal_comma else ".")
+
+
+def split_unit(text: str) -> tuple[str, str]:
+    """Returns the number and the unit of `0.75 m` or `$5`; any other text has no unit."""
+    if len(text) > written_numbers.MAX_CHARACTERS + limits.MAX_UNIT_CHARACTERS or is_number(text):
+        return text, ""
+    if (found := re.fullmatch("(-?)([€$£¥])(.++)", text)) and is_number(found[1] + found[3]):
+        return found[1] + found[3].strip(), found[2]
+    for end in range(len(text) - 1, 0, -1):
+        if text[end - 1].isnumeric() and is_number(text[:end]):
+            unit = text[end:].strip()
+            is_unit = re.match(r"(?![eE][-+]?[0-9])(?:[^\W\d_²³]|[%‰°€$£¥])", unit)
+            return (text[:end], unit) if is_unit else (text, "")
+    return text, ""
+
+
+def is_quantity(text: str) -> bool:
+    """Whether it is surely meant as a number, unlike `007`, `1990s` or `3 Musketeers`."""
+    number, unit = split_unit(text)
+    if re.match(r"0[0-9]|[0-9]++[sAKt][²2]?\Z|(?:[0-9]{3}\.){3}[0-9]{3}\Z", text):
+        return False
+    return is_number(number) and (not unit or bool(_UNITS.fullmatch(unit)))
 
 
 def is_number(text: str) -> bool:
     """Whether it is one with either decimal sign."""
-    try:
-        value_of(without_exponent(text))
-    except UnfitError as error:
-        return error.code == "unclear_number"
-    return True
+    for decimal_comma in (False, True):
+        with suppress(UnfitError):
+            value_of(text, decimal_comma=decimal_comma)
+            return True
+    return False
 
 
 def decimal_sign(text: str) -> str:

@@ -1,31 +1,34 @@
-"""Reads a set of questions from a table, Kahoot's workbook or GIFT, and writes one as a table."""
+"""Reads a set of questions from a table or GIFT, and writes one as a table."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from itertools import islice
 from typing import Final
 
 from gaia.answer.v1 import answer_pb2
 
-from gaia_grpc.common.bounded import size_text
 from gaia_grpc.common.question_limits import MAX_SET_SIZE, MAX_TITLE_CHARACTERS
-from gaia_grpc.errors import InvalidArgumentError
-from gaia_grpc.files.questions.drafts import Draft, Remark, UnfitError, make_question
+from gaia_grpc.files import grids
+from gaia_grpc.files.grids import refusal
+from gaia_grpc.files.questions.columns import ROLES
+from gaia_grpc.files.questions.drafts import Draft, Remark, UnfitError, make_question, needs_order
 from gaia_grpc.files.questions.gift import read_gift
-from gaia_grpc.files.questions.tables import QuestionTable, write_table
-from gaia_grpc.files.sources import Source, bytes_source, refuse_other_kinds
-from gaia_grpc.files.tables import MissingColumnError
-from gaia_grpc.files.text import UnknownEncodingError, find_encoding, open_text
-from gaia_grpc.files.workbooks import is_workbook, unpacked_size
+from gaia_grpc.files.questions.headings import find_header
+from gaia_grpc.files.questions.keys import KEYS
+from gaia_grpc.files.questions.saving import write_table
+from gaia_grpc.files.questions.tables import Layout, QuestionTable, Reading
+from gaia_grpc.files.records import Record
+from gaia_grpc.files.rows import shorten
+from gaia_grpc.files.sources import Source, bytes_source
+from gaia_grpc.files.workbooks import is_workbook
 
-MAX_FILE_BYTES: Final = 1 << 20
-MAX_WORKBOOK_BYTES: Final = 8 << 20
-"""Unpacked."""
 MAX_LEFT_OUT: Final = 200
-_SUFFIX: Final = re.compile(r"(\.(csv|tsv|txt|gift|xls[xmb]?|ods|gz))+$", re.IGNORECASE)
+_SUFFIX: Final = re.compile(r"(\.(csv|tsv|txt|gift|xls[xmb]?|ods|gz)){1,3}$", re.IGNORECASE)
+_OTHER_FORMAT: Final = re.compile(r'\s*+(<\?xml|<!|<html|\[?\s*+\{\s*+")')
+_GIFT_ANSWERS: Final = re.compile(r"\{\s*+(?:[=~#]|(?:T|F|TRUE|FALSE|)\s*+[#}])", re.IGNORECASE)
 
 
 @dataclass(slots=True)
@@ -37,6 +40,7 @@ class ImportedSet:
     questions: list[answer_pb2.Question] = field(default_factory=list)
     left_out: list[Remark] = field(default_factory=list)
     notes: list[Remark] = field(default_factory=list)
+    table: Layout | None = field(default=None, compare=False)
 
     def as_draft(self, classroom_id: str) -> answer_pb2.PutSetRequest:
         return answer_pb2.PutSetRequest(
@@ -49,25 +53,30 @@ class ImportedSet:
 
 
 def read_set(
-    name: str, data: bytes, true_false: tuple[str, str] = ("True", "False")
+    name: str,
+    data: bytes,
+    true_false: tuple[str, str] = ("True", "False"),
+    reading: Reading | None = None,
 ) -> ImportedSet:
     """Reads a file, or pasted text without a name. `true_false` are the choices for GIFT's `{T}`.
 
-    A workbook takes a process of its own, so call this in a thread.
+    Call it by `read_apart`, which bounds its time.
 
     Raises:
         InvalidArgumentError: nothing can be read. `metadata["code"]` is `file_too_large`,
-            `unknown_encoding`, `unknown_format`, `no_questions` or `unreadable`.
+            `too_costly`, `bad_reading`, `unknown_encoding`, `unknown_format`, `no_questions`
+            or `unreadable`.
     """
     source = bytes_source(name or "the text", data)
     title = _SUFFIX.sub("", re.split(r"[/\\]", name)[-1][:1_000])
-    try:
-        found = _read(source, title, true_false)
-    except InvalidArgumentError as error:
-        code = "unknown_encoding" if isinstance(error, UnknownEncodingError) else "unreadable"
-        raise _refusal(error.metadata.get("code", code), error.message) from error
-    if not found.questions and not found.left_out:
-        raise _refusal("no_questions", f"{source.name} has no questions")
+    reading = reading or Reading()
+    for what, given, known in (("columns", reading.columns, ROLES), ("key", [reading.key], KEYS)):
+        if set(given) - {"", *known}:
+            raise refusal("bad_reading", f"{what} takes only {', '.join(known)}")
+    with grids.small_file(source):
+        found = _read(source, title, true_false, reading)
+    if not found.questions and not found.left_out and not reading.columns:
+        raise refusal("no_questions", f"{source.name} has no questions")
     return found
 
 
@@ -76,42 +85,50 @@ def write_set(whole: answer_pb2.GetSetResponse) -> str:
     return write_table(whole.set.title, whole.questions, whole.set.decimal_comma)
 
 
-def _read(source: Source, title: str, true_false: tuple[str, str]) -> ImportedSet:
-    with source.open() as file:
-        data = file.read(MAX_FILE_BYTES + 1)
-    if len(data) > MAX_FILE_BYTES:
-        raise _refusal("file_too_large", f"{source.name} has more than {size_text(MAX_FILE_BYTES)}")
-    if not data:
-        raise _refusal("no_questions", f"{source.name} is empty")
-    refuse_other_kinds(source)
-    if is_workbook(source) and unpacked_size(data, source.name) > MAX_WORKBOOK_BYTES:
-        most = size_text(MAX_WORKBOOK_BYTES)
-        raise _refusal("file_too_large", f"{source.name} unpacks to more than {most}")
-    try:
-        table = None if source.name.lower().endswith(".gift") else QuestionTable(source)
-    except MissingColumnError as error:
-        if is_workbook(source) or not _is_gift(_text_of(source)[0]):
-            text = f"{error.message}. GAIA reads such a table, Kahoot's workbook, and GIFT"
-            raise _refusal("unknown_format", text) from error
-        table = None
-    if table is None:
-        text, note = _text_of(source)
-        notes = [Remark(0, "encoding", {"text": note})] if note else []
-        return _gathered(title, _first(read_gift(text, true_false)), notes, decimal_comma=False)
-    rows = _first(table)
-    has_comma = table.has_decimal_comma([each for each in rows if isinstance(each, Draft)])
-    return _gathered(table.title or title, rows, table.notes, decimal_comma=has_comma)
+def _score(rows: Sequence[Record]) -> int:
+    return find_header(rows)[0]
 
 
-def _text_of(source: Source) -> tuple[str, str]:
-    encoding, note = find_encoding(source)
-    with open_text(source, encoding) as text:
-        return text.read(), note
+def _read(source: Source, title: str, true_false: tuple[str, str], reading: Reading) -> ImportedSet:
+    name, text = source.name.lower(), ""
+    if is_workbook(source):
+        grid = grids.sheet_grid(source, _score)
+        code, note = "workbook", grid.note
+    else:
+        code, (text, note) = "encoding", grids.text_of(source)
+        if _OTHER_FORMAT.match(text) and not name.endswith(".gift"):
+            raise refusal("unknown_format", f"{source.name} is XML or JSON, and no table or GIFT")
+        grid = grids.text_grid("" if name.endswith(".gift") else text, source.name, _score)
+    notes = [Remark(0, code, {"text": note})] if note else []
+    score = _score(grid.rows)
+    is_gift = score < 3 and not name.endswith((".csv", ".tsv")) and _GIFT_ANSWERS.search(text)
+    if grid.rows and (reading.columns or not is_gift):
+        table = QuestionTable(grid, reading, true_false)
+        asks = any(each["role"] == "question" for each in table.layout.columns)
+        if score or reading.columns or (asks and grids.evenness(grid.rows) > 0.5):
+            rows = _first(table)
+            has_comma = table.has_decimal_comma([each for each in rows if isinstance(each, Draft)])
+            notes += table.notes() + _hide_first(rows, least=1 if reading.key == "first" else 4)
+            found = _gathered(table.title or title, rows, notes, decimal_comma=has_comma)
+            found.table = table.layout
+            return found
+        if "{" not in text or (name.endswith(".csv") and not _GIFT_ANSWERS.search(text)):
+            first = shorten(", ".join(filter(None, grid.rows[0][1])))
+            cause = f"lacks the column question; its first row has {first}"
+            raise refusal("unknown_format", f"{source.name} {cause}. GAIA reads tables and GIFT")
+    rows = _first(read_gift(text, true_false))
+    return _gathered(title, rows, notes + _hide_first(rows, least=1), decimal_comma=False)
 
 
-def _is_gift(text: str) -> bool:
-    """XML and JSON have braces too."""
-    return "{" in text and not re.match(r'\s*+(<\?xml|<!|<html|\[?\s*+\{\s*+")', text)
+def _hide_first(rows: Sequence[Draft | Remark], least: int) -> list[Remark]:
+    """Sorts the choices if the right one is always first, as in files for tools that shuffle."""
+    drafts = [each for each in rows if isinstance(each, Draft) and each.may_sort and each.place]
+    drafts = [each for each in drafts if not needs_order([*each.right, *each.wrong])]
+    if len(drafts) < least or any(each.place > 1 for each in drafts):
+        return []
+    for each in drafts:
+        each.place = 0
+    return [Remark(0, "sorted")] if drafts[1:] else []
 
 
 def _first(found: Iterable[Draft | Remark]) -> list[Draft | Remark]:
@@ -145,7 +162,3 @@ def _gathered(
     titles = (" ".join("".join(c if c.isprintable() else " " for c in t).split()) for t in texts)
     result.title = next(filter(None, titles), "")[:MAX_TITLE_CHARACTERS].strip()
     return result
-
-
-def _refusal(code: str, message: str) -> InvalidArgumentError:
-    return InvalidArgumentError(message, metadata={"code": code})

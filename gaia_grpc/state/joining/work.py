@@ -11,6 +11,7 @@ from gaia.command.v1 import query_pb2
 from gaia_grpc.state.answers.queries import visible_room
 from gaia_grpc.state.answers.record import Question
 from gaia_grpc.state.answers.store import AnswerStore
+from gaia_grpc.state.base.commands import SCIENCE_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.joining.holds import HoldTable
@@ -67,6 +68,9 @@ class StudentWork:
             choices=form.choices,
             unit=form.number.unit,
             form=form.number.form,
+            # Peers of two releases must give the same `version`.
+            spelling_counts=question.content.spelling_counts
+            and self._context.feature_level >= SCIENCE_LEVEL,
             answers=[
                 answer_pb2.OwnAnswer(answer_key=each.answer_key, text=each.text, mark=each.mark())
                 for each in own

@@ -154,12 +154,16 @@ export class GaiaSocket {
 
   #finish(message) {
     const action = this.actions.get(message.id);
+    if (message.type === "part") {
+      action.csv += message.text;
+      return;
+    }
     if (message.type === "error" && (TEMPORARY.includes(message.code) || "retry_ms" in message)) {
       setTimeout(() => this.#sendAction(message.id), message.retry_ms ?? 1000);
       return;
     }
     this.actions.delete(message.id);
-    if (message.type === "done") action.resolve(message);
+    if (message.type === "done") action.resolve(action.csv ? { ...message, csv: action.csv } : message);
     else action.reject(message);
   }
 
@@ -177,6 +181,7 @@ export class GaiaSocket {
       action.reject({ type: "error", id, code: "UNKNOWN", message: "no answer in time" });
       return;
     }
+    action.csv = ""; // all parts come again
     action.sentAt ||= Date.now();
     this.#send(action.request);
   }

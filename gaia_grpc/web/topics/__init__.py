@@ -13,7 +13,8 @@
     own_classes.py   typed names, and the classes that teachers make of them
     projector.py     the code and counts of answers, without any student
     sets.py          sets of questions and who has joined, with their actions
-    set_tables.py    their files
+    set_tables.py    the questions and answers of a set as CSV
+    imports.py       reads the questions or names that a teacher brings
     sessions.py      AI sessions
     student.py       the visits to one student, in all classes
     tasks.py         lists of tasks; one task; settings

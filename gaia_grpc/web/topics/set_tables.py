@@ -1,26 +1,23 @@
-"""Files of sets: questions that come in and go out, and the answers as a table."""
+"""Files of sets that go out: the questions, and the answers."""
 
 from __future__ import annotations
 
 import asyncio
-import base64
-from dataclasses import asdict
 from typing import Any
 
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.files.questions import sets as question_sets
 from gaia_grpc.files.spreadsheets import csv_text
-from gaia_grpc.web.messages import MAX_JOINED, MAX_TEXT, Request, plain_all
+from gaia_grpc.web.messages import MAX_TEXT, Request
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.own_classes import read_join
 from gaia_grpc.web.topics.sets import subject_of
 
 COLUMNS = ("name", "student_id", "number", "question", "try", "answer", "mark")
-_READING = asyncio.Lock()
-"""One file at a time, since a workbook takes a thread and a process."""
+_PAGE_SIZE = 200
+"""A page of answers is parsed on the loop that serves everybody."""
 _VERDICTS = {answer_pb2.VERDICT_CORRECT: "correct", answer_pb2.VERDICT_WRONG: "wrong"}
 
 
@@ -29,28 +26,6 @@ def outcome_of(answer: answer_pb2.Answer) -> str:
     if answer.mark.state == answer_pb2.ANSWER_STATE_RECEIVED:
         return "received"
     return _VERDICTS.get(answer.mark.verdict, "open")
-
-
-async def read_set(client: Client, request: Request, names: Names) -> dict[str, Any]:
-    """Returns the questions of a file, and why lines are left out. It stores nothing."""
-    name, words = request.text("name", longest=MAX_TEXT), request.texts_by_key("words")
-    true_false = words.get("true", "True"), words.get("false", "False")
-    try:
-        data = base64.b64decode(request.text("data", longest=MAX_JOINED), validate=True)
-    except ValueError:
-        raise InvalidArgumentError("data must be base64") from None
-    try:
-        async with _READING:
-            found = await asyncio.to_thread(question_sets.read_set, name, data, true_false)
-    except InvalidArgumentError as error:
-        raise InvalidArgumentError(error.message, reason=error.metadata["code"].upper()) from error
-    return {
-        "title": found.title,
-        "decimal_comma": found.decimal_comma,
-        "questions": plain_all(found.questions),
-        "left_out": [asdict(each) for each in found.left_out],
-        "notes": [asdict(each) for each in found.notes],
-    }
 
 
 async def write_set(client: Client, request: Request, names: Names) -> dict[str, Any]:
@@ -70,7 +45,9 @@ async def export_set(client: Client, request: Request, names: Names) -> dict[str
     found = await client.sets.get(classroom_id, set_id)
     tries: dict[tuple[str, str], list[answer_pb2.Answer]] = {}
     for question_id in found.set.question_ids:
-        async for each in client.answers.list(classroom_id, question_id=question_id):
+        async for each in client.answers.list(
+            classroom_id, question_id=question_id, page_size=_PAGE_SIZE
+        ):
             tries.setdefault((each.student_id, question_id), []).append(each)
     join = await read_join(client, classroom_id)
     members = [each.student_id for each in join.members] if join else []

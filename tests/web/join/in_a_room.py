@@ -89,7 +89,7 @@ async def hold_lesson(folder, there, printed):
         await kim.get_by_label("Students").fill("\n".join(f"Child{at}" for at in range(25)))
         await press(kim, "Make the class", "New set", "Paste or import")
         await kim.locator("[name=pasted]").fill("What is 7 times 8? {#56}")
-        await press(kim, "Add the questions", "Open for students", "Let students join")
+        await press(kim, "Preview", "Add the questions", "Open for students", "Let students join")
         code = await kim.locator(".code").inner_text()
         await expect(kim.locator(".address")).to_contain_text(f"{TEACHER}:8080/join")
         await press(kim, "Answers by name")

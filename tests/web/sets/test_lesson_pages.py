@@ -15,6 +15,9 @@ import pytest
 import pytest_asyncio
 import segno
 
+from gaia_grpc.files.questions.columns import ROLES
+from gaia_grpc.files.questions.keys import KEYS
+
 pytest.importorskip("playwright.async_api")
 
 from gaia.answer.v1 import answer_pb2
@@ -276,9 +279,11 @@ async def test_an_import_names_the_lines_left_out_and_its_table_gives_the_same_s
         await press(page, "Importieren")
         for text in ("Nur ein Satz.", gift):
             await page.locator("[name=pasted]").fill(text)
-            await press(page, "Fragen hinzufügen")
+            await press(page, "Vorschau")
             if text != gift:
+                await page.get_by_role("alert").wait_for()
                 await expect(page.get_by_role("alert")).to_contain_text("Das ist weder GIFT noch")
+        await press(page, "Fragen hinzufügen")
         await expect(page.locator(".imported li")).to_have_text(
             ["Zeile 3 ist ausgelassen: Zuordnungsfragen kann GAIA nicht stellen."]
         )
@@ -292,6 +297,7 @@ async def test_an_import_names_the_lines_left_out_and_its_table_gives_the_same_s
         await page.get_by_text("Neue Frage").wait_for()
         await press(page, "Importieren")
         await page.locator("[type=file]").set_input_files(table)
+        await press(page, "Fragen hinzufügen")
         await expect(page.locator(".order small")).to_have_text(entries)
         await press(page, "Speichern")
         await page.get_by_text("Gespeichert", exact=True).wait_for()
@@ -300,6 +306,41 @@ async def test_an_import_names_the_lines_left_out_and_its_table_gives_the_same_s
     _, *both = [each async for each in school.client.sets.list(room.classroom_id)]
     tables = [write_set(await school.client.sets.get(room.classroom_id, e.set_id)) for e in both]
     assert tables[0] == tables[1] == saved
+
+
+async def test_a_class_and_a_table_with_two_readings_reach_the_student_as_meant(school):
+    code = "Output?\nif x:\n    print(x)"
+    table = f'Frage;A;B;C;Richtig;Streng\n"{code}";;;;ice;ja\nLargest?;Mars;Jupiter;{WICKED};1;'
+    async with school.teach("/names", "picks") as kim:
+        page = kim.page
+        await page.get_by_label("Name of the class").fill("7c")
+        await page.get_by_label("Students").fill("Vorname;Nachname\nAna;Berg\nBen;Okafor")
+        await page.get_by_text("Ana Berg · Ben Okafor").wait_for()
+        file = {"name": "a.csv", "mimeType": "text/csv", "buffer": b"Last,First\nBerg,Ana"}
+        await page.locator("[type=file]").set_input_files(file)
+        await page.get_by_text("1 name", exact=True).wait_for()
+        for button in ("Make the class", "New set", "Paste or import"):
+            await press(page, button)
+        await page.locator("[name=pasted]").fill(table)
+        await press(page, "Preview")
+        await page.get_by_text("not understood, and are not read: Streng").wait_for()
+        await expect(page.get_by_role("button", name="Add the questions")).to_be_disabled()
+        await page.get_by_label("Streng").select_option("spelling_counts")
+        await page.get_by_label("0 is the first").check()
+        await page.locator(".preview ol b", has_text="Jupiter").wait_for()
+        await check_access(page)
+        words = await page.evaluate("import('/static/words.js').then(({ sets }) => sets)")
+        assert (set(words["roles"]), set(words["keys"])) == (set(ROLES), set(KEYS))
+        for button in ("Add the questions", "Open for students", "Let students join"):
+            await press(page, button)
+        async with phone(school, await page.locator(".code").inner_text(), "Ana") as ana:
+            assert await ana.locator("#question").inner_text() == code
+            for name, off in {
+                "spellcheck": "false",
+                "autocorrect": "off",
+                "autocapitalize": "none",
+            }.items():
+                await expect(ana.get_by_label("Your answer")).to_have_attribute(name, off)
 
 
 async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her_class(school):

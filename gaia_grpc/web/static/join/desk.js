@@ -8,7 +8,8 @@ import { draw } from "./view.js";
  * @typedef {{ state?: string, verdict?: string, hint?: string, marker?: string }} Mark
  * @typedef {{ text: string, mark?: Mark }} Answer
  * @typedef {{ questionId: string, kind: string, text: string, choices?: string[], unit?: string,
- *   form?: string, answers?: Answer[], earlierAnswers?: number, attemptsLeft?: number }} Question
+ *   form?: string, spellingCounts?: boolean, answers?: Answer[],
+ *   earlierAnswers?: number, attemptsLeft?: number }} Question
  * @typedef {{ setId: string, title?: string, decimalComma?: boolean, questions?: Question[] }} WorkSet
  * @typedef {{ sets?: WorkSet[], classroomName?: string, version: string }} Work
  */

@@ -12,6 +12,13 @@ import { html, onInput, onSubmit, sentence, sign, words } from "./view.js";
 const NUMBER = "QUESTION_KIND_NUMBER";
 /** A longer question is a text to read, and no headline. */
 const HEADLINE_CHARACTERS = 160;
+const AS_TYPED = {
+  autocapitalize: "none",
+  // A browser that knows the property would take the text "off" for true.
+  autocorrect: "autocorrect" in HTMLElement.prototype ? false : "off",
+  spellcheck: false,
+  writingsuggestions: "false",
+};
 
 /** Returns the answer that counts: the teacher may have found an earlier one right. @param {Question} question */
 function answerOf({ answers = [] }) {
@@ -103,9 +110,10 @@ function Form({ desk, set, question }) {
     placeholder: words.yourAnswer,
     "aria-describedby": "unit rule refusal",
     autocomplete: "off",
+    ...((kind === NUMBER || question.spellingCounts) && AS_TYPED),
   };
   const [rule, reason] = [ruleOf(set, question), desk.refused.get(questionId)];
-  let input = html`<textarea ...${field} rows="4" dir="auto"></textarea>`;
+  let input = html`<textarea key=${questionId} ...${field} rows="4" dir="auto"></textarea>`;
   if (choices) {
     input = html`<div class="choices" role="radiogroup" aria-labelledby="question">
       ${choices.map(
@@ -116,7 +124,7 @@ function Form({ desk, set, question }) {
   } else if (kind === NUMBER) {
     // The full keyboard: that for numbers has no minus or slash on many phones.
     input = html`<div class="number">
-      <input ...${field} autocapitalize="none" autocorrect=${false} spellcheck=${false} />${unit && html`<b id="unit">${unit}</b>`}
+      <input ...${field} />${unit && html`<b id="unit">${unit}</b>`}
     </div>`;
   }
   return html`
@@ -132,7 +140,8 @@ function Form({ desk, set, question }) {
 }
 
 /** @param {Props["set"]} set @param {Question} question */
-function ruleOf({ decimalComma }, { form }) {
+function ruleOf({ decimalComma }, { form, spellingCounts }) {
+  if (spellingCounts) return words.spellingCounts;
   if (form === "NUMBER_FORM_FRACTION") return words.asFraction;
   return form === "NUMBER_FORM_DECIMAL" ? words.asDecimal(decimalComma ? "2,5" : "2.5") : "";
 }

@@ -72,6 +72,7 @@ function Grid(props) {
   const saveGrid = async () => {
     const done = await action.act("export_set", {
       set_id: setId,
+      in_parts: true,
       ...dialect,
       words: { ...words.outcomes, ...words.columns },
     });

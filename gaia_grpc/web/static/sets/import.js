@@ -1,74 +1,152 @@
-// Reads questions from a file or from pasted text, and names each line that was left out.
+// Reads questions from a file or from pasted text, and shows them before they are added.
+import { useEffect, useState } from "preact/hooks";
 import { html } from "../html.js";
 import { sets as words } from "../words.js";
-import { useAct } from "./data.js";
+import { TEXT } from "./data.js";
 import { Dialog, Refusal } from "./frame.js";
+import { upload } from "./upload.js";
 
-/** @import { FieldEvent, FormEvent, Remark, Socket, Table } from "./types.js" */
-
-const MOST_BYTES = 2 ** 20;
+/** @import { FieldEvent, FormEvent, Layout, Question, Refused, Remark, Socket, Table } from "./types.js" */
 
 /**
- * @param {Blob} blob
- * @returns {Promise<string>}
+ * @typedef {{ columns?: string[], key?: string, header?: boolean, no_header?: boolean }} Reading
+ *   What the teacher has said about a table.
+ * @typedef {{ source: File | string, reading: Reading }} Asked
+ * @typedef {{ table: Layout, reading: Reading, onPick: (fields: Reading) => void }} PickProps
  */
-const base64Of = (blob) =>
-  new Promise((resolve, reject) => {
-    /** @type {FileReader} */
-    const reader = Object.assign(new FileReader(), {
-      onload: () => resolve(/** @type {string} */ (reader.result).replace(/^.*,/, "")),
-      onerror: reject,
-    });
-    reader.readAsDataURL(blob);
-  });
 
-/** @param {{ socket: Socket, onRead: (read: Table) => void, onClose: () => void }} props */
-export function Import({ socket, onRead, onClose }) {
-  const action = useAct(socket, "");
-  /**
-   * @param {string} name
-   * @param {Blob} blob
-   */
-  const read = async (name, blob) => {
-    if (blob.size > MOST_BYTES) return action.refuse({ reason: "FILE_TOO_LARGE" });
-    const data = blob.size ? await base64Of(blob).catch(() => "") : "";
-    const done = await action.act("read_set", { name, data, words: words.trueFalse });
-    if (done) onRead(done);
-  };
+const UNSURE_COLUMNS = [
+  "guessed_columns",
+  "unknown_columns",
+  "no_right_column",
+  "no_choice_columns",
+];
+
+/** @param {{ socket: Socket, classroomId: string, onRead: (read: Table) => void, onClose: () => void }} props */
+export function Import({ socket, classroomId, onRead, onClose }) {
+  const [asked, ask] = useState(/** @type {Asked | null} */ (null));
+  const [got, setGot] = useState(
+    /** @type {{ to?: Asked, read?: Table, refusal?: Refused }} */ ({}),
+  );
+  useEffect(() => {
+    if (!asked) return;
+    let isWanted = true;
+    const fields = { classroom_id: classroomId, words: words.trueFalse, ...asked.reading };
+    upload(socket, "read_set", asked.source, fields).then(
+      (read) => isWanted && setGot({ to: asked, read }),
+      (refusal) => isWanted && setGot({ to: asked, refusal }),
+    );
+    return () => {
+      isWanted = false;
+    };
+  }, [asked]);
+  const isBusy = Boolean(asked) && got.to !== asked;
   /** @param {FormEvent<{ pasted: HTMLTextAreaElement }>} event */
   const paste = (event) => {
     event.preventDefault();
-    void read("", new Blob([event.target.elements.pasted.value]));
+    ask({ source: event.target.elements.pasted.value, reading: {} });
   };
   /** @param {FieldEvent} event */
-  const pick = (event) => {
-    const file = event.target.files?.[0];
-    if (file) void read(file.name, file);
+  const pick = ({ target }) => {
+    if (target.files?.[0]) ask({ source: target.files[0], reading: {} });
+    target.value = ""; // so that the same file can be picked again, once it is mended
   };
   return html`<${Dialog} title=${words.import} onClose=${onClose}>
-    <form class="fields" onSubmit=${paste}>
+    ${
+      asked && got.read
+        ? html`<${Preview} read=${got.read} reading=${asked.reading} isBusy=${isBusy} onAdd=${onRead} onBack=${() => setGot({ to: asked })}
+          onPick=${(/** @type {Reading} */ fields) => ask({ ...asked, reading: { ...asked.reading, ...fields } })} />`
+        : html`<form class="fields" onSubmit=${paste}>
       <label><b>${words.file}</b><small>${words.fileHelp}</small>
         <input type="file" onChange=${pick} /></label>
-      <label><b>${words.pasted}</b><textarea name="pasted" rows="6" required spellcheck=${false} placeholder=${words.pastedExample}></textarea></label>
-      <${Refusal} refusal=${action.refusal} />
-      <p><button class="main" disabled=${action.isBusy}>${words.addQuestions}</button></p>
-    </form>
+      <label><b>${words.pasted}</b><textarea name="pasted" rows="6" required spellcheck=${false} placeholder=${words.pastedExample}
+        defaultValue=${typeof asked?.source === "string" ? asked.source : ""}></textarea></label>
+      <${Refusal} refusal=${!isBusy && got.refusal} />
+      <p><button class="main" disabled=${isBusy}>${words.preview}</button></p>
+    </form>`
+    }
   <//>`;
 }
 
+/** @param {HTMLElement | null} element */
+const focus = (element) => void queueMicrotask(() => element?.focus());
+
+/** @param {Omit<PickProps, "table"> & { read: Table, isBusy: boolean, onAdd: (read: Table) => void, onBack: () => void }} props */
+function Preview({ read, isBusy, onAdd, onBack, ...picking }) {
+  const { questions, table, notes } = read;
+  const mustPick = notes.some((each) => each.code === "open_key");
+  const [isUnsure] = useState(
+    !questions.length || notes.some((each) => UNSURE_COLUMNS.includes(each.code)),
+  );
+  return html`<div class="stack preview" aria-busy=${isBusy}>
+    <p role="status" tabindex="-1" ref=${focus}><b>${words.found(questions.length, read.left_out.length)}</b></p>
+    <${Remarks} read=${read} />
+    ${table && table.keys.length > 0 && html`<${Keys} table=${table} ...${picking} />`}
+    ${table && html`<details open=${isUnsure}><summary>${words.tableColumns}</summary><${Columns} table=${table} ...${picking} /></details>`}
+    <ol>${questions.map((each) => html`<${Shown} question=${each} />`)}</ol>
+    <p class="do">
+      <button class="main" disabled=${isBusy || (mustPick && Boolean(table?.key)) || !questions.length} onClick=${() => onAdd(read)}>${words.addQuestions}</button>
+      <button disabled=${isBusy} onClick=${onBack}>${words.otherFile}</button>
+    </p>
+  </div>`;
+}
+
+/** @param {PickProps} props */
+const Keys = ({ table, reading, onPick }) => html`<fieldset class="box">
+  <legend><mark>${words.whichKey}</mark></legend>
+  ${table.keys.map(
+    (key) =>
+      html`<label key=${key}><input type="radio" name="key" checked=${key === reading.key} onChange=${() => onPick({ key })} /> ${words.keys[key]}</label>`,
+  )}
+</fieldset>`;
+
+/** @param {PickProps} props */
+function Columns({ table, reading, onPick }) {
+  const roles = table.columns.map((each, at) => reading.columns?.[at] ?? each.role);
+  const header = reading.header ?? table.header;
+  /** @type {(at: number) => (event: FieldEvent) => void} */
+  const set = (at) => (event) =>
+    onPick({
+      key: "",
+      columns: roles.map((role, place) => (place === at ? event.target.value : role)),
+    });
+  return html`<label><input type="checkbox" checked=${header} onChange=${() => onPick({ key: "", columns: roles, header: !header, no_header: header })} /> ${words.hasHeader}</label>
+    <div class="columns">${table.columns.map(
+      ({ name, example }, at) =>
+        example &&
+        html`<label key=${at}><b dir="auto">${name}</b><small class="soft" dir="auto">${example}</small>
+        <select value=${roles[at]} onChange=${set(at)}>${Object.entries(words.roles).map(([role, text]) => html`<option value=${role}>${text}</option>`)}</select></label>`,
+    )}</div>`;
+}
+
+/** @param {{ question: Partial<Question> }} props */
+function Shown({
+  question: { kind = TEXT, text, references = [], choices = references, number = {} },
+}) {
+  const rule = [number.tolerance && ` ± ${number.tolerance}`, number.unit && ` ${number.unit}`];
+  return html`<li><p dir="auto">${text}</p>
+    <p class="do"><small class="soft">${words.kinds[kind]}</small>${choices.map((each) =>
+      references.includes(each)
+        ? html`<b><span role="img" aria-label=${words.outcomes.correct}>✓</span> <bdi>${each}${rule}</bdi></b>`
+        : html`<bdi>${each}</bdi>`,
+    )}</p></li>`;
+}
+
 /** @param {{ read: Table }} props */
-export const Imported = ({
-  read: { questions, left_out: leftOut, notes },
-}) => html`<div class="box stack imported" role="status">
-  <p><mark>${words.imported(questions.length, leftOut.length)}</mark></p>
-  ${
-    leftOut.length + notes.length > 0 &&
-    html`<ul tabindex="0">
-    ${leftOut.map((each) => html`<li>${words.lineLeftOut(each.line, sentenceOf(each))}</li>`)}
-    ${notes.map((each) => html`<li class="soft">${words.lineNote(each.line, sentenceOf(each))}</li>`)}
-  </ul>`
-  }
+export const Imported = ({ read }) => html`<div class="box stack imported" role="status">
+  <p><mark>${words.imported(read.questions.length, read.left_out.length)}</mark></p>
+  <${Remarks} read=${read} />
 </div>`;
+
+/** @param {{ read: Table }} props */
+const Remarks = ({ read: { left_out: leftOut, notes } }) =>
+  leftOut.length + notes.length > 0 &&
+  html`<ul class="remarks" tabindex="0">${[...leftOut, ...notes]
+    .sort((a, b) => a.line - b.line)
+    .map(
+      (each) =>
+        html`<li>${(notes.includes(each) ? words.lineNote : words.lineLeftOut)(each.line, sentenceOf(each))}</li>`,
+    )}</ul>`;
 
 /** @param {Remark} remark */
 const sentenceOf = ({ code, parameters }) =>

@@ -9,6 +9,7 @@ import { entryOf } from "../stored.js";
 import { answers, board, byName, common, sets as words } from "../words.js";
 import { useAct } from "./data.js";
 import { Bar, Frame, membersOf, NotYet, Refusal } from "./frame.js";
+import { Pasted, useNames } from "./pasted.js";
 
 /** @import { BodyProps, FieldEvent, FormEvent, Member, Shell } from "./types.js" */
 
@@ -21,36 +22,6 @@ export const Page = ({ parts: [classroomId], ...others }) =>
   classroomId
     ? html`<${Frame} Body=${Change} classroomId=${classroomId} ...${others} />`
     : html`<${Create} ...${others} />`;
-
-const FAMILY = /^(last ?name|family ?name|surname|nachname|familienname|apellidos?)$/i;
-const GIVEN = /^(first ?name|given ?name|vorname|rufname|nombre)$/i;
-const NAME = /^(names?|students?|schüler(in|innen)?|alumn[oa]s?|estudiantes?)$/i;
-
-/**
- * Reads a name a line, also from a numbered list, the columns of a spreadsheet or a list of mail addresses.
- * One line may list all.
- * @param {string} text
- */
-export function pastedNames(text) {
-  const plain = text.replace(/\S*@[^\s;,]*/g, "").replaceAll('"', "");
-  const isOneLine = !plain.trim().includes("\n") && /,.*,/.test(plain) && !plain.includes(";");
-  let rows = plain
-    .split(isOneLine ? "," : /[\n;]/)
-    .filter((each) => each.trim())
-    .map((each) => each.split("\t").map((cell) => cell.trim()));
-  const [given = -1, family = -1, name = -1] = [GIVEN, FAMILY, NAME].map(
-    (head) => rows[0]?.findIndex((each) => head.test(each)) ?? -1,
-  );
-  const columns = [given, family < 0 ? name : family, given < 0 && family >= 0 ? name : -1].filter(
-    (at) => at >= 0,
-  );
-  if (columns.length)
-    rows = rows
-      .slice(1)
-      .map((row) => (given < 0 ? [...columns].reverse() : columns).map((at) => row[at] ?? ""));
-  const lines = rows.map((row) => row.join("\t").replace(/^\s*(\d+[.)\t]|[-•*]\s)/, ""));
-  return lines.map((each) => each.replace(/\s+/g, " ").trim()).filter(Boolean);
-}
 
 /**
  * @param {string[]} names
@@ -65,35 +36,10 @@ function fault(names, count) {
 const Title = ({ value }) => html`<label><b>${words.className}</b>
   <input name="title" required maxlength="100" autocomplete="off" dir="auto" placeholder=${words.classExample} defaultValue=${value} /></label>`;
 
-/** @param {{ title: string, text: string, onInput: (text: string) => void, rows: string, required?: boolean }} props */
-const Pasted = ({
-  title,
-  text,
-  onInput,
-  rows,
-  required,
-}) => html`<label><b>${title}</b><small>${words.pasteHelp}</small>
-  <textarea name="names" rows=${rows} required=${required} spellcheck=${false} dir="auto" value=${text} onInput=${(/** @type {FieldEvent} */ event) => onInput(event.target.value)}></textarea></label>
-  <${Read} text=${text} />`;
-
-/**
- * Shows the names as they will be stored, if that is not just what the lines say.
- * @param {{ text: string }} props
- */
-function Read({ text }) {
-  const names = pastedNames(text);
-  const isPlain = names.join("\n") === text.trim() && !text.includes(",");
-  return (
-    !isPlain &&
-    names.length > 0 &&
-    html`<p class="soft" dir="auto">${words.readAs} ${names.join(" · ")}</p>`
-  );
-}
-
 /** @param {Shell} props */
 function Create({ socket, state, go }) {
   const action = useAct(socket, "");
-  const [text, setText] = useState("");
+  const field = useNames(socket);
   useEffect(() => {
     document.title = words.newClass;
     return followClasses(socket);
@@ -102,10 +48,12 @@ function Create({ socket, state, go }) {
   if (!may) return html`<${NotYet} state=${state} />`;
   if (!may.own_classes)
     return html`<${NotYet} state=${state} refusal=${{ reason: may.sets ? "OWN_CLASSES_OFF" : "FEATURE_LEVEL" }} />`;
-  const names = pastedNames(text);
+  const count = field.last.names?.length ?? 0;
   /** @param {FormEvent<{ title: HTMLInputElement }>} event */
   const save = async (event) => {
     event.preventDefault();
+    const names = await field.settle();
+    if (!names) return;
     const wrong = fault(names, names.length);
     if (wrong) return action.refuse(wrong);
     const teacherId = me.value || FIRST_TEACHER;
@@ -123,10 +71,10 @@ function Create({ socket, state, go }) {
     <main class="narrow"><form class="box fields" onSubmit=${save}>
       <h1>${words.newClass}</h1>
       <${Title} />
-      <${Pasted} title=${words.students} text=${text} onInput=${setText} rows="10" required />
+      <${Pasted} title=${words.students} field=${field} rows="10" required />
       <p class="soft">${words.namesStored}</p>
       <${Refusal} refusal=${action.refusal} />
-      <p class="do"><button class="main" disabled=${action.isBusy}>${words.makeClass}</button><span role="status">${names.length > 0 && words.nameCount(names.length)}</span></p>
+      <p class="do"><button class="main" disabled=${action.isBusy || field.isBusy}>${words.makeClass}</button><span role="status">${count > 0 && words.nameCount(count)}</span></p>
     </form></main>
   </div>`;
 }
@@ -135,7 +83,7 @@ function Create({ socket, state, go }) {
 function Change(props) {
   const { socket, found, classroomId, className, go } = props;
   const action = useAct(socket, classroomId);
-  const [text, setText] = useState("");
+  const field = useNames(socket);
   const [typed, setTyped] = useState(/** @type {Record<string, string>} */ ({}));
   const [leaving, setLeaving] = useState(/** @type {string[]} */ ([]));
   const isOwn = classroomId.startsWith("own:");
@@ -145,7 +93,8 @@ function Change(props) {
   /** @param {FormEvent<{ title?: HTMLInputElement }>} event */
   const save = async (event) => {
     event.preventDefault();
-    const added = pastedNames(text);
+    const added = await field.settle();
+    if (!added) return;
     const wrong = isOwn && fault(added, members.length - leaving.length + added.length);
     if (wrong) return action.refuse(wrong);
     if (leaving.length && !confirm(words.reallyRemove(leaving.map(fullNameOf)))) return;
@@ -185,12 +134,12 @@ function Change(props) {
       <h1>${words.editClass}</h1>
       ${!found.join.ownClasses && html`<p>${words.refusals.OWN_CLASSES_OFF}</p>`}
       ${isOwn && html`<${Title} value=${className} />`}
-      ${isOwn && html`<${Pasted} title=${words.addStudents} text=${text} onInput=${setText} rows="2" />`}
+      ${isOwn && html`<${Pasted} title=${words.addStudents} field=${field} rows="2" />`}
       <ul class="typed">${members.map(row)}</ul>
       <p class="soft">${words.namesStored}</p>
       <${Refusal} refusal=${action.refusal} />
       <p class="do stays">
-        <button class="main" disabled=${action.isBusy}>${board.save}</button>
+        <button class="main" disabled=${action.isBusy || field.isBusy}>${board.save}</button>
         <a class="button" href=${pageAddress("sets", classroomId)}>${answers.cancel}</a>
         ${isOwn && html`<button type="button" class="bare delete" onClick=${remove}>${words.deleteClass}</button>`}
       </p>

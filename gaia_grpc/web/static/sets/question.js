@@ -48,7 +48,7 @@ export function QuestionFields({ question, isFixed, change }) {
         onClick=${() => change({ kind: each })}>${words.kinds[each]}</button>`,
       )}
     </div>
-    <${Field} title=${answers.question} help=${isFixed && words.fixed} name="text" rows="2" maxlength="2000" readonly=${isFixed}
+    <${Field} title=${answers.question} help=${isFixed && words.fixed} name="text" rows=${Math.min(question.text.split("\n").length + 1, 12)} maxlength="2000" readonly=${isFixed}
       value=${question.text} onInput=${(/** @type {string} */ text) => change({ text })} />
     ${Fields && html`<${Fields} question=${question} isFixed=${isFixed} change=${change} />`}
     <p class="soft">${words.kindHelp[kind]}</p>
@@ -61,7 +61,7 @@ const Choices = ({ question: { choices, right }, isFixed, change }) => html`<fie
   ${choices.map(
     (text, at) => html`<div key=${at} class="option">
     <label><input type="radio" name="right" checked=${at === right} aria-label=${words.isRight(at + 1)} onChange=${() => change({ right: at })} /></label>
-    <input name="choice" maxlength="300" autocomplete="off" dir="auto" aria-label=${words.choice(at + 1)} readonly=${isFixed} value=${text}
+    <${text.includes("\n") ? "textarea" : "input"} name="choice" maxlength="300" autocomplete="off" dir="auto" aria-label=${words.choice(at + 1)} readonly=${isFixed} value=${text}
       onInput=${(/** @type {FieldEvent} */ event) => change({ choices: withOne(choices, at, event.target.value) })} />
   </div>`,
   )}

@@ -79,12 +79,21 @@
  * @property {Partial<Question>[]} questions
  * @property {Remark[]} left_out
  * @property {Remark[]} notes
+ * @property {Layout | null} table
+ */
+/**
+ * @typedef {object} Layout How a table was read.
+ * @property {{ name: string, example: string, role: string }[]} columns
+ * @property {boolean} header
+ * @property {string} key
+ * @property {string[]} keys Those among which the teacher should pick.
  */
 /**
  * @typedef {object} Done The answer to each action.
  * @property {{ set: QuestionSet }} put_set
  * @property {{ set: QuestionSet }} copy_set
  * @property {Table} read_set
+ * @property {{ names: string[], left_out: string[], note: string }} read_names
  * @property {{ csv: string }} write_set
  * @property {{ csv: string }} export_set
  * @property {{ classroom_id: string }} put_own_class

@@ -2028,6 +2028,7 @@ class WorkQuestion(_message.Message):
     ANSWERS_FIELD_NUMBER: _builtins.int
     EARLIER_ANSWERS_FIELD_NUMBER: _builtins.int
     ATTEMPTS_LEFT_FIELD_NUMBER: _builtins.int
+    SPELLING_COUNTS_FIELD_NUMBER: _builtins.int
     question_id: _builtins.str
     """The id for SubmitAnswer, whose app_name must be "gaia"."""
     kind: Global___QuestionKind.ValueType
@@ -2044,6 +2045,8 @@ class WorkQuestion(_message.Message):
     """How many more answers the student may hand in. A right one leaves none; with earlier_answers
     it is 0.
     """
+    spelling_counts: _builtins.bool
+    """Spelling counts, so the device should correct nothing. It is set from feature level 24 on."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The choices."""
@@ -2064,10 +2067,11 @@ class WorkQuestion(_message.Message):
         answers: _abc.Iterable[Global___OwnAnswer] | None = ...,
         earlier_answers: _builtins.int = ...,
         attempts_left: _builtins.int = ...,
+        spelling_counts: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "attempts_left", b"attempts_left", "choices", b"choices", "earlier_answers", b"earlier_answers", "form", b"form", "kind", b"kind", "question_id", b"question_id", "text", b"text", "unit", b"unit"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "attempts_left", b"attempts_left", "choices", b"choices", "earlier_answers", b"earlier_answers", "form", b"form", "kind", b"kind", "question_id", b"question_id", "spelling_counts", b"spelling_counts", "text", b"text", "unit", b"unit"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -68,6 +68,7 @@ const words = {
   helpAsked: "Du hast um Hilfe gebeten.",
   helpPrivate: "Das sehen nur deine Lehrkräfte.",
 
+  spellingCounts: "Die Schreibweise zählt, auch groß und klein.",
   asFraction: "Schreib es als Bruch, zum Beispiel 2/3.",
   asDecimal: (example) => `Schreib es als Dezimalzahl, zum Beispiel ${example}.`,
   notANumber: (example) =>

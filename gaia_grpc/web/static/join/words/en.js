@@ -66,6 +66,7 @@ const words = {
   helpAsked: "You asked for help.",
   helpPrivate: "Only your teachers see this.",
 
+  spellingCounts: "Spelling counts, and so do capitals.",
   asFraction: "Write it as a fraction, like 2/3.",
   /** @param {string} example */
   asDecimal: (example) => `Write it as a decimal number, like ${example}.`,

@@ -66,6 +66,7 @@ const words = {
   helpAsked: "Has pedido ayuda.",
   helpPrivate: "Solo lo ven tus profes.",
 
+  spellingCounts: "La ortografía cuenta, también las mayúsculas.",
   asFraction: "Escríbelo como fracción, por ejemplo 2/3.",
   asDecimal: (example) => `Escríbelo como número decimal, por ejemplo ${example}.`,
   notANumber: (example) =>

@@ -1,0 +1,166 @@
+"""The names of a class, pasted or in a file: a table, a name a line, or a list in one line."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from gaia_grpc.files import grids
+from gaia_grpc.files.people import NAME_COLUMNS, holds_parts, name_in
+from gaia_grpc.files.records import Record
+from gaia_grpc.files.rows import Row, shorten
+from gaia_grpc.files.sources import bytes_source
+from gaia_grpc.files.tables import MAX_LINES_ABOVE, MAX_NAME_LENGTH, name_key
+from gaia_grpc.files.workbooks import is_workbook
+
+_KEYS: Final = {column: [*map(name_key, names)] for column, names in NAME_COLUMNS.items()}
+_BULLET: Final = re.compile(r"\A(?:[0-9]{1,3}[.) ]|[-•*] )")
+_MAILBOX: Final = re.compile(r"<[^<>@]*+@[^<>]*+>")
+_NO_NAME: Final = re.compile(r"\A#|:|\d{4}-")
+_SUFFIXES: Final = ("jr", "sr", "ii", "iii", "iv")
+
+
+@dataclass(slots=True)
+class ClassList:
+    names: list[str] = field(default_factory=list)
+    """Each with the given name first."""
+    left_out: list[str] = field(default_factory=list)
+    """The lines that gave no name, apart from the header."""
+    note: str = ""
+
+
+def read_class_list(name: str, data: bytes) -> ClassList:
+    """Raises `InvalidArgumentError` with a code as `read_set` does, or `unclear_names`."""
+    source = bytes_source(name or "the text", data)
+    with grids.small_file(source):
+        if is_workbook(source):
+            grid = grids.sheet_grid(source, _score)
+        else:
+            text, note = grids.text_of(source)
+            grid = grids.text_grid(text, source.name, _score)
+            grid = grid if _score(grid.rows) else _as_list(text, grid)
+            grid.note = note
+    if grid.rows[grids.MAX_ROWS :]:
+        raise grids.refusal("too_many_students", f"it has more than {grids.MAX_ROWS:,} lines")
+    texts = _under_header(grid) if _score(grid.rows) else _without_header(grid)
+    found = ClassList(note=grid.note)
+    for line, cells in grid.rows:
+        if line in texts:
+            text = _cleaned(texts[line])
+            is_sum = text.lower().rstrip(" 0123456789") in grids.SUMS and line == grid.rows[-1][0]
+            if any(map(str.isalnum, text)) and not is_sum and not _NO_NAME.search(text):
+                found.names.append(text)
+            else:
+                found.left_out.append(shorten(" ".join(filter(None, cells))))
+    return found
+
+
+def _places(cells: Sequence[str]) -> dict[str, int]:
+    keys = [name_key(each[:MAX_NAME_LENGTH].partition("(")[0]) for each in cells]
+    return {
+        column: keys.index(key)
+        for column, known in _KEYS.items()
+        for key in reversed(known)
+        if key in keys
+    }
+
+
+def _rank(cells: Sequence[str]) -> int:
+    """A title such as `Students` has fewer cells than the header below it."""
+    count = len(_places(cells))
+    return count and count + (sum(map(bool, cells)) > 1)
+
+
+def _header(rows: Sequence[Record]) -> Record:
+    """Schüler is a family name too, so one heading counts only above all rows that are as wide."""
+    found, widest = list[Record](), 0
+    for line, cells in rows[:MAX_LINES_ABOVE]:
+        width = sum(map(bool, cells))
+        if _rank(cells) > 2 or width > widest or "name" in map(str.lower, cells):
+            found.append((line, cells))
+        widest = max(widest, width)
+    return max(found, key=lambda each: _rank(each[1]), default=(0, []))
+
+
+def _score(rows: Sequence[Record]) -> int:
+    return _rank(_header(rows)[1])
+
+
+def _under_header(grid: grids.Grid) -> dict[int, str]:
+    """Returns the names by their lines."""
+    first, header = _header(grid.rows)
+    above = {line: "" for line, _ in grid.rows if line < first}
+    below = [each for each in grid.rows if each[0] > first and each[1] != header]
+    if sum(map(bool, header)) == 1:
+        if grid.separator == ",":  # `Berg, Ana` under `Name`
+            below = [(line, [", ".join(filter(None, cells))]) for line, cells in below]
+        return above | _without_header(grids.Grid(below))
+    places, rows = _places(header), {}
+    for line, cells in below:
+        if any(cells[len(header) :]):
+            raise _unclear(line)
+        if _rank(cells) > 2:
+            places = _places(cells)
+            continue
+        rows[line] = Row(dict.fromkeys(_KEYS, ""))
+        rows[line].update({column: grids.cell_at(cells, at) for column, at in places.items()})
+    is_part = holds_parts(rows.values())
+    for line, row in rows.items():
+        given, family, whole = name_in(row, is_part=is_part)
+        above[line] = f"{given} {family}" if (given and family) or not whole else whole
+    return above
+
+
+def _as_list(text: str, grid: grids.Grid) -> grids.Grid:
+    """Returns a row for each name if the text is a list, and else the table."""
+    lines = text.strip().split("\n")
+    # `Ana Berg, Ben Cole` are two, and `García López, María José` is one.
+    parts = [re.split("[,;]", each) for each in lines]
+    is_doubled = all(" " in each.strip() for line in parts for each in line) and parts[0][1:]
+    if _MAILBOX.search(text):
+        names = re.split("[;\n]", _MAILBOX.sub(";", text))
+    elif len(lines) == 1 and (";" in text or text.count(",") > 1):
+        names = text.split(";" if ";" in text else ",")
+    elif is_doubled:
+        raise _unclear(1)
+    elif grid.separator == "," and all(each.count(",") == each.count(", ") < 2 for each in lines):
+        names = lines
+    else:
+        return grid
+    names = [each.strip(", \n") for each in names]
+    return grids.Grid([(line, [each]) for line, each in enumerate(names, 1) if each])
+
+
+def _without_header(grid: grids.Grid) -> dict[int, str]:
+    """Joins the cells of a row, but for columns of numbers, classes, addresses and sexes."""
+    places = range(max((len(cells) for _, cells in grid.rows), default=0))
+    kept = [
+        place
+        for place in places
+        for column in [[_BULLET.sub("", grids.cell_at(cells, place)) for _, cells in grid.rows]]
+        if any(each and not re.search(r"[0-9@]|\A[mfwdMFWD]\Z", each) for each in column)
+    ]
+    found = {}
+    for line, cells in grid.rows:
+        parts = [text for place in kept or places if (text := grids.cell_at(cells, place))]
+        found[line] = " ".join(parts).strip(",;")
+        is_list = len(parts) > 2 and grid.separator in (",", ";")
+        if is_list or ";" in found[line] or found[line].count(",") > 1:
+            raise _unclear(line)
+    return found
+
+
+def _cleaned(text: str) -> str:
+    words = unicodedata.normalize("NFC", text).replace('"', "").split()
+    text = _BULLET.sub("", " ".join(each for each in words if "@" not in each)).strip(" ,")
+    family, _, given = text.partition(",")
+    is_turned = given and "," not in given and name_key(given) not in _SUFFIXES
+    return f"{given.strip()} {family.strip()}" if is_turned else text
+
+
+def _unclear(line: int) -> Exception:
+    cure = "put each name on a line of its own, or head the columns First name and Last name"
+    return grids.refusal("unclear_names", f"line {line:,} may hold several names: {cure}")

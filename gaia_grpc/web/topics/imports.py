@@ -1,0 +1,68 @@
+"""Reads the questions or names that a teacher pastes or picks. It stores nothing."""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import asdict
+from functools import partial
+from typing import Any, TypeVar
+from weakref import WeakValueDictionary
+
+from gaia_grpc.client import Client
+from gaia_grpc.errors import InvalidArgumentError
+from gaia_grpc.files.apart import read_apart
+from gaia_grpc.files.class_lists import read_class_list
+from gaia_grpc.files.questions import sets as question_sets
+from gaia_grpc.files.questions.tables import Reading
+from gaia_grpc.web.messages import MAX_JOINED, MAX_TEXT, Request, plain_all
+from gaia_grpc.web.signin.names import Names
+
+Result = TypeVar("Result")
+MAX_READINGS = 8
+"""At once, each in a process. A teacher has one of them."""
+_THREADS = ThreadPoolExecutor(MAX_READINGS, "import")
+_TURNS: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
+
+
+async def read_set(client: Client, request: Request, names: Names) -> dict[str, Any]:
+    """Returns the questions of a file, and why lines are left out."""
+    words = request.texts_by_key("words")
+    true_false = words.get("true", "True"), words.get("false", "False")
+    header = False if request.flag("no_header") else request.flag("header") or None
+    reading = Reading(request.texts("columns"), request.text("key"), header)
+    found = await _read(
+        request, partial(question_sets.read_set, true_false=true_false, reading=reading)
+    )
+    return {
+        "title": found.title,
+        "decimal_comma": found.decimal_comma,
+        "questions": plain_all(found.questions),
+        "left_out": [asdict(each) for each in found.left_out],
+        "notes": [asdict(each) for each in found.notes],
+        "table": found.table and asdict(found.table),
+    }
+
+
+async def read_names(client: Client, request: Request, names: Names) -> dict[str, Any]:
+    return asdict(await _read(request, read_class_list))
+
+
+async def _read(request: Request, reader: Callable[[str, bytes], Result]) -> Result:
+    name = request.text("name", longest=MAX_TEXT)
+    try:
+        data = base64.b64decode(request.text("data", longest=MAX_JOINED), validate=True)
+    except ValueError:
+        raise InvalidArgumentError("data must be base64") from None
+    who = request.text("teacher_id") or request.text("classroom_id")
+    turn = _TURNS.setdefault(who, asyncio.Lock())
+    await turn.acquire()
+    work = asyncio.wrap_future(_THREADS.submit(read_apart, partial(reader, name, data)))
+    # The process goes on if the socket closes, and so long it keeps the turn.
+    work.add_done_callback(lambda _: turn.release())
+    try:
+        return await asyncio.shield(work)
+    except InvalidArgumentError as error:
+        raise InvalidArgumentError(error.message, reason=error.metadata["code"].upper()) from error
