@@ -101,8 +101,9 @@ def check_places(history: History, record: LogRecord) -> Check:
             attempts.setdefault(identity, []).append(call)
     failed = 0
     for identity, calls in attempts.items():
-        # A stopping peer ends a wait for a task. The wait is in the log, and had no effect.
-        if any(call.argument.get("waits") and call.reason == "DRAINING" for call in calls):
+        # A peer that stops or has no quorum ends a wait. That is in the log, and had no effect.
+        ends = ("DRAINING", "NO_QUORUM")
+        if any(call.argument.get("waits") and call.reason in ends for call in calls):
             continue
         if all(call.outcome is Outcome.FAILED for call in calls):
             failed += 1
