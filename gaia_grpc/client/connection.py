@@ -156,7 +156,7 @@ class Connection:
         self._chores[task] = subject
         task.add_done_callback(self._chores.pop)
 
-    async def after_chores(self, subject: str, timeout: Seconds | None) -> float:
+    async def _after_chores(self, subject: str, timeout: Seconds | None) -> float:
         """Waits for the chores that may hold `subject`; returns what is left of a call's time."""
         left_s = self.timeout if timeout is None else to_seconds(timeout)
         if chores := [task for task, each in self._chores.items() if each == subject]:

@@ -89,7 +89,7 @@ class LocksApi:
             wait=duration(wait) if wait else None,
             request_id=request_id,
         )
-        timeout = await self._connection.after_chores(f"lock {name}", timeout)
+        timeout = await self._connection._after_chores(f"lock {name}", timeout)
         try:
             return await self._connection.call(
                 lambda peer: peer.locks.AcquireLock,

@@ -89,7 +89,7 @@ class SessionsApi:
             limit=limit,
             estimate=optional_usage("estimate", estimate),
         )
-        timeout = await self._connection.after_chores(f"session {name}", timeout)
+        timeout = await self._connection._after_chores(f"session {name}", timeout)
         try:
             return await self._connection.call(
                 lambda peer: peer.sessions.RegisterSession, request, timeout=timeout
