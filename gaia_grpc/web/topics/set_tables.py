@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from functools import partial
 from typing import Any
 
 from gaia.answer.v1 import answer_pb2
@@ -16,6 +17,7 @@ from gaia_grpc.web.topics.own_classes import read_join
 from gaia_grpc.web.topics.sets import subject_of
 
 COLUMNS = ("name", "student_id", "number", "question", "try", "answer", "mark")
+_PART_CHARACTERS = 2_000
 _PAGE_SIZE = 200
 """A page of answers is parsed on the loop that serves everybody."""
 _VERDICTS = {answer_pb2.VERDICT_CORRECT: "correct", answer_pb2.VERDICT_WRONG: "wrong"}
@@ -39,7 +41,7 @@ async def write_set(client: Client, request: Request, names: Names) -> dict[str,
 
 
 async def export_set(client: Client, request: Request, names: Names) -> dict[str, Any]:
-    """Returns `csv`: a row for each try, and one for each question that a student has left."""
+    """Returns `csv` or its `parts`: a row for each try, and for each question without one."""
     classroom_id, set_id = subject_of(request)
     words = request.texts_by_key("words")
     found = await client.sets.get(classroom_id, set_id)
@@ -62,11 +64,17 @@ async def export_set(client: Client, request: Request, names: Names) -> dict[str
                 (*start, place, each.text, words.get(outcome_of(each), outcome_of(each)))
                 for place, each in enumerate(tries.get((student_id, question.question_id), ()), 1)
             ] or [(*start, None, None, missing)]
-    text = await asyncio.to_thread(
+    write = partial(
         csv_text,
         [words.get(each, each) for each in COLUMNS],
-        rows,
         decimal_comma=request.flag("decimal_comma"),
         semicolons=request.flag("semicolons"),
     )
-    return {"csv": text}
+    # Row by row on the loop: a busy thread would make it wait after each of its system calls.
+    parts = [head := write([])]
+    for row in rows:
+        if len(parts[-1]) >= _PART_CHARACTERS:
+            parts.append("")
+            await asyncio.sleep(0)
+        parts[-1] += write([row]).removeprefix(head)
+    return {"parts": parts} if request.flag("in_parts") else {"csv": "".join(parts)}
