@@ -223,7 +223,7 @@ class Admission:
         checked = visit.classroom_id if has_joined else ""
         hers = client_of(self._door, token).classrooms.list()  # a door may list none
         others = [each async for each in hers if each.classroom_id != checked]
-        check = CourseCheck(self._door, self._remote, platform, visit.person_id, trusts_roles)
+        check = CourseCheck(self._door, self._remote, platform, visit, trusts_roles)
         await check.run(self._platforms.key, others)
         cookie = "set-cookie", f"{BOARD_COOKIE}=1; {_BOARD_RULES}"
         await page.send_to(f"/class/{quote(visit.classroom_id, safe='')}#{token}", [cookie])

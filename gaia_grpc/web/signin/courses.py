@@ -153,7 +153,10 @@ async def read_list(remote: Remote, token: str, platform: Platform, url: str) ->
             break
         if not page.next_url:
             return members
-        before, url = url, urljoin(url, page.next_url)
+        try:
+            before, url = url, urljoin(url, page.next_url)
+        except ValueError:
+            raise RefusalError("setup", "the list of members goes on at no valid address") from None
         if urlsplit(url)[:2] != urlsplit(before)[:2]:
             raise RefusalError("setup", "the list of members goes on at another server")
     raise RefusalError("setup", f"the course has over {MAX_STUDENTS} students or {MAX_PAGES} pages")

@@ -11,6 +11,7 @@ import random
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
+from urllib.parse import urlsplit
 
 import structlog
 from gaia.classroom.v1.classroom_pb2 import ChangeClassroomRequest, Classroom
@@ -19,7 +20,7 @@ from joserfc.jwk import RSAKey
 from gaia_grpc.client import Client
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.web.signin import courses
-from gaia_grpc.web.signin.config import Platform
+from gaia_grpc.web.signin.config import Platform, is_safe_url
 from gaia_grpc.web.signin.pages import RefusalError
 from gaia_grpc.web.signin.provider import Remote
 from gaia_grpc.web.signin.tokens import TIMEOUT_S
@@ -37,7 +38,7 @@ class CourseCheck:
     door: Client
     remote: Remote
     platform: Platform
-    teacher_id: str
+    visit: courses.Visit
     trusts_roles: bool
     """Whether the LMS lists no teacher as a learner; Moodle does."""
 
@@ -65,12 +66,20 @@ class CourseCheck:
                 log.warning("members_unreadable", classroom=classroom.classroom_id, detail=detail)
 
     async def _check(self, token: str, classroom: Classroom) -> None:
+        # The roster's address may be old, and its server no longer the LMS's. The launch is signed.
+        if not _is_same_server(classroom.members_url, self.visit.members_url):
+            raise RefusalError("setup", "its list is not at the server that this launch names")
+        teacher_id = self.visit.person_id
         members = await courses.read_list(self.remote, token, self.platform, classroom.members_url)
-        may_assist = not self.trusts_roles and self.teacher_id in members.student_ids
-        if self.teacher_id not in members.teacher_ids and not may_assist:
+        may_assist = not self.trusts_roles and teacher_id in members.student_ids
+        if teacher_id not in members.teacher_ids and not may_assist:
             request = ChangeClassroomRequest(
-                classroom_id=classroom.classroom_id, remove_teacher_ids=[self.teacher_id]
+                classroom_id=classroom.classroom_id, remove_teacher_ids=[teacher_id]
             )
             await self.door.call(
                 lambda peer: peer.classrooms.ChangeClassroom, request, timeout=TIMEOUT_S
             )
+
+
+def _is_same_server(one: str, other: str) -> bool:
+    return is_safe_url(one) and is_safe_url(other) and urlsplit(one)[:2] == urlsplit(other)[:2]

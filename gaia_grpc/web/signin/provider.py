@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import base64
 import json
 import math
 import os
@@ -13,7 +14,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from itertools import islice
 from typing import Any, Final, NamedTuple
-from urllib.parse import urlsplit
+from urllib.parse import quote_plus, unquote_plus, urlsplit
 
 import httpx
 import structlog
@@ -68,6 +69,16 @@ def reason_in(found: Mapping[str, object], secrets: Iterable[str] = ()) -> str:
     return " ".join("…" if "@" in word else word for word in text.split())[:MAX_REASON_CHARACTERS]
 
 
+def _secrets_in(form: Json, authorization: str) -> list[str]:
+    """Returns the secrets of a request, as they were sent and as the server has decoded them."""
+    scheme, _, credentials = authorization.partition(" ")
+    plain = [credentials, *(form.get(name, "") for name in _SECRET_FIELDS)]
+    if scheme == "Basic":
+        plain.append(unquote_plus(base64.b64decode(credentials).decode().partition(":")[2]))
+    # The longest first: a visitor chooses `code`, and a part of a secret must not split it.
+    return sorted({*plain, *map(quote_plus, plain)}, key=len, reverse=True)
+
+
 def _texts(found: object, depth: int) -> Iterator[str]:
     """Canvas has its `errors` as a text, in lists, and in objects by field."""
     if isinstance(found, str) and found:
@@ -118,8 +129,7 @@ class Remote:
         with suppress(ValueError, RecursionError):
             found = json.loads(body)
         if not response.is_success or not isinstance(found, dict):
-            sent = [(content.get("data") or {}).get(name, "") for name in _SECRET_FIELDS]
-            sent.append(headers.get("authorization", "").partition(" ")[2])
+            sent = _secrets_in(content.get("data") or {}, headers.get("authorization", ""))
             raise RemoteRefusalError(where, response.status_code, found, sent)
         return Answer(found, response.links.get("next", {}).get("url", ""))
 

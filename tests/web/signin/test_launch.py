@@ -30,7 +30,7 @@ from tests.support.doors import PUBLISH, batch, fetch
 from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
 from tests.web.browser import check_access
-from tests.web.signin.lms import Person, running_lms
+from tests.web.signin.lms import MEMBERS, Person, running_lms
 from tests.web.signin.school import first_message, new_browser, open_school, token_in
 from tests.web.support import open_socket
 
@@ -476,6 +476,17 @@ async def test_a_teacher_loses_the_boards_of_courses_that_she_left(school, hoste
         listed = (await first_message(socket, "classrooms"))["classrooms"]
     kept = sorted(each["classroomId"].partition(":")[2] for each in listed)
     assert kept == ["assists", *in_doubt, "stays", "unreadable"]
+
+
+async def test_a_server_that_the_lms_has_left_gets_no_access_token(school, hosted):
+    for course in ("before", "after"):
+        add_course(school.lms, course, stayer=Person("Stayer", "teacher"))
+    old = {MEMBERS: {"context_memberships_url": f"{hosted.origin}/members?course=before&at=0"}}
+    await launch(school.web, school.lms, "before", "stayer", **old)
+    hosted.requests.clear()
+    await press_open_board(school.web, await launch(school.web, school.lms, "after", "stayer"))
+    assert hosted.requests == []
+    assert (await members_of(school, "lms:before"))[0] == "stayer"
 
 
 async def test_a_registration_holds_at_a_later_web_process_until_it_is_removed(school):

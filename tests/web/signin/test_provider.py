@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 from functools import partialmethod
 from types import SimpleNamespace
 
+import httpx
 import pytest
 
 from gaia_grpc.errors import NotFoundError
@@ -15,6 +16,7 @@ from gaia_grpc.testing import free_ports
 from gaia_grpc.tls.certificates import make_ca, make_key, make_peer_certificate
 from gaia_grpc.web.signin import oidc
 from gaia_grpc.web.signin.config import load_doors
+from gaia_grpc.web.signin.courses import read_list
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.signin.pages import RefusalError
 from gaia_grpc.web.signin.provider import Remote
@@ -72,6 +74,37 @@ async def test_who_gets_in(tmp_path, monkeypatch, line, claims, outcome):
     except RefusalError as error:
         found = error.why
     assert found == outcome
+
+
+def answering(answer):
+    remote = Remote()
+    remote._http = httpx.AsyncClient(transport=httpx.MockTransport(answer))
+    return remote
+
+
+@pytest.mark.parametrize("method", ["client_secret_basic", "client_secret_post"])
+async def test_a_reason_that_quotes_the_client_secret_is_shown_without_it(tmp_path, method):
+    def answer(request):
+        if request.method == "POST":
+            reason = "neither a secret: 100% nor a+secret%3A+100%25"
+            return httpx.Response(401, json={"error_description": reason})
+        found = dict.fromkeys(("issuer", *oidc._ENDPOINTS), "https://id.example")
+        return httpx.Response(200, json=found | {"token_endpoint_auth_methods_supported": [method]})
+
+    (tmp_path / "names.csv").write_text("id,name\n17,Tom")
+    (tmp_path / "secret").write_text("a secret: 100%")
+    (tmp_path / "doors.toml").write_text(FILE.replace("doors.toml", "secret"))
+    config = load_doors(tmp_path / "doors.toml")
+    flow = oidc._Flow(config, config.provider, None, Names(), answering(answer), "secret", None)
+    with pytest.raises(RefusalError) as caught:
+        await flow._claims("code", {"verifier": "v"})
+    assert caught.value.detail.endswith("401 neither … nor …")
+
+
+async def test_a_list_whose_next_page_has_no_address_is_unreadable():
+    page = httpx.Response(200, json={"members": []}, headers={"link": '<https://[x>; rel="next"'})
+    with pytest.raises(RefusalError):
+        await read_list(answering(lambda _: page), "token", None, "https://lms.example/members")
 
 
 async def said(url):

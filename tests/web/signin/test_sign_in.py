@@ -116,8 +116,9 @@ async def test_others_are_refused_with_a_sentence_and_may_try_another_account(sc
 async def test_an_address_finds_its_id_in_any_case_unless_that_is_in_doubt(school):
     put = school.doors.client.classrooms.put
     await put("7c", name="Class 7c", teacher_ids=["A.B@school.example", "C.D@school.example"])
-    await put("8d", name="Class 8d", teacher_ids=["c.d@school.example"])
-    for name, shown in (("a.b", "Class 7c"), ("C.D", "Class 7c"), ("C.d", "this address twice")):
+    await put("8d", name="Class 8d", teacher_ids=["c.d@school.example", "e.f@school.example"])
+    cases = {"a.b": "Class 7c", "E.F": "Class 8d", "C.D": "Class 7c", "C.d": "this address twice"}
+    for name, shown in cases.items():
         async with new_browser(school, f"{school.web.origin}/signin") as page:
             await log_in(page, f"{name}@school.example")
             await expect(page.get_by_text(shown).first).to_be_visible()
