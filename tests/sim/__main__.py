@@ -8,13 +8,14 @@ import time
 from collections import Counter
 from collections.abc import Callable
 
-from tests.sim.model_work import ModelWork
+from tests.sim.model_work import try_model_work
 from tests.sim.runner import (
     DEFAULT_SEEDS,
     Outcome,
     SimulationFailedError,
     Tally,
     regression_seeds,
+    results_of,
     run_seed,
     run_seeds,
 )
@@ -40,16 +41,17 @@ def progress(total: int) -> Callable[[Tally, Outcome], None]:
     return report
 
 
-def run_model_work(seeds: list[int]) -> list[int]:
+def run_model_work(seeds: list[int], jobs: int = 1) -> list[int]:
     """Simulates workers and a provider with each seed; returns those that failed."""
     counts: Counter[str] = Counter()
     failed = []
-    for seed in seeds:
-        try:
-            counts += ModelWork(seed).run()
-        except ViolationError as error:
-            show(f"FAILED: model work, SEED={seed}: {error}")
-            failed.append(seed)
+    with results_of(try_model_work, seeds, jobs) as results:
+        for seed, result in zip(seeds, results, strict=True):
+            if isinstance(result, ViolationError):
+                show(f"FAILED: model work, SEED={seed}: {result}")
+                failed.append(seed)
+            else:
+                counts += result
     show(f"model work: {', '.join(f'{name} {count}' for name, count in sorted(counts.items()))}")
     return failed
 
@@ -80,7 +82,9 @@ def main(arguments: list[str] | None = None) -> int:
     tally = run_seeds(seeds, chosen.jobs, progress(len(seeds)))
     missing = tally.missing()
     show(tally.text())
-    failed = sorted({*(outcome.seed for outcome in tally.failures), *run_model_work(seeds)})
+    failed = sorted(
+        {*(outcome.seed for outcome in tally.failures), *run_model_work(seeds, chosen.jobs)}
+    )
     took = time.monotonic() - began
     show(f"{tally.seeds - len(failed)} seeds passed, {len(failed)} failed, {took:.0f} s")
     for seed in failed:

@@ -21,7 +21,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.state.machine import StateMachine
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
-from tests.support.checkers import require
+from tests.support.checkers import ViolationError, require
 
 STEP_MS = 250
 ESTIMATE = {"input_tokens": 500, "cost_micros": 10}
@@ -73,7 +73,8 @@ class ModelWork:
         self.death = self.refusal = 0
         for _ in range(2_000):
             stats = self.log.stats()
-            if not stats.pending + stats.scheduled + stats.claimed:
+            # A late report that is still on its way explains why its estimate was booked.
+            if not stats.pending + stats.scheduled + stats.claimed and not self._due:
                 break
             self._step()
         self._check_end()
@@ -194,3 +195,10 @@ class ModelWork:
 
 def _second(pair: tuple[int, int]) -> int:
     return pair[1]
+
+
+def try_model_work(seed: int) -> Counter[str] | ViolationError:
+    try:
+        return ModelWork(seed).run()
+    except ViolationError as error:
+        return error

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 from tests.sim.simulation import Simulation
 
@@ -128,9 +129,11 @@ def run_seed(seed: int) -> Outcome:
 
 
 @contextmanager
-def _outcomes(seeds: Sequence[int], jobs: int) -> Iterator[Iterable[Outcome]]:
+def results_of(
+    run: Callable[[int], Any], seeds: Sequence[int], jobs: int
+) -> Iterator[Iterable[Any]]:
     if jobs == 1:
-        yield map(try_seed, seeds)
+        yield map(run, seeds)
         return
     # Counting covered lines makes a simulation three times as slow, and unit tests cover them all.
     counted = os.environ.pop("COVERAGE_PROCESS_CONFIG", None)
@@ -140,7 +143,7 @@ def _outcomes(seeds: Sequence[int], jobs: int) -> Iterator[Iterable[Outcome]]:
         if counted is not None:
             os.environ["COVERAGE_PROCESS_CONFIG"] = counted
     with pool:
-        yield pool.imap(try_seed, seeds, chunksize=10)
+        yield pool.imap(run, seeds, chunksize=10)
 
 
 def run_seeds(
@@ -148,7 +151,7 @@ def run_seeds(
 ) -> Tally:
     """Runs all seeds, and some twice: a trace must depend on its seed alone."""
     tally = Tally()
-    with _outcomes(seeds, jobs) as outcomes:
+    with results_of(try_seed, seeds, jobs) as outcomes:
         for outcome in outcomes:
             if outcome.seed % SELF_TEST_EVERY == 0 and not outcome.failure:
                 outcome.failure = self_test(outcome)
