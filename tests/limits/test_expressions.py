@@ -22,8 +22,6 @@ EXCUSED = {
     "node/stream/jetstream/credentials.py _CREDS": "the operator's file, at the start",
     "node/stream/jetstream/streams.py find_streams": "the cell's name, and digits",
     "files/objects.py read_objects": "a fixed word between spaces, at the start only",
-    "files/times.py _DATES": "at most MAX_TIME_LENGTH characters",
-    "files/times.py _CLOCK": "at most MAX_TIME_LENGTH characters",
     "web/signin/names.py _without": "at most MAX_CHARACTERS",
     r"js/src/app.ts /\/+$/": "the address in the app's code",
     r"js/src/tag.ts /\/sdk\/v1\/gaia\.js([?#].*)?$/": "the addresses of the page's scripts",
