@@ -43,7 +43,7 @@ class Caps(NamedTuple):
     rows: int = 0
     """Only so many rows of each sheet are read, but with their rich text; 0 for all."""
     columns: int = 0
-    """A wider sheet is refused; 0 for none."""
+    """A wider sheet is refused if it spans more than `rows` times so many cells; 0 for none."""
 
 
 class _RefusedError(Exception):
@@ -123,8 +123,9 @@ def _lines(content: bytes, caps: Caps, row_length: int) -> Iterator[object]:
         sheet = workbook.get_sheet_by_name(about.name)
         if not sheet.height or sheet.end is None:
             continue
-        is_wide = 0 < caps.columns < sheet.width
-        if is_wide or sheet.height * sheet.width * BYTES_A_CELL > caps.memory_bytes:
+        area = sheet.height * sheet.width
+        is_wide = 0 < caps.columns < sheet.width and area > caps.rows * caps.columns
+        if is_wide or area * BYTES_A_CELL > caps.memory_bytes:
             raise _RefusedError(TOO_LARGE)
         hidden = about.visible != python_calamine.SheetVisibleEnum.Visible
         yield {"name": about.name, "hidden": hidden}

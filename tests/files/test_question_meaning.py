@@ -88,3 +88,8 @@ def test_a_workbook_keeps_what_is_underlined_or_raised():
     )
     [found] = read_set("a.xlsx", to_zip(parts)).questions
     assert (found.text, found.references) == ("They _book_", ["10³"])
+
+
+def test_a_title_after_the_answers_begins_a_question_without_an_empty_line():
+    found = gift("::1::Cold? {\n=ice\n}\n$CATEGORY: heat\n::2::Hot? {=fire}\n::3::Wet? {=rain}")
+    assert [each.references for each in found.questions] == [["ice"], ["fire"], ["rain"]]

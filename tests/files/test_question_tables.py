@@ -8,7 +8,7 @@ from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.files.questions.sets import read_set
 from gaia_grpc.files.questions.tables import Reading
 from tests.files.test_question_sets import question, told
-from tests.support.saved_files import to_workbook
+from tests.support.saved_files import cell_row, to_sheets, to_workbook
 
 PERU, PLANET = "Of Peru?,Quito,Lima,La Paz", "Largest?,Mars,Venus,Jupiter"
 BOTH = [
@@ -137,9 +137,10 @@ def test_no_key_is_wrong_without_a_question_to_the_teacher(rows, marks):
 def test_columns_without_known_headings_are_guessed_until_the_teacher_names_them(head):
     text = f"{head}{PERU},B\n{PLANET},C"
     found = read(text)
-    assert (found.questions, codes(found)) == (BOTH, ["guessed_columns"])
+    notes = ["guessed_columns", *["guessed_header"] * ("Soal" in head)]
+    assert (found.questions, codes(found)) == (BOTH, notes)
     assert found.table.guessed == ("Question" not in head)
-    named = read(text, columns=[each["role"] for each in found.table.columns])
+    named = read(text, columns=[each["role"] for each in found.table.columns], header=bool(head))
     assert (named.questions, codes(named), named.table.guessed) == (BOTH, [], False)
 
 
@@ -177,6 +178,9 @@ def test_any_table_can_be_read_with_named_columns():
         (f"{HEAD}Why?,,,,B", "no_choices"),
         (f"{HEAD}Why?,x,y,y,x", "same_choices"),
         (HEAD + f"{PERU},A\n" * 4, "sorted"),
+        (HEAD + f"{PERU},B\n" * 9 + f"{PLANET},C", "sorted"),
+        (HEAD + f"{PLANET},C\nCold?,fire,ice,,B\n" * 4, "sorted"),
+        ("type,question,options,right\nDrag & drop,Pair them,a:1|b:2,", "bad_value"),
     ],
 )
 def test_nothing_is_lost_in_silence(text, code):
@@ -208,3 +212,38 @@ def test_true_or_false_is_a_choice():
 def test_spanish_questions_as_windows_saves_them():
     found = read_set("a.csv", "pregunta;correcta\n¿Qué flota a 0 °C?;«hielo»".encode("cp1252"))
     assert found.questions == [question("text", "¿Qué flota a 0 °C?", "«hielo»")]
+
+
+def test_a_short_first_question_is_not_lost_as_a_header():
+    found = read("Largest planet,Mars,Venus,Jupiter,C\n" + f"{PERU},B\nCold?,ice,fire,sun,A\n" * 2)
+    assert (rights(found)[:2], found.table.header) == (["Jupiter", "Lima"], False)
+    found = read("dog,Hund\nice,Eis", columns=["question", "right"])
+    assert told(found.notes) == [(1, "guessed_header")]
+
+
+def test_an_empty_right_choice_does_not_make_a_table_count_from_zero():
+    rows = f"{HEAD}{PERU},2\nMoons of Venus?,one,,two,2\n"
+    found = read(rows)
+    assert (rights(found), codes(found)) == (["Lima"], ["bad_key", "open_key"])
+    found = read(f"{rows}{PLANET},3")
+    assert (found.questions, codes(found)) == (BOTH, ["bad_key"])
+
+
+def test_rows_without_choices_do_not_hide_the_column_of_keys():
+    assert read(f"Question,A,B,C,Kunci\n{PERU},B\n{PLANET},C\nWhy?,,,,").questions[:2] == BOTH
+
+
+def test_choices_in_one_cell_keep_their_own_brackets():
+    found = read("question;options;right\nClosed?;[0, 1)|[0, 1]|(0, 1];B\nEven?;{2}|{3};A")
+    assert [e.choices for e in found.questions] == [["[0, 1)", "[0, 1]", "(0, 1]"], ["{2}", "{3}"]]
+
+
+def test_a_wide_sheet_beside_the_questions_does_not_stop_them():
+    days = '<row r="1"><c r="A1"><v>1</v></c><c r="NA1"><v>365</v></c></row>'
+    quiz = cell_row(1, "question") + cell_row(2, "Why?")
+    found = read_set("a.xlsx", to_sheets({"days": days, "quiz": quiz}))
+    assert found.questions == [question("free", "Why?")]
+
+
+def test_a_column_that_never_changes_is_not_guessed_to_be_the_key():
+    assert rights(read("Cold?,true,1\nHot?,false,1\n" * 3)) == ["True", "False"] * 3

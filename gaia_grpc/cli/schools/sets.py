@@ -128,7 +128,8 @@ def _column_flags(table: Layout) -> str:
 def _print_flags(found: ImportedSet) -> None:
     """Says how to settle what the notes leave open."""
     codes = {each.code for each in found.notes}
-    if found.table and codes & {"guessed_columns", "unknown_columns", "no_right_column"}:
+    unsure = {"guessed_columns", "guessed_header", "unknown_columns", "no_right_column"}
+    if found.table and codes & unsure:
         print_note(f"note: it is read with {_column_flags(found.table)}")
     if found.table and "open_key" in codes:
         now = f"it is read with --key {found.table.key}; " if found.table.key else ""

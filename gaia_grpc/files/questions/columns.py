@@ -168,10 +168,11 @@ def _find_right(columns: Sequence[Column]) -> None:
 
 
 def _fit(key: Column, choices: Sequence[Column]) -> float:
-    """Returns the share of rows in which a column names a choice. A text is surer than a number."""
+    """Returns the share of rows with choices in which a column names one. A text counts most."""
     found = [
         keys.readings_of([cell], [each.cells[row] for each in choices])
         for row, cell in enumerate(key.cells[:_SAMPLE])
+        if any(each.cells[row] for each in choices)
     ]
     return sum(1 if "text" in each else 0.9 for each in found if each) / max(len(found), 1)
 
@@ -217,5 +218,5 @@ def _guess(columns: Sequence[Column]) -> None:
         _give(having(best[3], ""), "choice", is_guessed=True)
         _give(having([best[2]], ""), "right", is_guessed=True)
     elif asked[0].is_guessed and not rights and not having(columns, *OFFERED):
-        found = varied or unknown[-1:]
+        found = varied or sorted(unknown, key=lambda each: len(set(each.cells)) > 1)[-1:]
         _give(found, "choice" if found[1:] else "right", is_guessed=True)

@@ -89,12 +89,13 @@ def _paragraphs(text: str) -> Iterator[tuple[int, str]]:
     first, lines = 0, list[str]()
     for number, written in enumerate([*text.split("\n"), ""], 1):
         line = tidy(written)
+        is_next = lines and lines[-1].endswith("}") and line.startswith("::") and "::" in line[2:]
+        if lines and (is_next or not line):
+            yield first, textwrap.dedent("\n".join(lines))
+            lines = []
         if line and not line.startswith(("//", "$CATEGORY:")):
             first = first if lines else number
             lines.append(written[: len(written) - len(written.lstrip())] + line)
-        elif not line and lines:
-            yield first, textwrap.dedent("\n".join(lines))
-            lines = []
 
 
 def _question(line: int, block: str, true_false: tuple[str, str]) -> Draft:

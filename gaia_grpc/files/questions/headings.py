@@ -74,7 +74,8 @@ KINDS: Final = words(
     free="frei libre",
     open="openended essay offen freitext abierta ensayo",
     truth="truefalse trueorfalse tf boolean bool wahrfalsch richtigfalsch verdaderofalso vf",
-    unfit="match matching order ordering reorder sort sequence draw zuordnung emparejar ordenar",
+    unfit="match matching order ordering reorder sort sequence draw dragdrop draganddrop "
+    "zuordnung emparejar ordenar",
 )
 FLAGS: Final = words(
     yes="true t y 1 x ja si wahr w richtig verdadero v correct",

@@ -50,10 +50,12 @@ def readings_of(cells: Sequence[str], choices: Sequence[str], first_number: int 
         found["letter"] = [ord(each) - ord("a") for each in marks]
     elif -1 in found["text"]:
         found["letter"] = [place for cell in cells for place in _by_name(cell, first_number)]
+    # A choice that got lost before others is a fault of its row, and says nothing about the key.
+    count = max((place for place, each in enumerate(choices, 1) if each), default=0)
     return {
         key: frozenset(places)
         for key, places in found.items()
-        if places and all(0 <= each < len(choices) and choices[each] for each in places)
+        if places and all(0 <= each < count for each in places)
     }
 
 
@@ -82,6 +84,8 @@ def _loose(text: str) -> str:
 
 def _by_text(cell: str, choices: Sequence[str]) -> list[int]:
     """Returns -1 for a text that is no choice."""
+    if not cell:
+        return [-1]
     if cell in choices:
         return [choices.index(cell)]
     wanted = _loose(cell)
@@ -94,7 +98,7 @@ def _by_text(cell: str, choices: Sequence[str]) -> list[int]:
         if place < len(bare) and _loose(bare[place]) == _loose(found[2]):
             return [place]
     parts = lists.literal(cell) or [each.strip() for each in re.split("[,;|\n]", cell)]
-    return [choices.index(each) if each in choices else -1 for each in parts]
+    return [choices.index(each) if each and each in choices else -1 for each in parts]
 
 
 def decide(rows: Sequence[Readings], *, is_template: bool) -> Decision:

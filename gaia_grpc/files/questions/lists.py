@@ -25,7 +25,9 @@ def split(cell: str, separator: str) -> tuple[list[str], bool]:
     for found in (literal(cell), _labelled(cell)):
         if found is not None:
             return found, True
-    inner = cell[1:-1] if cell[:1] + cell[-1:] in ("[]", "{}") else cell
+    # In `[0, 1]|[0, 2]` the brackets belong to the choices.
+    is_wrapped = cell[:1] + cell[-1:] in ("[]", "{}") and cell[-1] not in cell[:-1]
+    inner = cell[1:-1] if is_wrapped else cell
     return [each.strip() for each in inner.removesuffix(separator).split(separator)], not cell
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from itertools import islice
@@ -26,6 +27,8 @@ from gaia_grpc.files.sources import Source, bytes_source
 from gaia_grpc.files.workbooks import is_workbook
 
 MAX_LEFT_OUT: Final = 200
+_HABIT: Final = 8
+"""Fewer right choices may share a place by chance."""
 _SUFFIX: Final = re.compile(r"(\.(csv|tsv|txt|gift|xls[xmb]?|ods|gz)){1,3}$", re.IGNORECASE)
 _OTHER_FORMAT: Final = re.compile(r'\s*+(<\?xml|<!|<html|\[?\s*+\{\s*+")')
 _GIFT_ANSWERS: Final = re.compile(r"\{\s*+(?:[=~#]|(?:T|F|TRUE|FALSE|)\s*+[#}])", re.IGNORECASE)
@@ -108,7 +111,7 @@ def _read(source: Source, title: str, true_false: tuple[str, str], reading: Read
         if score or reading.columns or (asks and grids.evenness(grid.rows) > 0.5):
             rows = _first(table)
             has_comma = table.has_decimal_comma([each for each in rows if isinstance(each, Draft)])
-            notes += table.notes() + _hide_first(rows, least=1 if reading.key == "first" else 4)
+            notes += table.notes() + _hide_place(rows, least=1 if reading.key == "first" else 4)
             found = _gathered(table.title or title, rows, notes, decimal_comma=has_comma)
             found.table = table.layout
             return found
@@ -117,14 +120,17 @@ def _read(source: Source, title: str, true_false: tuple[str, str], reading: Read
             cause = f"lacks the column question; its first row has {first}"
             raise refusal("unknown_format", f"{source.name} {cause}. GAIA reads tables and GIFT")
     rows = _first(read_gift(text, true_false))
-    return _gathered(title, rows, notes + _hide_first(rows, least=1), decimal_comma=False)
+    return _gathered(title, rows, notes + _hide_place(rows, least=1), decimal_comma=False)
 
 
-def _hide_first(rows: Sequence[Draft | Remark], least: int) -> list[Remark]:
-    """Sorts the choices if the right one is always first, as in files for tools that shuffle."""
+def _hide_place(rows: Sequence[Draft | Remark], least: int) -> list[Remark]:
+    """Sorts the choices if their order tells the right one, as in files for tools that shuffle."""
     drafts = [each for each in rows if isinstance(each, Draft) and each.may_sort and each.place]
     drafts = [each for each in drafts if not needs_order([*each.right, *each.wrong])]
-    if len(drafts) < least or any(each.place > 1 for each in drafts):
+    places = Counter(each.place for each in drafts)
+    most = max([sum(each.place > len(each.wrong) for each in drafts), *places.values()])
+    is_habit = most >= _HABIT and 10 * most >= 9 * len(drafts)
+    if not is_habit and places[1] < max(least, len(drafts)):
         return []
     for each in drafts:
         each.place = 0

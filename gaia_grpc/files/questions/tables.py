@@ -88,6 +88,7 @@ class QuestionTable:
     def __init__(self, grid: grids.Grid, reading: Reading, true_false: tuple[str, str]) -> None:
         self._grid, self._true_false = grid, true_false
         self._left_out: list[Remark] = []
+        self._notes: list[Remark] = []
         header, records = self._divide(reading.header)
         self._columns = columns = [
             Column(place, name, [grids.cell_at(cells, place) for _, cells in records])
@@ -124,6 +125,8 @@ class QuestionTable:
         score, place = find_header(rows)
         if has_header is None:
             has_header = bool(score) or _begins_with_names(rows)
+            if has_header and not score:
+                self._notes.append(Remark(rows[0][0], "guessed_header"))
         first, header = None, [""] * grids.usual_width(rows)
         if has_header and rows:
             first = rows[place][1]
@@ -210,7 +213,7 @@ class QuestionTable:
                 notes.append(Remark(0, "no_right_column"))
             elif rights[1:] and all(map(keys.is_mark, rights)):
                 notes.append(Remark(0, "no_choice_columns"))
-        return notes
+        return notes + self._notes
 
     def has_decimal_comma(self, drafts: Sequence[Draft]) -> bool:
         """The numbers tell it, or else the separator; then one like 1.250 gets a note."""
@@ -288,7 +291,7 @@ class QuestionTable:
         places = frozenset([0]) if key == "first" else self._decision.places(row.readings)
         if marks := row.cells["mark"]:
             places = frozenset(at for at, e in enumerate(marks) if FLAGS.get(name_key(e)) == "yes")
-        if places is None and row["right"]:
+        if (places is None or not all(choices[each] for each in places)) and row["right"]:
             code = "unclear_key" if row.readings and not key else "bad_key"
             raise UnfitError(code, value=", ".join(row.all("right")))
         right = [choices[each] for each in places or ()]
@@ -332,9 +335,15 @@ def _is_header(cells: Sequence[str]) -> bool:
 
 def _begins_with_names(rows: Sequence[Record]) -> bool:
     """Whether the first row looks like a header in words that GAIA does not know."""
-    return len(rows) > 1 and not any(
-        each.isdecimal() or each.count(" ") > 1 or "?" in each for each in rows[0][1]
-    )
+    if len(rows) < 2:
+        return False
+    first = rows[0][1]
+    for place, cell in enumerate(first):
+        below = {grids.cell_at(cells, place) for _, cells in rows if cells != first} - {""}
+        is_key = below and all(keys.is_mark(each) and each.isalpha() for each in (cell, *below))
+        if is_key or cell.isdecimal() or cell.count(" ") > 1 or "?" in cell or "\uff1f" in cell:
+            return False
+    return True
 
 
 def _with_notes(header: Sequence[str], above: Sequence[str]) -> list[str]:

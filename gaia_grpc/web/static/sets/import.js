@@ -17,6 +17,7 @@ import { upload } from "./upload.js";
 
 const UNSURE_COLUMNS = [
   "guessed_columns",
+  "guessed_header",
   "unknown_columns",
   "no_right_column",
   "no_choice_columns",
