@@ -43,7 +43,7 @@ def encode_window(window: StudentWindow) -> Iterator[bytes]:
     room = PIECE_METRICS
     for metric_type in sorted(window.series):
         series = window.series[metric_type]
-        first, count = 0, len(series.times)
+        first, count = 0, len(series.times) if series.frozen_count is None else series.frozen_count
         while first < count:
             if room <= 0:
                 yield stored.SerializeToString(deterministic=True)

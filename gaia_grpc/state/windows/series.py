@@ -19,9 +19,11 @@ class Series:
     """The metrics of one type: `times` ascending in milliseconds, `values` in micro-units.
 
     Metrics of equal time are in no meaningful order, so nothing may depend on it.
+
+    A snapshot shares the columns, so each change other than an append must begin with `_own`.
     """
 
-    __slots__ = ("_ones", "rolling", "times", "values")
+    __slots__ = ("_is_shared", "_ones", "frozen_count", "rolling", "times", "values")
 
     def __init__(self) -> None:
         self.times = array("q")
@@ -30,12 +32,20 @@ class Series:
         """Sums that move on with the clock, for the detector; a copy has none."""
         self._ones = 0
         """At least so many of the newest values are 1."""
+        self._is_shared = False
+        self.frozen_count: int | None = None
+        """In a copy, the number of its metrics. Those after them belong to the original alone."""
 
     def copy(self) -> Series:
+        """Returns a copy that may only be encoded. It costs the same for any length."""
         copied = Series()
-        copied.times = self.times[:]
-        copied.values = self.values[:]
+        copied.times, copied.values = self.times, self.values
+        copied.frozen_count, self._is_shared = len(self.times), True
         return copied
+
+    def _own(self) -> None:
+        if self._is_shared:
+            self.times, self.values, self._is_shared = self.times[:], self.values[:], False
 
     def extend(self, times: list[int], values: array[int]) -> None:
         """Adds metrics in any order."""
@@ -53,6 +63,7 @@ class Series:
     def _insert(self, times: list[int], values: array[int]) -> None:
         """Puts ascending metrics in their places: between slices of the tail, or by sorting all of
         it if it is short."""
+        self._own()
         self._ones = 0
         first = bisect_right(self.times, times[0])
         if len(times) * MERGE_FACTOR <= len(self.times) - first:
@@ -83,6 +94,7 @@ class Series:
         if MICRO not in self.values[first:last]:
             return False
         at = self.values.index(MICRO, first, last)
+        self._own()
         del self.times[at], self.values[at]
         self.rolling.clear()
         self._ones = 0
@@ -94,6 +106,7 @@ class Series:
             return
         count = bisect_right(self.times, through_ms)
         if count == len(self.times) or count >= max(CUT_AT_LEAST, len(self.times) >> 4):
+            self._own()
             del self.times[:count]
             del self.values[:count]
 

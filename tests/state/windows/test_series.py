@@ -5,8 +5,10 @@ from __future__ import annotations
 import random
 from array import array
 
+from gaia_grpc.state.windows.codec import encode_window
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.series import Series
+from gaia_grpc.state.windows.student_window import StudentWindow
 
 
 def test_a_range_of_ones_is_known_whatever_came_before_it() -> None:
@@ -27,3 +29,26 @@ def test_a_range_of_ones_is_known_whatever_came_before_it() -> None:
             assert series.all_ones(first, last) == truth
             seen[truth] += 1
     assert min(seen.values()) > 500
+
+
+def test_a_copy_shares_the_columns_and_no_change_reaches_it():
+    draw, window, copies = random.Random(7), StudentWindow("", ("ana", "math")), []
+    series = window.series["key"] = Series()
+
+    def extend(now_ms):
+        times = [now_ms - draw.choice([0, 0, 0, 15, 900]) + draw.randrange(10)] * 5
+        series.extend(times, array("q", [draw.choice([MICRO, now_ms]) for _ in times]))
+
+    changes = {
+        "extend": extend,
+        "cut": lambda now_ms: series.cut(now_ms - 1_000),
+        "remove_one": lambda _: series.remove_one(draw.choice(series.times or [0])),
+    }
+    methods = {name for name, each in vars(Series).items() if callable(each) and name[0] != "_"}
+    assert methods - {"all_ones", "copy", "is_cut", "range"} == {*changes}, "add the new change"
+    for now_ms in range(1_000, 20_000, 10):
+        if draw.random() < 0.3:
+            copies.append((window.copy(), [*encode_window(window)]))
+            assert copies[-1][0].series["key"].times is series.times
+        draw.choice([*changes.values()])(now_ms)
+    assert all([*encode_window(copied)] == at_rest for copied, at_rest in copies)
