@@ -10,8 +10,11 @@ MAKEFLAGS += --no-print-directory --no-builtin-rules
 
 # A name in PATH may be too old, lack venv's pip (Debian), or be a shim of an inactive version (pyenv).
 USABLE := -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null
-FIND_PYTHON := for name in python3.11 python3 python3.12 python3.13 python3.14 python /usr/bin/python3; \
-  do $$name $(USABLE) && command -v $$name && exit; done; echo python3
+# One that was built without profile-guided optimisation, as pyenv does it, is much slower.
+FAST := gaia_grpc/benchmarks/interpreter.py 2>/dev/null
+PYTHONS := python3.11 python3 python3.12 python3.13 python3.14 python /usr/bin/python3
+FIND_PYTHON := for name in $(PYTHONS); do $$name -P $(FAST) && $$name $(USABLE) && command -v $$name && exit; done; \
+  for name in $(PYTHONS); do $$name $(USABLE) && command -v $$name && exit; done; echo python3
 # Searches once, and only for a target that needs it.
 PYTHON ?= $(eval PYTHON := $$(shell $$(FIND_PYTHON)))$(PYTHON)
 NEED_PYTHON = "$(PYTHON)" $(USABLE) || { echo "error: Python 3.11 or newer with venv is needed \

@@ -3,6 +3,7 @@
 run.py              all cases by name, their order, and the report
 load.py             calls a function again and again, and measures each call
 bed.py              a new cluster with a client; CPU, log bytes and memory for each operation
+interpreter.py      whether this Python was built with optimisations
 figures.py          `Figure`, a measured value with its targets; CPU and memory of processes
 
 queue.py            tasks: enqueue, claim and complete, one by one and in batches

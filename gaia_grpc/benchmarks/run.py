@@ -23,6 +23,7 @@ from gaia_grpc.benchmarks import (
     devices,
     failover,
     ingest,
+    interpreter,
     mixed,
     monitoring,
     queue,
@@ -226,7 +227,7 @@ def measure_sync(rounds: int) -> list[float]:
 def _describe_machine() -> str:
     return (
         f"{os.cpu_count()} cores ({platform.machine()}), {platform.system()} "
-        f"{platform.release()}, Python {platform.python_version()}, grpcio {version('grpcio')}, "
+        f"{platform.release()}, {interpreter.describe()}, grpcio {version('grpcio')}, "
         f"transport {choose_transport()}; load average before the run {os.getloadavg()[0]:.1f}"
     )
 

@@ -31,6 +31,7 @@ def bench(
 
     Each run starts its own clusters of three peers.
     """
+    from gaia_grpc.benchmarks import interpreter
     from gaia_grpc.benchmarks.run import number, run_benchmarks, verdict, write_report
 
     def tell(name: str) -> None:
@@ -65,6 +66,8 @@ def bench(
             ((part, f"{share:.0%}") for part, share in report.profile),
             "",
         )
+    if not interpreter.is_optimised():
+        print(f"note: {interpreter.SLOW}")
     for line in report.left_out:
         print(f"left out: {line}")
     print(f"report: {page}, {data}")

@@ -1,0 +1,24 @@
+"""Tells whether this Python was built with optimisations. The Makefile runs this file by itself."""
+
+import platform
+import sys
+import sysconfig
+
+SLOW = (
+    "this Python was built without optimisations; one that has them, such as Debian's, completes "
+    "20 to 34 % more tasks"
+)
+
+
+def is_optimised() -> bool:
+    """A distribution's Python counts as optimised: Debian's is, but its flags don't say so."""
+    flags = sysconfig.get_config_var("CONFIG_ARGS") or ""
+    return "--enable-optimizations" in flags or sys.base_prefix == "/usr"
+
+
+def describe() -> str:
+    return f"Python {platform.python_version()} ({'' if is_optimised() else 'not '}optimised)"
+
+
+if __name__ == "__main__":
+    sys.exit(not is_optimised())
