@@ -13,6 +13,10 @@ from gaia_grpc.cli.output import print_table
 from gaia_grpc.cli.secure.credentials import use_none
 
 
+def _tell(name: str) -> None:
+    print(f"measuring {name} ...", file=sys.stderr, flush=True)
+
+
 def bench(
     context: typer.Context,
     only: Annotated[
@@ -34,12 +38,9 @@ def bench(
     from gaia_grpc.benchmarks import interpreter
     from gaia_grpc.benchmarks.run import number, run_benchmarks, verdict, write_report
 
-    def tell(name: str) -> None:
-        print(f"measuring {name} ...", file=sys.stderr, flush=True)
-
     use_none()
     use_transport(context, transport)
-    report = run_async(run_benchmarks(only or [], quick=quick, tell=tell))
+    report = run_async(run_benchmarks(only or [], quick=quick, tell=_tell))
     page, data = write_report(report, out)
     if json_output:
         print(data.read_text(encoding="utf-8"), end="")
