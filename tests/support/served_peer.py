@@ -150,6 +150,11 @@ def read_failure(error: grpc.aio.AioRpcError) -> Failure:
             failure.leader = str(value)
         if key == "grpc-status-details-bin" and isinstance(value, bytes):
             _read_details(failure, status_pb2.Status.FromString(value))
+    # So each test of an error also checks its plain trailers.
+    plain = dict(tuple(error.trailing_metadata() or ()))
+    wait_ms = failure.retry_after_ms
+    assert plain.get("gaia-reason", "") == failure.reason
+    assert plain.get("gaia-retry-after-ms") == (None if wait_ms is None else str(wait_ms))
     return failure
 
 

@@ -25,7 +25,7 @@ from gaia_grpc.services.batches.merging import MOST_CALLS, Group, Merger, SmallC
 from gaia_grpc.services.batches.single import CallContext, Result
 from gaia_grpc.services.ingress import CLIENT_KEY
 from gaia_grpc.services.port.deadlines import Context
-from gaia_grpc.services.port.error_table import STATUS_DETAILS_KEY
+from gaia_grpc.services.port.error_table import error_trailers
 from gaia_grpc.services.port.interceptor import LEADER_KEY
 from gaia_grpc.state.base.commands import MERGING_LEVEL
 
@@ -116,8 +116,8 @@ class PlainCalls:
         if isinstance(result, bytes):
             call.answer(result, (leader,))
         else:
-            details = (STATUS_DETAILS_KEY, result.status_details)
-            call.end_with(_CODES[result.code], result.message, (details, leader))
+            trailers = (*error_trailers(result.status_details), leader)
+            call.end_with(_CODES[result.code], result.message, trailers)
 
     def go_alone(self, call: SmallCall, context: Context) -> None:
         if (own := self._close(call.call_id)) is not None:

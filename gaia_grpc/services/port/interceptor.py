@@ -14,7 +14,7 @@ import grpc
 
 from gaia_grpc.http2.types import FlatPath, Hold, Trailers
 from gaia_grpc.services.port.calls import Calls, StreamCall, UnaryCall
-from gaia_grpc.services.port.error_table import STATUS_DETAILS_KEY, CallFailed, WireError
+from gaia_grpc.services.port.error_table import CallFailed, WireError, error_trailers
 from gaia_grpc.services.port.reading import Deserializer, deferring, tolerant
 
 LEADER_KEY = "gaia-leader"
@@ -210,5 +210,5 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
 
     async def _abort(self, context: GrpcContext, wire: WireError) -> None:
         """Ends the call with the status of an error; always raises."""
-        trailers = ((STATUS_DETAILS_KEY, wire.details), (LEADER_KEY, self._calls.leader_address()))
+        trailers = (*error_trailers(wire.details), (LEADER_KEY, self._calls.leader_address()))
         await _abort(context, wire.code, wire.message, trailers)
