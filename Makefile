@@ -95,7 +95,7 @@ proto-image: setup ## for a release: save the protos that later changes must be 
 	@$(RUN) buf build --exclude-source-info -o $(BREAKING_IMAGE)
 	@echo "$(BREAKING_IMAGE) renewed"
 
-reference: setup ## write docs/reference/ and the help of `gaia call` from protos and code
+reference: setup ## write docs/reference/, the service config and the help of `gaia call` from protos and code
 	@$(PY) -m tests.reference
 
 js: js-tools ## build the JavaScript SDK that `gaia web` serves from js/src/

@@ -36,6 +36,8 @@ def test_the_wheel_has_the_protos_beside_their_stubs(wheel: ZipFile) -> None:
     assert packed == protos
     stubs = {name.removesuffix(".proto") + "_pb2.py" for name in protos}
     assert stubs <= set(wheel.namelist())
+    config = (ROOT / "protos" / "service_config.json").read_bytes()
+    assert wheel.read("gaia/service_config.json") == config
 
 
 def test_the_wheel_has_its_licence_and_all_that_type_checkers_need(wheel: ZipFile) -> None:

@@ -1,4 +1,4 @@
-"""Writes docs/reference/ and the help of `gaia call`."""
+"""Writes docs/reference/, the service config and the help of `gaia call`."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from pathlib import Path
 from tests.reference.rpc_page import PEER_HEAD, rpc_page
 from tests.reference.rpcs import collect, collect_peer_port
 from tests.reference.sdk_page import sdk_page
+from tests.reference.service_config import service_config
 from tests.reference.settings_page import settings_page
 from tests.support.pages import ROOT
 
@@ -24,6 +25,7 @@ def files() -> dict[str, str]:
         "docs/reference/python.md": sdk_page(ROOT),
         "docs/reference/settings.md": settings_page(),
         "gaia_grpc/cli/call/reference.json": json.dumps(rpcs, indent=1) + "\n",
+        "protos/service_config.json": service_config(),
     }
 
 

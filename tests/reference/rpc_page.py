@@ -6,6 +6,9 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
+from gaia_grpc.services.client_port import LEAST_CLIENT_PING_INTERVAL_MS
+from tests.reference.service_config import KEEPALIVE, LONG_S, RETRY_POLICY, SHORT_S
+
 HEAD = """\
 # gRPC API reference
 
@@ -18,15 +21,62 @@ for addresses, deadlines and lists. The calls between peers are in [`RaftService
 - **Roles** and **Audited** apply to a [secure cluster](../operators/security.md). An open cluster
   serves everybody and has no audit log. A caller with the role teacher may leave out a required
   `teacher_id`.
-- **Retry** says how to repeat a call that got no answer. The client chooses the `request_id`, a new
-  one for each change. The cluster remembers it for 15 minutes (the setting `request.retention`).
-  If you send the metadata `gaia-client`, keep it the same too.
+- **Retry** says how to repeat a call that got no answer. Take a new UUID as the `request_id` of
+  each change; [Guarantees](../background/guarantees.md#retries-and-idempotency) has its scope.
+- **Service config** says what gRPC does by itself with [that file](#service-config).
 - **Limits** are those of the default configuration. A request that breaks one fails with
   `INVALID_ARGUMENT`. `GAIA_LIMITS_*` are environment variables of each peer. The cluster's state
   and its settings (`gaia settings`) may refuse more.
-- An error has a status code and an [ErrorReason](#errorreason).
+- An error has a status code, and [its reason in a trailer](#errors).
 - `tasks[].payload` is the field `payload` in each item of `tasks`. JSON may have `task_id` or
   `taskId`.
+"""
+OPTION_ROWS = "\n".join(f"| `{name}` | {value} |" for name, value in KEEPALIVE.items())
+FOR_CLIENTS = f"""\
+## Errors
+
+A failed call or stream has a status code, a message for people, and these trailers:
+
+| trailer | value |
+| --- | --- |
+| `gaia-reason` | An [ErrorReason](#errorreason) without its prefix, such as `STALE_CLAIM`. |
+| `gaia-retry-after-ms` | Milliseconds to wait before the next attempt, if waiting can help. |
+| `gaia-leader` | The [leader's address](../background/guarantees.md#the-leader); also on success. |
+| `grpc-status-details-bin` | A `google.rpc.Status` with `ErrorInfo`, `RetryInfo`, `BadRequest`. |
+
+The first three are text. The last adds the error's metadata and invalid fields. Its types come from
+your language's package for `google.rpc`; `protos/` neither imports nor contains them. A call within
+[BatchService](#batchservice) has only this form, in `status_details`.
+
+An error without a reason comes from gRPC itself or from a proxy: a broken connection, a deadline,
+or a message or metadata too large to be read. Go by its code.
+
+## Service config
+
+Give the text of [`protos/service_config.json`](../../protos/service_config.json) to a channel whose
+target names all peers. gRPC then spreads the calls over the healthy ones.
+
+- **Retries.** After `UNAVAILABLE`, gRPC makes up to {RETRY_POLICY["maxAttempts"]} attempts at a
+  method that this page marks as retried; at a stream only until its first message. It retries no
+  method that has a `request_id`, since it can't see whether you have set one. Repeat those
+  yourself, and any call after `DEADLINE_EXCEEDED`, as its **Retry** says.
+- **Deadlines** are {SHORT_S} s, and {LONG_S} s for calls that wait, carry much, or are for
+  operators only. Until then a call also waits for a healthy peer. A deadline of your own can only
+  be shorter. For large payloads on a slow line, raise `timeout` in your copy.
+- **In a secure cluster** gRPC's health checks need the token too. Put it into the channel's
+  credentials, or remove `healthCheckConfig`. Without a valid token no peer counts as healthy, and
+  calls end with `DEADLINE_EXCEEDED`.
+- **Use a channel without the config** to ask one peer about itself, as with `GetStatus` and
+  `ListAuditEvents`, and for `LOCAL` reads without a quorum.
+
+A frozen peer closes no connection, so also set keepalive on the channel:
+
+| option | value |
+| --- | --- |
+{OPTION_ROWS}
+
+Only libraries on gRPC's C core, such as Python's, need the last two. A peer allows one ping in
+{LEAST_CLIENT_PING_INTERVAL_MS // 1000} s, and disconnects a client that keeps sending more.\
 """
 PEER_HEAD = """\
 # RaftService reference
@@ -64,6 +114,7 @@ def rpc_page(rpcs: Mapping[str, Any], head: str = HEAD) -> str:
         head.rstrip(),
         *([_table(["term", "meaning"], terms)] if terms else []),
         _table(["service", "methods"], index),
+        *([FOR_CLIENTS] if head == HEAD else []),
     ]
     for short, (name, service) in services.items():
         parts += [f"## {short}", *_service(name, service, names)]

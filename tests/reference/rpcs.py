@@ -29,6 +29,7 @@ from gaia_grpc.services.port.validation import (
     describe,
 )
 from gaia_grpc.services.registry import METHODS, SERVICES
+from tests.reference.service_config import describe_policy
 from tests.support.pages import ROOT
 
 TERMS = {
@@ -104,6 +105,7 @@ def _method(method: Method, types: dict[str, Any]) -> dict[str, Any]:
         "Audited": "yes" if method.rights.audited else "no",
         "In a RunBatch": "yes" if method.batched else "no",
         "Retry": method.retry,
+        "Service config": describe_policy(method),
     }
     if "check" in method.options and (rule := describe(method.options["check"])):
         facts["Rule"] = rule

@@ -88,7 +88,7 @@ class BatchService(Service):
             self.ingress.check, handlers, merger, hurry, merger.calls.leader_address
         )
 
-    @rpc(WORKER, uses=("merged_calls",), rules={"calls": CALLS}, retry=RETRY)
+    @rpc(WORKER, uses=("merged_calls",), rules={"calls": CALLS}, retry=RETRY, bulk=True)
     async def RunBatch(
         self, request: batch_pb2.RunBatchRequest, context: Context
     ) -> batch_pb2.RunBatchResponse:

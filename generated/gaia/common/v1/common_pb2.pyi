@@ -256,9 +256,10 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """RESOURCE_EXHAUSTED: an own class has 60 students, or a classroom 1,000 holds or typed names."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
-    """ErrorReason says why a call failed. An error has it in the `google.rpc.ErrorInfo` with the domain
-    "gaia", without the prefix: STALE_CLAIM for ERROR_REASON_STALE_CLAIM. Later versions may send
-    more reasons; go by the status code of those that you don't know.
+    """ErrorReason says why a call failed. An error has it in the trailer `gaia-reason`, and in the
+    `google.rpc.ErrorInfo` with the domain "gaia", without the prefix: STALE_CLAIM for
+    ERROR_REASON_STALE_CLAIM. The trailer `gaia-retry-after-ms` says how long to wait, if that helps.
+    Later versions may send more reasons; go by the status code of those that you don't know.
     """
 
 ERROR_REASON_UNSPECIFIED: ErrorReason.ValueType  # 0

@@ -1,0 +1,64 @@
+"""Makes gRPC's service config, protos/service_config.json, from the declarations of the RPCs."""
+
+from __future__ import annotations
+
+import json
+import re
+from typing import Any
+
+from gaia_grpc.config import ConsensusConfig
+from gaia_grpc.services.methods import Method
+from gaia_grpc.services.registry import METHODS
+
+SHORT_S = ConsensusConfig().default_timeout_ms // 1000
+LONG_S = ConsensusConfig().max_timeout_ms // 1000 + SHORT_S
+"""The longest that a peer works on a call. Callers can shorten a deadline, but not lengthen it."""
+RETRY_POLICY = {
+    "maxAttempts": 5,  # gRPC's libraries allow no more
+    "initialBackoff": "0.1s",
+    "maxBackoff": "1s",
+    "backoffMultiplier": 2,
+    "retryableStatusCodes": ["UNAVAILABLE"],
+}
+KEEPALIVE = {
+    "grpc.keepalive_time_ms": 6_000,
+    "grpc.keepalive_timeout_ms": 2_000,
+    "grpc.keepalive_permit_without_calls": 1,
+    "grpc.http2.ping_timeout_ms": 2_000,
+    "grpc.http2.max_pings_without_data": 0,
+}
+"""The channel options that the reference recommends. A service config can't hold them."""
+
+
+def deadline_s(method: Method) -> int | None:
+    if method.descriptor.server_streaming:
+        return None
+    return LONG_S if method.may_take_long else SHORT_S
+
+
+def describe_policy(method: Method) -> str:
+    seconds = deadline_s(method)
+    deadline = "no deadline" if seconds is None else f"deadline {seconds} s"
+    return f"{deadline}, {'retried' if method.repeatable else 'not retried'}"
+
+
+def service_config() -> str:
+    entries: dict[str, dict[str, Any]] = {}
+    for path, method in sorted(METHODS.items()):
+        entry: dict[str, Any] = {}
+        if (seconds := deadline_s(method)) is not None:
+            # During an election no peer is healthy. A stream would wait for ever, so it fails.
+            entry |= {"timeout": f"{seconds}s", "waitForReady": True}
+        if method.repeatable:
+            entry["retryPolicy"] = RETRY_POLICY
+        if entry:
+            _, service, name = path.split("/")
+            alike = entries.setdefault(describe_policy(method), {**entry, "name": []})
+            alike["name"].append({"service": service, "method": name})
+    config = {
+        "loadBalancingConfig": [{"round_robin": {}}],
+        "healthCheckConfig": {"serviceName": ""},
+        "methodConfig": [entries[key] for key in sorted(entries)],
+    }
+    text = json.dumps(config, indent=2)
+    return re.sub(r'\{\s+("service": \S+)\s+("method": \S+)\s+\}', r"{\1 \2}", text) + "\n"
