@@ -53,7 +53,7 @@ def encode_window(window: StudentWindow) -> Iterator[bytes]:
             stored.series.add(
                 metric_type=metric_type,
                 count=last - first,
-                times_ms=columns.pack(series.times[first:last]),
+                times_ms=columns.pack(series.times[first:last], is_ascending=True),
                 values_micro=columns.pack(series.values[first:last]),
             )
             room -= last - first + SERIES_COST

@@ -16,23 +16,28 @@ from gaia_grpc.state.windows.packing import decode_column, encode_column
 PLACES: Final = 8
 
 
-def pack(numbers: array[int]) -> bytes:
+def pack(numbers: array[int], *, is_ascending: bool = False) -> bytes:
     """A byte of flags, then each position from the lowest: one byte, or one for each number."""
     count = len(numbers)
     if not count:
         return b""
     raw = encode_column(numbers)
+    first = raw[:PLACES]
+    varying = 0 if raw == first * count else PLACES
+    # High bytes that the least and the greatest number share are those of all.
+    while is_ascending and varying and first[varying - 1] == raw[varying - 1 - PLACES]:
+        varying -= 1
     flags = 0
     parts = [b""]
-    for place in range(PLACES):
+    for place in range(varying):
         plane = raw[place::PLACES]
-        if plane.count(plane[0]) == count:
+        if plane == plane[:1] * count:
             parts.append(plane[:1])
         else:
             flags |= 1 << place
             parts.append(plane)
     parts[0] = bytes((flags,))
-    return b"".join(parts)
+    return b"".join([*parts, first[varying:]])
 
 
 def unpack(packed: bytes, count: int) -> array[int]:

@@ -19,6 +19,12 @@ def test_any_column_comes_back(numbers: list[int]) -> None:
     assert unpack(pack(column), len(column)) == column
 
 
+@given(st.integers(-(2**62), 2**62), st.lists(st.integers(-70_000, 70_000), max_size=9))
+def test_knowing_the_order_changes_no_byte(base: int, offsets: list[int]) -> None:
+    column = array("q", sorted([base + each for each in offsets]))
+    assert pack(column, is_ascending=True) == pack(column)
+
+
 def test_what_all_have_in_common_is_stored_once() -> None:
     start_ms = 1_700_000_000_000 & ~0xFFFF
     times = array("q", range(start_ms, start_ms + 60_000, 60))
