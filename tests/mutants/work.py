@@ -151,8 +151,8 @@ MUTANTS = (
         "school",
         "a repeated batch is sent to the new cell too",
         "gaia_grpc/state/metrics/table.py",
-        "        if verdict.admission is Admission.DUPLICATE:\n",
-        "        if verdict.admission is Admission.DUPLICATE and not batch.school_id:\n",
+        "        if verdict is not NEW:\n",
+        "        if verdict is not NEW and not batch.school_id:\n",
         (SCHOOLS + "test_a_repeated_batch_from_before_the_move_is_a_duplicate",),
     ),
     Mutant(

@@ -77,9 +77,10 @@ class AlertEpisodes:
                 self._apply_finding(timeline, key, window, finding)
             return
         has_news = self._model.note(timeline.timeline_id, key[1], touched)
-        findings = find_patterns(window, touched, self._limits)
-        worse = [self._apply_finding(timeline, key, window, each) for each in findings]
-        if any(worse):
+        is_worse = False
+        for finding in find_patterns(window, touched, self._limits):
+            is_worse |= self._apply_finding(timeline, key, window, finding)
+        if is_worse:
             self._raise_mixed(timeline, key, window)
         if has_news:
             self._model.evaluate(timeline, key, window)

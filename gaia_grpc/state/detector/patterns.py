@@ -73,6 +73,11 @@ DENSE_ACCURACIES: Final = 300
 DENSE_ROWS: Final = 8
 ACCURACY_US: Final = 2
 
+# An error makes other patterns more severe, so they are checked again.
+_OF_CORRECTIONS: Final = (*CORRECTION_TYPES, *ERROR_TYPES)
+_OF_HESITATION: Final = (*IDLE_TYPES, *ERROR_TYPES)
+_OF_PATTERNS: Final = frozenset((*_OF_CORRECTIONS, *_OF_HESITATION, ACCURACY_TYPE))
+
 Touched: TypeAlias = Sequence[tuple[str, int, int]]
 """(type, earliest, latest time in milliseconds) of a batch's metrics in a window, by the detector's
 names of the types."""
@@ -122,20 +127,20 @@ def read_limits(settings: Settings) -> PatternLimits:
 def find_patterns(window: StudentWindow, touched: Touched, limits: PatternLimits) -> list[Finding]:
     """Patterns that hold in the windows of a batch's metrics: at most one for each group, in the
     order of `GROUPS`."""
-    errors = span_of(touched, ERROR_TYPES)
-    # An error makes other patterns more severe, so they are checked again.
-    corrections = pauses = None
-    if window.series_of(CORRECTION_TYPES):
-        corrections = span_of(touched, (*CORRECTION_TYPES, *ERROR_TYPES))
-    if window.series_of(IDLE_TYPES):
-        pauses = span_of(touched, (*IDLE_TYPES, *ERROR_TYPES))
-    accuracies = span_of(touched, (ACCURACY_TYPE,))
-    found = (
-        find_errors(window, *errors, limits.errors) if errors else None,
-        find_corrections(window, corrections, limits) if corrections else None,
-        find_hesitation(window, pauses, limits) if pauses else None,
-        find_fall(window, accuracies, limits) if accuracies else None,
-    )
+    for name, _, _ in touched:
+        if name in _OF_PATTERNS:
+            break
+    else:
+        return []
+    found = []
+    if span := span_of(touched, ERROR_TYPES):
+        found.append(find_errors(window, *span, limits.errors))
+    if window.series_of(CORRECTION_TYPES) and (span := span_of(touched, _OF_CORRECTIONS)):
+        found.append(find_corrections(window, span, limits))
+    if window.series_of(IDLE_TYPES) and (span := span_of(touched, _OF_HESITATION)):
+        found.append(find_hesitation(window, span, limits))
+    if span := span_of(touched, (ACCURACY_TYPE,)):
+        found.append(find_fall(window, span, limits))
     return [finding for finding in found if finding is not None]
 
 

@@ -111,17 +111,22 @@ class LessonTable:
         if lesson is None or row is None or touched is None or lesson.lone:
             self._note_each(classroom_id, student_id, columns)
             return
-        for column, (name, oldest_ms, newest_ms) in zip(columns, touched, strict=True):
+        from_ms, to_ms = now_ms, -1
+        for at, (name, oldest_ms, newest_ms) in enumerate(touched):
             if name in NO_WORK:
                 continue
-            if lesson.start_ms <= oldest_ms and newest_ms <= min(now_ms, oldest_ms + MINUTE_MS):
-                row.work(oldest_ms, newest_ms)
-                if newest_ms > lesson.last_ms:
-                    lesson.last_ms = newest_ms
-                if name in COUNTED:
-                    _count(row, name, column.values)
-            else:
-                self._note_each(classroom_id, student_id, (column,))
+            # Times between two that are counted, and at most a minute apart, add no minute.
+            if oldest_ms < from_ms or newest_ms > to_ms:
+                is_long = newest_ms - oldest_ms > MINUTE_MS
+                if is_long or oldest_ms < lesson.start_ms or newest_ms > now_ms:
+                    self._note_each(classroom_id, student_id, (columns[at],))
+                    continue
+                from_ms, to_ms = oldest_ms, newest_ms
+                row.work(from_ms, to_ms)
+                if to_ms > lesson.last_ms:
+                    lesson.last_ms = to_ms
+            if name in COUNTED:
+                _count(row, name, columns[at].values)
 
     def _note_each(
         self, classroom_id: str, student_id: str, columns: Sequence[DecodedColumn]

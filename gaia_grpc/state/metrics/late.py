@@ -15,8 +15,9 @@ from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.work import ENTRY_US, Backlog, Item
 from gaia_grpc.state.history.histories import Histories, LatePlan
 from gaia_grpc.state.history.store import AT_ALL_TIMES
+from gaia_grpc.state.windows.omissions import Mark
 from gaia_grpc.state.windows.packing import DecodedColumn, decode_column, encode_column
-from gaia_grpc.state.windows.room import Fitted
+from gaia_grpc.state.windows.room import Content
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Timelines
 
@@ -31,11 +32,11 @@ class LateMetrics:
         self.backlog = Backlog("late_metrics", context.work, context.timers, self._write, ENTRY_US)
 
     def keep_rest(
-        self, window: StudentWindow, content: Fitted, base_ms: int, plan: LatePlan
+        self, window: StudentWindow, content: Content, base_ms: int, plan: LatePlan
     ) -> None:
         """Keeps what the plan has left of a batch for the next entries."""
         if plan.leaves_some:
-            self.backlog.add([_rest(window, content, base_ms, plan)])
+            self.backlog.add([_rest(window, content.columns, content.gaps, base_ms, plan)])
 
     def _write(self, classroom_id: str, student_id: str, encoded: str) -> None:
         del classroom_id
@@ -53,32 +54,39 @@ class LateMetrics:
             for each in batch.columns
         ]
         gaps = [(each.metric_type, each.time_offset_ms, each.count, 0) for each in batch.omissions]
-        times = [(name, sorted(times_ms)) for name, times_ms, _ in columns]
+        times = [(each.metric_type, sorted(each.offsets_ms)) for each in columns]
         plan = history.plan_late(timeline, key, [*times, *[(gap[0], [gap[1]]) for gap in gaps]])
         self._context.work.spent_us += plan.cost_us
-        for name, times_ms, values in columns:
-            pairs = [pair for pair in zip(times_ms, values, strict=True) if pair[0] > plan.after_ms]
-            history.collect(past, window, name, pairs, AT_ALL_TIMES)
+        for column in columns:
+            metrics = zip(column.offsets_ms, column.values, strict=True)
+            pairs = [pair for pair in metrics if pair[0] > plan.after_ms]
+            history.collect(past, window, column.metric_type, pairs, AT_ALL_TIMES)
         for name, time_ms, count, _ in gaps:
             if time_ms > plan.after_ms:
                 history.collect_missing(past, window, name, time_ms, count, late=True)
         history.end_batch(past, window)
         if plan.leaves_some:
-            self.backlog.put(_rest(window, Fitted(columns, gaps, 0), 0, plan))
+            self.backlog.put(_rest(window, columns, gaps, 0, plan))
 
 
-def _rest(window: StudentWindow, content: Fitted, base_ms: int, plan: LatePlan) -> Item:
+def _rest(
+    window: StudentWindow,
+    columns: list[DecodedColumn],
+    gaps: list[Mark],
+    base_ms: int,
+    plan: LatePlan,
+) -> Item:
     batch = command_pb2.PackedBatch(timeline_id=window.timeline_id, app_name=window.key[1])
-    for name, offsets_ms, values in content.columns:
-        times_ms = [base_ms + each for each in offsets_ms]
+    for column in columns:
+        times_ms = [base_ms + each for each in column.offsets_ms]
         waits = [plan.kept_after_ms < each <= plan.after_ms for each in times_ms]
         if any(waits):
             batch.columns.add(
-                metric_type=name,
+                metric_type=column.metric_type,
                 time_offsets_ms=encode_column(list(compress(times_ms, waits))),
-                values_micro=encode_column(list(compress(values, waits))),
+                values_micro=encode_column(list(compress(column.values, waits))),
             )
-    for name, offset_ms, count, _ in content.gaps:
+    for name, offset_ms, count, _ in gaps:
         if plan.kept_after_ms < base_ms + offset_ms <= plan.after_ms:
             batch.omissions.add(metric_type=name, time_offset_ms=base_ms + offset_ms, count=count)
     encoded = b64encode(batch.SerializeToString(deterministic=True)).decode()

@@ -19,6 +19,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum
+from struct import Struct
 from typing import Final
 
 from gaia.command.v1 import metrics_record_pb2
@@ -36,6 +37,7 @@ PIECE_BYTES: Final = 65_536
 
 _SLOT_BYTES: Final = 16
 _DIGEST_BYTES: Final = 12
+_SLOT: Final = Struct(f"<{_DIGEST_BYTES}sHH")
 _ABSENT: Final = b"\xff" * _SLOT_BYTES
 """No batch counts 65,535 accepted and 65,535 late metrics: it has at most 10,000."""
 
@@ -88,13 +90,10 @@ class EpochRecord:
         slot = self.slots[at : at + _SLOT_BYTES]
         if not slot or slot == _ABSENT:
             return NEW
-        if slot[:_DIGEST_BYTES] != digest[:_DIGEST_BYTES]:
+        known, accepted_count, late_count = _SLOT.unpack(slot)
+        if known != digest[:_DIGEST_BYTES]:
             return OTHER_CONTENT
-        return Verdict(
-            Admission.DUPLICATE,
-            accepted_count=int.from_bytes(slot[12:14], "little"),
-            late_count=int.from_bytes(slot[14:16], "little"),
-        )
+        return Verdict(Admission.DUPLICATE, accepted_count, late_count)
 
     def record(self, sequence: int, digest: bytes, accepted_count: int, late_count: int) -> None:
         """Keeps a batch that `find` called NEW."""
@@ -103,16 +102,11 @@ class EpochRecord:
             self._clear(max(self.high_water + 1, sequence - self.kept + 1), sequence)
         if sequence > self.high_water:
             self.high_water = sequence
-        slot = (
-            digest[:_DIGEST_BYTES].ljust(_DIGEST_BYTES, b"\0")
-            + accepted_count.to_bytes(2, "little")
-            + late_count.to_bytes(2, "little")
-        )
         at = sequence % self.kept * _SLOT_BYTES
         missing = at + _SLOT_BYTES - len(self.slots)
         if missing > 0:
             self.slots += _ABSENT * (missing // _SLOT_BYTES)
-        self.slots[at : at + _SLOT_BYTES] = slot
+        _SLOT.pack_into(self.slots, at, digest, accepted_count, late_count)
 
     def _clear(self, first: int, end: int) -> None:
         """Empties the slots of `first <= sequence < end`, fewer than are kept.
@@ -196,8 +190,10 @@ class Sources:
         A principal has no more sources than the table has room left. So two or three that run wild
         still leave room for all others.
         """
+        if source_id in self._records:
+            return NEW
         is_full = self._owned[owner] >= min(most, MAX_SOURCES - len(self._records))
-        return SHARE_FULL if is_full and source_id not in self._records else NEW
+        return SHARE_FULL if is_full else NEW
 
     def admit(self, source_id: str, epoch: int, sequence: int, digest: bytes) -> Verdict:
         record = self._records.get(source_id)

@@ -19,7 +19,7 @@ from gaia_grpc.state.base.commands import (
     OMISSIONS_LEVEL,
     SHARES_LEVEL,
 )
-from gaia_grpc.state.base.context import CommandHandler, Context, Judge, QueryHandler
+from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.declarations import COMMANDS
 from gaia_grpc.state.base.refusal import Refused
 from gaia_grpc.state.base.snapshot import Part
@@ -27,14 +27,14 @@ from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.events import Events, event_key
 from gaia_grpc.state.metrics.queries import WindowQueries
-from gaia_grpc.state.metrics.sources import NEW, Admission, Sources, Verdict
-from gaia_grpc.state.metrics.writer import WindowWriter
+from gaia_grpc.state.metrics.sources import NEW, Admission, Sources
+from gaia_grpc.state.metrics.writer import Counts, WindowWriter
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 from gaia_grpc.state.schools.sight import Sight
 from gaia_grpc.state.schools.table import SchoolTable
-from gaia_grpc.state.windows.omissions import Mark, decode_marks
+from gaia_grpc.state.windows.omissions import decode_marks
 from gaia_grpc.state.windows.packing import MAX_TIME_MS, DecodedColumn, decode_column
-from gaia_grpc.state.windows.room import Fitted
+from gaia_grpc.state.windows.room import Content
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Timelines
 
@@ -88,84 +88,109 @@ class MetricsTable:
 
     def publish(self, body: command_pb2.PublishMetrics) -> command_pb2.CommandResult:
         """Applies each batch with a result of its own; a refused one changes nothing."""
-        answer = command_pb2.PublishResult()
+        answer = command_pb2.CommandResult()
+        published = answer.publish
+        published.SetInParent()
+        results = published.results
         self._history.begin_command()
-        judge = self._context.judge if self._context.secure else None
-        knows_events = self._context.feature_level >= DOORS_LEVEL
         if self._context.work.is_bounded:
             self._writer.evict_idle()  # after the batches a busy peer would never have room for it
-        for batch in body.batches:
-            if not knows_events:
-                batch.ClearField("event_id")  # as older versions, which do not know the field
-            denied = None if judge is None else _judged(judge, batch)
-            result = denied or self._publish_batch(batch)
-            if result is None:
-                break
-            answer.results.append(result)
+        for batch in body.batches[:]:
+            result = results.add()
+            try:
+                if not self._publish_batch(batch, result):
+                    del results[-1]
+                    break
+            except Refused as error:
+                _refuse(result, error.refusal)
         self.evict_idle()
         self._lessons.store.tidy()
-        return command_pb2.CommandResult(publish=answer)
+        return answer
 
     def evict_idle(self) -> None:
         """Drops some old events, and sources, windows and timelines without a batch for long."""
-        self.sources.evict_idle(self._context.work_ms)
-        self.events.evict_old(self._context.work_ms)
+        work_ms = self._context.work_ms
+        self.sources.evict_idle(work_ms)
+        self.events.evict_old(work_ms)
         self._writer.evict_idle()
 
-    def _publish_batch(self, batch: command_pb2.PackedBatch) -> metrics_pb2.BatchResult | None:
-        """Returns None, and has stored nothing of the batch, if the entry has no room for it."""
-        result = _result_of(batch)
-        if not 0 <= batch.sent_at_ms <= MAX_TIME_MS:
-            return _refuse(result, "INVALID_ARGUMENT", "sent_at_ms is no time")
-        event = event_key(self._context.owner, batch) if batch.event_id else None
-        verdict = self._admit(batch, event)
-        if verdict.admission in _REASONS:
-            return _refuse(result, *_REASONS[verdict.admission])
-        live = not batch.timeline_id
-        if live and batch.sent_at_ms:
-            result.time_shift_ms = self._context.now_ms - batch.sent_at_ms
-        if verdict.admission is Admission.DUPLICATE:
-            result.status = metrics_pb2.BATCH_STATUS_DUPLICATE
-            result.accepted_count = verdict.accepted_count
-            result.late_count = verdict.late_count
-            return result
-        # After the duplicates: a batch that was stored before the school moved is not sent again.
-        try:
-            self._schools.check(batch.school_id, COMMANDS["publish_metrics"].scope)
-        except Refused as error:
-            return _refuse(result, error.refusal.reason, error.refusal.message)
-        if batch.school_id and self._is_for_another_school(batch):
-            return _refuse(result, "NOT_YOUR_CLASS", "name a classroom of the call's own school")
-        columns = _decode(batch)
-        if columns is None:
-            return _refuse(result, "INVALID_ARGUMENT", "the batch's columns are malformed")
-        key = (batch.student_id, batch.app_name)
-        if not self._timelines.has_room(batch.timeline_id, key):
-            return _refuse(result, "RESOURCE_EXHAUSTED", "too many students or timelines")
-        gaps: list[Mark] = []
-        if batch.omissions and self._context.feature_level >= OMISSIONS_LEVEL:
-            known = decode_marks(batch)
-            if known is None:
-                return _refuse(result, "INVALID_ARGUMENT", "the batch's omissions are malformed")
-            gaps = known
-        return self._take(batch, event, Fitted(columns, gaps, 0), result)
+    def _publish_batch(
+        self, batch: command_pb2.PackedBatch, result: metrics_pb2.BatchResult
+    ) -> bool:
+        """Fills in the result, or raises `Refused`.
 
-    def _take(
-        self,
-        batch: command_pb2.PackedBatch,
-        event: bytes | None,
-        content: Fitted,
-        result: metrics_pb2.BatchResult,
-    ) -> metrics_pb2.BatchResult | None:
-        if why := self._writer.lack_of_room(batch, content):
-            return _refuse(result, "RESOURCE_EXHAUSTED", why)
-        if (counts := self._writer.write(batch, content)) is None:
-            return None
-        result.status = metrics_pb2.BATCH_STATUS_ACCEPTED
-        result.accepted_count, result.late_count = counts.accepted, counts.late
-        result.expired_count, result.over_limit_count = counts.expired, counts.over_limit
-        self._remember(batch, event, result)
-        return result
+        Returns False, and has stored nothing of the batch, if the entry has no room for it. Reading
+        a field of a message costs as much as a call, so each is read once.
+        """
+        context = self._context
+        result.source_id = source_id = batch.source_id
+        result.source_epoch = epoch = batch.source_epoch
+        result.sequence = sequence = batch.sequence
+        # Older versions do not know the field.
+        if event_id := batch.event_id if context.feature_level >= DOORS_LEVEL else "":
+            result.event_id = event_id
+        if context.secure and context.judge is not None:
+            context.judge.batch(batch)
+        timeline_id, sent_at_ms, digest = batch.timeline_id, batch.sent_at_ms, batch.content_digest
+        if not 0 <= sent_at_ms <= MAX_TIME_MS:
+            raise _refused("INVALID_ARGUMENT", "sent_at_ms is no time")
+        if event := event_key(context.owner, batch) if event_id else None:
+            verdict = self.events.admit(event)
+        else:
+            verdict = self.sources.admit(source_id, epoch, sequence, digest)
+            if verdict is NEW and context.work.is_bounded and (most := batch.max_sources):
+                verdict = self.sources.admit_owner(source_id, context.owner, most)
+        if verdict is not NEW and verdict.admission in _REASONS:
+            raise _refused(*_REASONS[verdict.admission])
+        if sent_at_ms and not timeline_id:
+            result.time_shift_ms = context.now_ms - sent_at_ms
+        if verdict is not NEW:
+            result.status = metrics_pb2.BATCH_STATUS_DUPLICATE
+            result.accepted_count, result.late_count = verdict.accepted_count, verdict.late_count
+            return True
+        if (counts := self._write(batch, timeline_id, sent_at_ms)) is None:
+            return False
+        accepted, late, expired, over_limit = counts
+        result.status, result.accepted_count = metrics_pb2.BATCH_STATUS_ACCEPTED, accepted
+        if late or expired or over_limit:
+            result.late_count, result.expired_count, result.over_limit_count = counts[1:]
+        now_ms = context.work_ms
+        if event:
+            self.events.record(
+                event, batch.student_id, accepted_count=accepted, late_count=late, now_ms=now_ms
+            )
+        else:
+            kept = context.settings.integer("metrics.dedup_sequences")
+            self.sources.record(
+                source_id, epoch, sequence, digest, accepted_count=accepted, late_count=late,
+                now_ms=now_ms, kept=kept, owner=context.owner,
+            )  # fmt: skip
+        return True
+
+    def _write(
+        self, batch: command_pb2.PackedBatch, timeline_id: str, sent_at_ms: int
+    ) -> Counts | None:
+        """Checks a new batch and hands it to the writer. Raises `Refused`."""
+        # After the duplicates: a batch that was stored before the school moved is not sent again.
+        if school_id := batch.school_id:
+            self._schools.check(school_id, COMMANDS["publish_metrics"].scope)
+            if self._is_for_another_school(batch):
+                raise _refused("NOT_YOUR_CLASS", "name a classroom of the call's own school")
+        content = _decode(batch)
+        if content is None:
+            raise _refused("INVALID_ARGUMENT", "the batch's columns are malformed")
+        key = (batch.student_id, batch.app_name)
+        target = self._writer.find(timeline_id, key, batch.classroom_id, sent_at_ms)
+        if target is None:
+            raise _refused("RESOURCE_EXHAUSTED", "too many students or timelines")
+        if batch.omissions and self._context.feature_level >= OMISSIONS_LEVEL:
+            gaps = decode_marks(batch)
+            if gaps is None:
+                raise _refused("INVALID_ARGUMENT", "the batch's omissions are malformed")
+            content.gaps = gaps
+        if why := self._writer.lack_of_room(target, content):
+            raise _refused("RESOURCE_EXHAUSTED", why)
+        return self._writer.write(target, content)
 
     def _is_for_another_school(self, batch: command_pb2.PackedBatch) -> bool:
         """A batch that names no classroom stays in that of its window."""
@@ -175,42 +200,6 @@ class MetricsTable:
         school = Sight(self._classrooms, school_id=batch.school_id)
         is_foreign = not school.sees(classroom_id, batch.student_id)
         return is_foreign and self._context.feature_level >= SHARES_LEVEL
-
-    def _admit(self, batch: command_pb2.PackedBatch, event: bytes | None) -> Verdict:
-        if event is not None:
-            return self.events.admit(event)
-        verdict = self.sources.admit(
-            batch.source_id, batch.source_epoch, batch.sequence, batch.content_digest
-        )
-        most = batch.max_sources if self._context.work.is_bounded else 0
-        if verdict is NEW and most:
-            return self.sources.admit_owner(batch.source_id, self._context.owner, most)
-        return verdict
-
-    def _remember(
-        self, batch: command_pb2.PackedBatch, event: bytes | None, result: metrics_pb2.BatchResult
-    ) -> None:
-        """Keeps an applied batch, so that a repeat gets its counts."""
-        if event is not None:
-            self.events.record(
-                event,
-                batch.student_id,
-                accepted_count=result.accepted_count,
-                late_count=result.late_count,
-                now_ms=self._context.work_ms,
-            )
-            return
-        self.sources.record(
-            batch.source_id,
-            batch.source_epoch,
-            batch.sequence,
-            batch.content_digest,
-            accepted_count=result.accepted_count,
-            late_count=result.late_count,
-            now_ms=self._context.work_ms,
-            kept=self._context.settings.integer("metrics.dedup_sequences"),
-            owner=self._context.owner,
-        )
 
     def forget_student(self, student_id: str) -> int:
         """Removes a student's events, and its windows on every timeline; returns how many windows.
@@ -237,34 +226,18 @@ class MetricsTable:
             self._context.touch(topics.classroom_metrics(window.timeline_id, window.classroom_id))
 
 
-def _result_of(batch: command_pb2.PackedBatch) -> metrics_pb2.BatchResult:
-    return metrics_pb2.BatchResult(
-        source_id=batch.source_id,
-        source_epoch=batch.source_epoch,
-        sequence=batch.sequence,
-        event_id=batch.event_id,
-    )
+def _refused(reason: str, message: str) -> Refused:
+    """The refusal of one batch; its result has no status code."""
+    return Refused(command_pb2.Refusal(reason=reason, message=message), transient=False)
 
 
-def _judged(judge: Judge, batch: command_pb2.PackedBatch) -> metrics_pb2.BatchResult | None:
-    """Returns the refusal of a batch that its sender may not send, else None."""
-    try:
-        judge.batch(batch)
-    except Refused as error:
-        result = _result_of(batch)
-        result.cause = {each.key: each.value for each in error.refusal.details}.get("cause", "")
-        return _refuse(result, error.refusal.reason, error.refusal.message)
-    return None
-
-
-def _refuse(result: metrics_pb2.BatchResult, reason: str, message: str) -> metrics_pb2.BatchResult:
+def _refuse(result: metrics_pb2.BatchResult, refusal: command_pb2.Refusal) -> None:
     result.status = metrics_pb2.BATCH_STATUS_REFUSED
-    result.reason = reason
-    result.message = message
-    return result
+    result.reason, result.message = refusal.reason, refusal.message
+    result.cause = {each.key: each.value for each in refusal.details}.get("cause", "")
 
 
-def _decode(batch: command_pb2.PackedBatch) -> list[DecodedColumn] | None:
+def _decode(batch: command_pb2.PackedBatch) -> Content | None:
     """The batch's columns; None if they are malformed.
 
     Ingress never packs such a batch. Apply checks all the same, because an exception here would
@@ -272,15 +245,14 @@ def _decode(batch: command_pb2.PackedBatch) -> list[DecodedColumn] | None:
     """
     columns: list[DecodedColumn] = []
     total = 0
-    for packed in batch.columns:
-        if not packed.time_offsets_ms or len(packed.time_offsets_ms) % 8:
+    for packed in batch.columns[:]:  # a walk through the field itself ends with an exception
+        offsets, values = packed.time_offsets_ms, packed.values_micro
+        size = len(offsets)
+        if not size or size % 8 or size != len(values):
             return None
-        if len(packed.time_offsets_ms) != len(packed.values_micro):
+        column = DecodedColumn(packed.metric_type, decode_column(offsets), decode_column(values))
+        if column.oldest_ms < -MAX_TIME_MS or column.newest_ms > MAX_TIME_MS:
             return None
-        offsets_ms = decode_column(packed.time_offsets_ms)
-        if min(offsets_ms) < -MAX_TIME_MS or max(offsets_ms) > MAX_TIME_MS:
-            return None
-        total += len(offsets_ms)
-        values = decode_column(packed.values_micro)
-        columns.append(DecodedColumn(packed.metric_type, offsets_ms, values))
-    return columns if total <= MAX_BATCH_METRICS else None
+        total += size // 8
+        columns.append(column)
+    return Content(columns, [], total) if total <= MAX_BATCH_METRICS else None

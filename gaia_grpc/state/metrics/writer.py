@@ -13,9 +13,9 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Sequence
-from typing import Final, NamedTuple
-
-from gaia.command.v1 import command_pb2
+from dataclasses import dataclass
+from itertools import compress
+from typing import Final, TypeAlias
 
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base import topics
@@ -32,7 +32,7 @@ from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.late import LateMetrics
 from gaia_grpc.state.windows.omissions import Mark
 from gaia_grpc.state.windows.packing import MICRO, DecodedColumn
-from gaia_grpc.state.windows.room import Fitted, Room, fit
+from gaia_grpc.state.windows.room import Content, Room, fit
 from gaia_grpc.state.windows.student_window import RETAINED_WINDOWS, StudentWindow
 from gaia_grpc.state.windows.timelines import LIVE, Key, Timeline, Timelines
 
@@ -47,13 +47,23 @@ EVICTION_US: Final = 50
 NOTHING_LATE: Final = LatePlan(AT_ALL_TIMES, 0)
 
 
-class Counts(NamedTuple):
-    """The metrics of a batch, as `BatchResult` counts them."""
+Counts: TypeAlias = tuple[int, int, int, int]
+"""The metrics of a batch as `BatchResult` counts them: accepted, late, expired, over the limit."""
 
-    accepted: int = 0
-    late: int = 0
-    expired: int = 0
-    over_limit: int = 0
+
+@dataclass(slots=True)
+class Target:
+    """Where a batch goes. It is looked up once, for all steps of that batch."""
+
+    timeline_id: str
+    key: Key
+    classroom_id: str
+    """As the batch names it."""
+    base_ms: int
+    """The time that the batch's offsets relate to."""
+    timeline: Timeline | None
+    window: StudentWindow | None
+    """Both are None if they did not exist before the batch."""
 
 
 class WindowWriter:
@@ -87,29 +97,41 @@ class WindowWriter:
         self._retained_ms = max(RETAINED_WINDOWS * self._window_ms, self._window_ms + errors_ms)
         self._timelines.live.keep_for(self._retained_ms)
 
-    def lack_of_room(self, batch: command_pb2.PackedBatch, content: Fitted) -> str:
+    def find(self, timeline_id: str, key: Key, classroom_id: str, sent_at_ms: int) -> Target | None:
+        """Returns where a batch goes; None if there is no room for its window or its timeline."""
+        timeline = self._timelines.get(timeline_id)
+        window = None if timeline is None else timeline.windows.get(key)
+        if window is None and not self._timelines.has_room(timeline_id):
+            return None
+        base_ms = sent_at_ms if timeline_id else self._context.now_ms
+        return Target(timeline_id, key, classroom_id, base_ms, timeline, window)
+
+    def lack_of_room(self, target: Target, content: Content) -> str:
         """Returns why a batch must be refused; empty if it need not."""
-        key, (columns, gaps, _) = (batch.student_id, batch.app_name), content
-        types = {column.metric_type for column in columns} | {gap[0] for gap in gaps}
-        if not self._has_room_for_types(batch.timeline_id, key, types):
+        if not _has_room_for_types(target.window, content):
             return "too many metric types in one window"
-        if not self._has_room_for_app(batch):
+        if not self._has_room_for_app(target):
             return "too many apps of one student"
-        if not self._has_room_for_late(batch, key, columns, gaps):
+        if not self._context.work.is_bounded and not self._has_room_for_late(target, content):
             return "too much of the past changes at once"
         return ""
 
-    def write(self, batch: command_pb2.PackedBatch, content: Fitted) -> Counts | None:
+    def write(self, target: Target, content: Content) -> Counts | None:
         """Stores a batch. Returns None, and has stored none of it, if the entry has no room."""
-        key, work = (batch.student_id, batch.app_name), self._context.work
         if not content.columns and not content.gaps:
-            return Counts()
-        if work.is_bounded and not self._catch_up(batch, key):
+            return 0, 0, 0, 0
+        timeline = target.timeline
+        if timeline is None:
+            timeline = self._timelines.open(target.timeline_id, self._context.now_ms)
+            if not self._catch_up(timeline, target):
+                target.base_ms = 0  # the entry is full, and the clock has not begun
+        elif not self._catch_up(timeline, target):
             return None
-        content, plan = self._plan(batch, key, content)
-        if not work.has_room(plan.cost_us) or (plan.leaves_some and self.late.backlog):
+        content, plan, cost_us = self._plan(timeline, target, content)
+        if not self._context.work.has_room(cost_us) or (plan.leaves_some and self.late.backlog):
             return None
-        return self._store(batch, key, content, plan)
+        self._context.work.spent_us += cost_us
+        return self._store(timeline, target, content, plan)
 
     def record(
         self, classroom_id: str, events: Sequence[tuple[Key, str, int]], *, moves: bool = False
@@ -120,23 +142,21 @@ class WindowWriter:
         for its lesson. With `moves` it is the student's own work, which brings the student here.
         """
         self._history.begin_command()
+        context, live = self._context, self._timelines.live
         for key, metric_type, time_ms in events:
-            offsets_ms = array("q", [time_ms - self._context.now_ms])
+            offsets_ms = array("q", [time_ms - context.now_ms])
             columns = [DecodedColumn(metric_type, offsets_ms, array("q", [MICRO]))]
-            window = self._timelines.live.windows.get(key)
-            batch = command_pb2.PackedBatch(
-                classroom_id=classroom_id, student_id=key[0], app_name=key[1]
-            )
+            target, content = self.find(LIVE, key, classroom_id, 0), Content(columns, [], 1)
             if (
-                (moves or window is None or window.classroom_id in ("", classroom_id))
-                and (self._context.feature_level < RECORDS_LEVEL or self._has_room_for_app(batch))
-                and self._timelines.has_room(LIVE, key)
-                and self._has_room_for_types(LIVE, key, {metric_type})
+                target is not None
+                and (moves or not target.window or target.window.classroom_id in ("", classroom_id))
+                and (context.feature_level < RECORDS_LEVEL or self._has_room_for_app(target))
+                and _has_room_for_types(target.window, content)
             ):
-                if self._context.work.is_bounded:
-                    self._catch_up(batch, key)
-                fitted, plan = self._plan(batch, key, Fitted(columns, [], 0))
-                self._store(batch, key, fitted, plan)
+                self._catch_up(live, target)
+                content, plan, cost_us = self._plan(live, target, content)
+                context.work.spent_us += cost_us
+                self._store(live, target, content, plan)
             else:
                 self._lessons.note_batch(classroom_id, key[0], columns, None)
         self._lessons.store.tidy()
@@ -175,97 +195,73 @@ class WindowWriter:
             self._lessons.usual.keep(window)
         return self._history.pack_all(window)
 
-    def _catch_up(self, batch: command_pb2.PackedBatch, key: Key) -> bool:
-        """Does what has fallen due before a batch; returns False if the entry had no room for it.
+    def _catch_up(self, timeline: Timeline, target: Target) -> bool:
+        """Moves the clock on, and does what has fallen due; returns False if the entry is full.
 
         Each of these steps stands by itself, so the batch need not follow.
         """
-        timeline = self._timelines.get(batch.timeline_id)
-        if timeline is None:
+        if timeline.live:
+            timeline.clock_ms = target.base_ms
+        elif target.base_ms > timeline.clock_ms:
+            if not self._alerts.advance_timeline(timeline, target.base_ms):
+                return False
+            timeline.clock_ms = target.base_ms
+        window = target.window
+        if window is None or not self._context.work.is_bounded:
             return True
-        if self._advance(timeline, batch.sent_at_ms) is None:
-            return False
-        window = timeline.windows.get(key)
-        if window is None:
-            return True
-        if batch.classroom_id not in ("", window.classroom_id) and self._empties_windows:
+        if target.classroom_id not in ("", window.classroom_id) and self._empties_windows:
             return not self.late.backlog and self._history.pack_through(window)
         return self._history.pack_due(timeline, window)
 
     def _plan(
-        self, batch: command_pb2.PackedBatch, key: Key, content: Fitted
-    ) -> tuple[Fitted, LatePlan]:
+        self, timeline: Timeline, target: Target, content: Content
+    ) -> tuple[Content, LatePlan, int]:
         """Returns what the window takes of a batch, how far back it reaches, and its whole cost."""
         if not self._context.work.is_bounded:
-            return content, NOTHING_LATE
-        timeline = self._timelines.open(batch.timeline_id, self._context.now_ms)
-        base_ms = self._advance(timeline, batch.sent_at_ms) or 0
-        late_ms = timeline.clock_ms - self._window_ms
-        window = timeline.windows.get(key) or StudentWindow()
+            return content, NOTHING_LATE, 0
+        base_ms, late_ms = target.base_ms, timeline.clock_ms - self._window_ms
+        window = target.window or StudentWindow()
         cost_us = BATCH_US + (len(content.columns) + len(content.gaps)) * COLUMN_US
-        cost_us += sum([len(column.values) for column in content.columns]) // METRICS_A_US
-        cost_us += len(window.series)
+        cost_us += content.count // METRICS_A_US + len(window.series)
         content = fit(window, self._room, content, base_ms, late_ms)
         past_ms = max(late_ms, window.packed_through_ms or late_ms) - base_ms
-        old = [(gap[0], [base_ms + gap[1]]) for gap in content.gaps if gap[1] <= past_ms]
-        old += [
-            (name, sorted([base_ms + each for each in offsets_ms if each <= past_ms]))
-            for name, offsets_ms, _ in content.columns
-            if min(offsets_ms) <= past_ms
-        ]
-        if not old:
-            return content, LatePlan(AT_ALL_TIMES, cost_us)
-        plan = self._history.plan_late(timeline, key, old)
-        return content, plan._replace(cost_us=cost_us + plan.cost_us)
+        old = []
+        for metric_type, offset_ms, _, _ in content.gaps:
+            if offset_ms <= past_ms:
+                old.append((metric_type, [base_ms + offset_ms]))
+        for column in content.columns:
+            if column.oldest_ms <= past_ms:
+                times = [base_ms + each for each in column.offsets_ms if each <= past_ms]
+                old.append((column.metric_type, sorted(times)))
+        plan = self._history.plan_late(timeline, target.key, old) if old else NOTHING_LATE
+        return content, plan, cost_us + plan.cost_us
 
-    def _has_room_for_app(self, batch: command_pb2.PackedBatch) -> bool:
-        timeline = self._timelines.get(batch.timeline_id)
-        if timeline is None or (batch.student_id, batch.app_name) in timeline.windows:
+    def _has_room_for_app(self, target: Target) -> bool:
+        if target.timeline is None or target.window is not None:
             return True
-        is_full = timeline.apps_of(batch.classroom_id, batch.student_id) >= MAX_APPS
+        is_full = target.timeline.apps_of(target.classroom_id, target.key[0]) >= MAX_APPS
         return not (is_full and self._context.work.is_bounded)
 
-    def _has_room_for_types(self, timeline_id: str, key: Key, types: set[str]) -> bool:
-        """Whether the window would hold no more types than one answer can bring."""
-        timeline = self._timelines.get(timeline_id)
-        window = timeline.windows.get(key) if timeline is not None else None
-        if window is None:
-            return len(types) <= MAX_WINDOW_TYPES
-        series, gaps = window.series, window.omissions.by_type
-        if len(series) + len(gaps) + len(types) <= MAX_WINDOW_TYPES:
+    def _has_room_for_late(self, target: Target, content: Content) -> bool:
+        """Whether the batch changes no more past windows than a command below level 20 may."""
+        if self._context.feature_level < HISTORY_LEVEL:
             return True
-        new = sum([name not in series and name not in gaps for name in types])
-        return not new or len({*series, *gaps}) + new <= MAX_WINDOW_TYPES
-
-    def _has_room_for_late(
-        self,
-        batch: command_pb2.PackedBatch,
-        key: Key,
-        columns: list[DecodedColumn],
-        gaps: list[Mark],
-    ) -> bool:
-        """Whether the batch changes no more past windows than one command may."""
-        if self._context.feature_level < HISTORY_LEVEL or self._context.work.is_bounded:
-            return True
-        base_ms = batch.sent_at_ms if batch.timeline_id else self._context.now_ms
-        offsets_ms = [*(column.offsets_ms for column in columns), [gap[1] for gap in gaps]]
-        past = self._history.get(batch.timeline_id)
-        return self._history.late_work.takes(past, key, base_ms, offsets_ms)
+        offsets_ms = [column.offsets_ms for column in content.columns]
+        offsets_ms.append([gap[1] for gap in content.gaps])
+        past = self._history.get(target.timeline_id)
+        return self._history.late_work.takes(past, target.key, target.base_ms, offsets_ms)
 
     def _store(
-        self, batch: command_pb2.PackedBatch, key: Key, content: Fitted, plan: LatePlan
+        self, timeline: Timeline, target: Target, content: Content, plan: LatePlan
     ) -> Counts:
         """Stores the metrics in the window and its past."""
-        context, (columns, gaps, dropped) = self._context, content
-        context.work.spent_us += plan.cost_us
-        timeline = self._timelines.open(batch.timeline_id, context.now_ms)
-        base_ms = self._advance(timeline, batch.sent_at_ms) or 0
-        window, moved_from = self._place(timeline, key, batch.classroom_id)
+        context, columns, base_ms = self._context, content.columns, target.base_ms
+        count = content.count - content.dropped
+        window, moved_from = self._place(timeline, target)
         late_ms = packed_ms = timeline.clock_ms - self._window_ms
         cut_ms = timeline.clock_ms - self._retained_ms
         past = None
         if context.feature_level >= HISTORY_LEVEL:
-            count = sum([len(column.values) for column in columns])
             past = self._history.begin_batch(timeline, window, count, len(columns))
             if window.packed_through_ms is not None:
                 packed_ms = window.packed_through_ms
@@ -273,64 +269,58 @@ class WindowWriter:
             cut_ms = min(cut_ms, packed_ms, timeline.clock_ms - 2 * DETECTOR_WINDOW_MS)
         past_ms = max(late_ms, packed_ms)
         window.sweep(cut_ms, self._window_ms)
-        accepted = late = expired = 0
+        late = expired = 0
         touched: list[tuple[str, int, int]] = []
+        name_of = window.spellings.name_of
         for column in columns:
             times = [base_ms + offset_ms for offset_ms in column.offsets_ms]
-            values = column.values
-            oldest_ms = min(times)
+            values, oldest_ms = column.values, base_ms + column.oldest_ms
             if past is not None and oldest_ms <= past_ms:
                 pairs = zip(times, values, strict=True)
                 old = [pair for pair in pairs if plan.after_ms < pair[0] <= past_ms]
                 expired += self._history.collect(past, window, column.metric_type, old, late_ms)
                 expired += _count_through(times, min(plan.kept_after_ms, late_ms))
             if oldest_ms <= late_ms:
-                kept = [at for at, time_ms in enumerate(times) if time_ms > late_ms]
-                late += len(times) - len(kept)
-                times = [times[at] for at in kept]
-                values = array("q", [values[at] for at in kept])
+                kept = [time_ms > late_ms for time_ms in times]
+                late += kept.count(False)
+                times, values = list(compress(times, kept)), array("q", compress(values, kept))
                 if not times:
                     continue
                 oldest_ms = min(times)
-            accepted += len(times)
             window.add(column.metric_type, times, values, cut_ms)
-            touched.append((window.spellings.name_of(column.metric_type), oldest_ms, max(times)))
+            touched.append((name_of(column.metric_type), oldest_ms, base_ms + column.newest_ms))
         if past is not None:
-            self._add_missing(past, window, base_ms, late_ms, gaps, plan)
+            if content.gaps:
+                self._add_missing(past, window, base_ms, late_ms, content.gaps, plan)
             self._history.end_batch(past, window)
-            self.late.keep_rest(window, content, base_ms, plan)
+            if plan is not NOTHING_LATE:
+                self.late.keep_rest(window, content, base_ms, plan)
         window.late_total += late
         window.version = context.index
         self._follow_classroom(timeline, window, moved_from)
-        if not batch.timeline_id:
+        if timeline.live:
             self._lessons.note_batch(
-                window.classroom_id, key[0], columns, None if late else touched
+                window.classroom_id, target.key[0], columns, None if late else touched
             )
         if touched:
-            self._alerts.observe(timeline, key, window, touched)
-        return Counts(accepted, late, expired, dropped)
+            self._alerts.observe(timeline, target.key, window, touched)
+        return count - late, late, expired, content.dropped
 
-    def _place(self, timeline: Timeline, key: Key, named: str) -> tuple[StudentWindow, str]:
-        """Returns the window for a batch, and the classroom in which it was before."""
-        moved_from = self._leave_classroom(timeline, key, named)
-        window = self._timelines.place(timeline, key, named, self._context.now_ms)
+    def _place(self, timeline: Timeline, target: Target) -> tuple[StudentWindow, str]:
+        """Returns the window for a batch, and the classroom in which it was before.
+
+        A window that moves is emptied: the next teachers must not see its metrics. They go into the
+        history, which knows since when a student is in a classroom.
+        """
+        known, named = target.window, target.classroom_id
+        moved_from = named if known is None else known.classroom_id
+        if known is not None and named not in ("", moved_from) and self._empties_windows:
+            self._keep_past(known)
+            timeline.empty(known)
+        window = self._timelines.place(timeline, target.key, named, self._context.now_ms)
         if not window.version and timeline.live:
             self._lessons.usual.give_back(window)
         return window, moved_from
-
-    def _leave_classroom(self, timeline: Timeline, key: Key, named: str) -> str:
-        """Returns a window's classroom before a batch, and empties a window that is about to move.
-
-        The next teachers must not see its metrics. They go into the history, which knows since
-        when a student is in a classroom.
-        """
-        known = timeline.windows.get(key)
-        if known is None:
-            return named
-        if named not in ("", known.classroom_id) and self._empties_windows:
-            self._keep_past(known)
-            timeline.empty(known)
-        return known.classroom_id
 
     @property
     def _empties_windows(self) -> bool:
@@ -365,19 +355,15 @@ class WindowWriter:
             if time_ms > plan.after_ms:
                 self._history.collect_missing(past, window, metric_type, time_ms, count, late)
 
-    def _advance(self, timeline: Timeline, sent_at_ms: int) -> int | None:
-        """Moves the timeline's clock on; returns the time that the batch's offsets relate to.
 
-        Returns None instead if the entry has no room for all timers up to then.
-        """
-        if timeline.live:
-            timeline.clock_ms = self._context.now_ms
-            return timeline.clock_ms
-        if sent_at_ms > timeline.clock_ms:
-            if not self._alerts.advance_timeline(timeline, sent_at_ms):
-                return None
-            timeline.clock_ms = sent_at_ms
-        return sent_at_ms
+def _has_room_for_types(window: StudentWindow | None, content: Content) -> bool:
+    """Whether the window would hold no more types than one answer can bring."""
+    series, gaps = ((), ()) if window is None else (window.series, window.omissions.by_type)
+    if len(series) + len(gaps) + len(content.columns) + len(content.gaps) <= MAX_WINDOW_TYPES:
+        return True
+    held = {*series, *gaps}
+    types = {column.metric_type for column in content.columns} | {gap[0] for gap in content.gaps}
+    return types <= held or len(held | types) <= MAX_WINDOW_TYPES
 
 
 def _count_through(times: Sequence[int], through_ms: int) -> int:

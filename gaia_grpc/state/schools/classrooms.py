@@ -518,8 +518,10 @@ def _unlist(index: Index, classroom_id: str, person_ids: set[str]) -> None:
 
 
 def _holds(members: tuple[str, ...], member: str) -> bool:
+    if not member:
+        return True
     place = bisect_left(members, member)
-    return not member or members[place : place + 1] == (member,)
+    return place < len(members) and members[place] == member
 
 
 def _entries(given: Sequence[classroom_pb2.MemberGroups], members: set[str]) -> Entries:

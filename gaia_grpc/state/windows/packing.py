@@ -18,7 +18,7 @@ from array import array
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from hashlib import sha256
-from typing import Final, NamedTuple
+from typing import Final
 
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
@@ -38,6 +38,7 @@ MAX_OMITTED: Final = 1_000_000_000
 """Largest count of missing metrics in one mark."""
 DIGEST_BYTES: Final = 16
 LITTLE_ENDIAN = sys.byteorder == "little"
+_MIN_VALUE: Final = -MAX_VALUE
 _OLDEST_OFFSET_MS: Final = -MAX_TIME_MS
 _TYPE = re.compile(r"[A-Za-z0-9._:-]{1,128}")
 
@@ -47,7 +48,7 @@ TYPE_INVALID: Final = "TYPE_INVALID"
 TIME_IN_FUTURE: Final = "TIME_IN_FUTURE"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class Packing:
     """A packed batch, without columns if every metric was rejected."""
 
@@ -55,12 +56,18 @@ class Packing:
     rejected: tuple[metrics_pb2.RejectedMetric, ...]
 
 
-class DecodedColumn(NamedTuple):
-    """One type's metrics: offsets in milliseconds, values in micro-units."""
+class DecodedColumn:
+    """One type's metrics, at least one: offsets in milliseconds, values in micro-units."""
 
-    metric_type: str
-    offsets_ms: array[int]
-    values: array[int]
+    __slots__ = ("metric_type", "newest_ms", "offsets_ms", "oldest_ms", "values")
+
+    def __init__(self, metric_type: str, offsets_ms: array[int], values: array[int]) -> None:
+        self.metric_type = metric_type
+        self.offsets_ms = offsets_ms.tolist()
+        self.values = values
+        ascending = sorted(self.offsets_ms)  # faster than `min` and `max`, as most are in order
+        self.oldest_ms = ascending[0]
+        self.newest_ms = ascending[-1]
 
 
 def pack_batch(
@@ -82,54 +89,49 @@ def pack_batch(
     times = [metric.event_time_ms for metric in metrics]
     values = [metric.value for metric in metrics]
     types = [metric.metric_type for metric in metrics]
-    sent_at_ms = _sent_at(batch, [*times, *(mark.event_time_ms for mark in omissions)])
-    packed = command_pb2.PackedBatch(
-        source_id=batch.source_id,
-        source_epoch=batch.source_epoch,
-        sequence=batch.sequence,
-        event_id=batch.event_id,
-        content_digest=_digest(content_digest(batch, types, times, values), omissions),
-        sent_at_ms=sent_at_ms,
-        timeline_id=batch.timeline_id,
-        classroom_id=batch.classroom_id,
-        student_id=batch.student_id,
-        app_name=batch.app_name,
-    )
-    columns: dict[str, Column | None] = {}
+    ids = batch.timeline_id, batch.classroom_id, batch.student_id, batch.app_name
+    packed = command_pb2.PackedBatch()
+    packed.sent_at_ms = sent_at_ms = _sent_at(batch, times, omissions)
+    packed.source_id, packed.source_epoch = batch.source_id, batch.source_epoch
+    packed.sequence, packed.event_id = batch.sequence, batch.event_id
+    packed.timeline_id, packed.classroom_id, packed.student_id, packed.app_name = ids
+    packed.content_digest = _digest(_content_digest([*ids, *types], times, values), omissions)
+    columns: dict[str, Column | None] = {
+        name: ([], []) if _TYPE.fullmatch(name) else None for name in sorted(set(types))
+    }
     rejected: list[metrics_pb2.RejectedMetric] = []
-    for index, (metric_type, time_ms, value) in enumerate(zip(types, times, values, strict=True)):
-        if metric_type not in columns:
-            columns[metric_type] = ([], []) if _TYPE.fullmatch(metric_type) else None
-        column = columns[metric_type]
+    for index, value in enumerate(values):
+        column, time_ms = columns[types[index]], times[index]
         offset_ms = time_ms - sent_at_ms if time_ms and sent_at_ms else 0
         if column is None:
             reason = TYPE_INVALID
-        elif not -MAX_VALUE <= value <= MAX_VALUE:
+        elif not _MIN_VALUE <= value <= MAX_VALUE:
             infinite = value in (float("inf"), float("-inf"))
             reason = VALUE_NOT_FINITE if value != value or infinite else VALUE_OUT_OF_RANGE
         elif offset_ms > max_future_ms:
             reason = TIME_IN_FUTURE
         else:
-            column[0].append(max(offset_ms, _OLDEST_OFFSET_MS))
-            column[1].append(round(value * MICRO))
+            # A call of `max` or `round` would cost more than all the rest of a step.
+            column[0].append(offset_ms if offset_ms > _OLDEST_OFFSET_MS else _OLDEST_OFFSET_MS)
+            column[1].append(MICRO if value == 1.0 else round(value * MICRO))
             continue
         rejected.append(metrics_pb2.RejectedMetric(index=index, reason=reason))
-    sampled = sample(packed, columns, keep_one_in) if keep_one_in > 1 else ()
+    if omissions:
+        _pack_omissions(packed, omissions, max_future_ms)
+    if keep_one_in > 1:
+        packed.omissions.extend(sample(packed, columns, keep_one_in))
     _pack_columns(packed, columns)
-    _pack_omissions(packed, omissions, max_future_ms)
-    packed.omissions.extend(sampled)
     return Packing(packed, tuple(rejected))
 
 
 def _pack_columns(packed: command_pb2.PackedBatch, columns: Mapping[str, Column | None]) -> None:
-    for metric_type in sorted(columns):
-        column = columns[metric_type]
+    add = packed.columns.add
+    for metric_type, column in columns.items():
         if column is not None and column[0]:
-            packed.columns.add(
-                metric_type=metric_type,
-                time_offsets_ms=encode_column(column[0]),
-                values_micro=encode_column(column[1]),
-            )
+            added = add()
+            added.metric_type = metric_type
+            added.time_offsets_ms = encode_column(column[0])
+            added.values_micro = encode_column(column[1])
 
 
 def _pack_omissions(
@@ -147,7 +149,9 @@ def _pack_omissions(
         )
 
 
-def _sent_at(batch: metrics_pb2.MetricBatch, times: Sequence[int]) -> int:
+def _sent_at(
+    batch: metrics_pb2.MetricBatch, times: Sequence[int], omissions: Sequence[metrics_pb2.Omission]
+) -> int:
     sent_at_ms = batch.sent_at_ms
     if not 0 <= sent_at_ms <= MAX_TIME_MS:
         description = f"must be 0 to {MAX_TIME_MS} ms, is {sent_at_ms}"
@@ -156,32 +160,24 @@ def _sent_at(batch: metrics_pb2.MetricBatch, times: Sequence[int]) -> int:
         )
     if sent_at_ms == 0 and batch.timeline_id:
         # A timeline has no other clock, so its newest valid event has to serve.
+        times = [*times, *[mark.event_time_ms for mark in omissions]]
         return max((time_ms for time_ms in times if 0 < time_ms <= MAX_TIME_MS), default=0)
     return sent_at_ms
 
 
-def content_digest(
-    batch: metrics_pb2.MetricBatch,
-    types: Sequence[str],
-    times: Sequence[int],
-    values: Sequence[float],
-) -> bytes:
+def _content_digest(texts: Sequence[str], times: Sequence[int], values: Sequence[float]) -> bytes:
     """First 16 bytes of SHA-256 over an encoding of our own.
 
     Protobuf promises no stable bytes between versions, and peers of two versions may see the two
     attempts. Lengths come before all strings, so that no two contents share one encoding.
     """
-    texts = [batch.timeline_id, batch.classroom_id, batch.student_id, batch.app_name, *types]
-    encoded = list(map(str.encode, texts))
-    digest = sha256(b"gaia.metrics.1")
-    digest.update(encode_column(list(map(len, encoded))))
-    digest.update(b"".join(encoded))
-    digest.update(encode_column(times))
+    text = "".join(texts)
+    sizes = list(map(len, texts if text.isascii() else map(str.encode, texts)))
     doubles = array("d", values)
     if not LITTLE_ENDIAN:
         doubles.byteswap()
-    digest.update(doubles.tobytes())
-    return digest.digest()[:DIGEST_BYTES]
+    parts = (b"gaia.metrics.1", encode_column(sizes), text.encode(), encode_column(times), doubles)
+    return sha256(b"".join(parts)).digest()[:DIGEST_BYTES]
 
 
 def _digest(content: bytes, omissions: Sequence[metrics_pb2.Omission]) -> bytes:
@@ -208,8 +204,7 @@ def encode_column(numbers: Sequence[int]) -> bytes:
 
 def decode_column(column: bytes) -> array[int]:
     """The inverse of `encode_column`; raises `ValueError` if it is no multiple of 8 bytes."""
-    numbers = array("q")
-    numbers.frombytes(column)
+    numbers = array("q", column)
     if not LITTLE_ENDIAN:
         numbers.byteswap()
     return numbers

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from array import array
 from bisect import bisect_right
+from dataclasses import dataclass
 from itertools import compress
 from typing import NamedTuple
 
@@ -31,33 +32,37 @@ class Room(NamedTuple):
     types: int
 
 
-class Fitted(NamedTuple):
-    """The part of a batch that its window takes."""
+@dataclass(slots=True)
+class Content:
+    """The metrics of a batch, and its missing ones."""
 
     columns: list[DecodedColumn]
     gaps: list[Mark]
-    dropped: int
-    """Metrics that have become part of `gaps`."""
+    count: int
+    """Metrics that the batch has brought."""
+    dropped: int = 0
+    """Those of them that have become part of `gaps`."""
 
 
-def fit(window: StudentWindow, room: Room, batch: Fitted, base_ms: int, late_ms: int) -> Fitted:
+def fit(window: StudentWindow, room: Room, batch: Content, base_ms: int, late_ms: int) -> Content:
     """Returns what is left of a batch whose offsets relate to `base_ms`.
 
     Metrics up to `late_ms` do not enter the window, and do not count.
     """
-    columns, gaps, _ = batch
-    types = len(window.series) + len(window.omissions.by_type) + len(columns) + len(gaps)
-    if types > room.types:
+    types = len(window.series) + len(window.omissions.by_type)
+    if types + len(batch.columns) + len(batch.gaps) > room.types:
         batch = _fit_types(window, room.types, batch, base_ms, late_ms)
-    stored = sum([len(series.times) for series in window.series.values()])
-    if 2 * (stored + sum([len(column.values) for column in columns])) > room.metrics:
+    count = batch.count
+    for series in window.series.values():
+        count += len(series.times)
+    if 2 * count > room.metrics:
         batch = _fit_metrics(window, room.metrics, batch, base_ms, late_ms)
     return batch
 
 
 def _fit_types(
-    window: StudentWindow, most: int, batch: Fitted, base_ms: int, late_ms: int
-) -> Fitted:
+    window: StudentWindow, most: int, batch: Content, base_ms: int, late_ms: int
+) -> Content:
     held = [(name, series.times) for name, series in window.series.items()]
     held += [(name, gaps.times) for name, gaps in window.omissions.by_type.items()]
     types = {name for name, times in held if name and times and times[-1] > late_ms}
@@ -75,18 +80,18 @@ def _fit_types(
     columns: list[DecodedColumn] = []
     others: list[DecodedColumn] = []
     for column in batch.columns:
-        (columns if takes(column.metric_type, max(column.offsets_ms)) else others).append(column)
+        (columns if takes(column.metric_type, column.newest_ms) else others).append(column)
     gaps = [gap if takes(*gap[:2]) else (UNKNOWN_TYPE, *gap[1:]) for gap in batch.gaps]
     dropped = sum([len(column.values) for column in others])
     if dropped:
-        newest_ms = max([max(column.offsets_ms) for column in others])
+        newest_ms = max([column.newest_ms for column in others])
         gaps.append((UNKNOWN_TYPE, newest_ms, dropped, metrics_pb2.OMISSION_REASON_REFUSED))
-    return Fitted(columns, gaps, batch.dropped + dropped)
+    return Content(columns, gaps, batch.count, batch.dropped + dropped)
 
 
 def _fit_metrics(
-    window: StudentWindow, most: int, batch: Fitted, base_ms: int, late_ms: int
-) -> Fitted:
+    window: StudentWindow, most: int, batch: Content, base_ms: int, late_ms: int
+) -> Content:
     counts = {
         metric_type: len(series.times) - bisect_right(series.times, late_ms)
         for metric_type, series in window.series.items()
@@ -111,4 +116,4 @@ def _fit_metrics(
         newest_ms = max([offsets_ms[at] for at in beyond])
         gaps.append((metric_type, newest_ms, len(beyond), metrics_pb2.OMISSION_REASON_REFUSED))
         dropped += len(beyond)
-    return Fitted(columns, gaps, dropped)
+    return Content(columns, gaps, batch.count, dropped)

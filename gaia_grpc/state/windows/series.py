@@ -54,9 +54,10 @@ class Series:
             pairs = sorted(zip(times, values, strict=True))
             values = array("q", [value for _, value in pairs])
         if not self.times or ordered[0] >= self.times[-1]:
-            self.times.extend(array("q", ordered))
+            self.times.fromlist(ordered)
             self.values.extend(values)
-            self._ones = self._ones + len(values) if values == ONES[: len(values)] else 0
+            if self._ones:  # only of series that `all_ones` is asked about
+                self._ones = self._ones + len(values) if values == ONES[: len(values)] else 0
         else:
             self._insert(ordered, values)
 
@@ -102,10 +103,13 @@ class Series:
 
     def cut(self, through_ms: int) -> None:
         """May drop metrics at or before `through_ms`; does so when that is worth the move."""
-        if not self.times or self.times[0] > through_ms:
+        times = self.times
+        if not times or times[0] > through_ms:
             return
-        count = bisect_right(self.times, through_ms)
-        if count == len(self.times) or count >= max(CUT_AT_LEAST, len(self.times) >> 4):
+        count = len(times)
+        worth = count >> 4 if count >> 4 > CUT_AT_LEAST else CUT_AT_LEAST
+        if times[worth - 1 if worth < count else -1] <= through_ms:
+            count = bisect_right(times, through_ms)
             self._own()
             del self.times[:count]
             del self.values[:count]

@@ -66,6 +66,7 @@ class Spellings:
         """Whether other spellings are known. Once true, it stays so."""
         return self._level() >= SPELLINGS_LEVEL
 
-    def name_of(self, metric_type: str) -> str:
-        """The name by which the detector looks for a type."""
-        return name_of(metric_type) if self.known else metric_type
+    @property
+    def name_of(self) -> Callable[[str], str]:
+        """Maps a type to the name by which the detector looks for it."""
+        return name_of if self.known else str

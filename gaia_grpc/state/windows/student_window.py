@@ -224,11 +224,12 @@ class StudentWindow:
             self._named.clear()
         series.cut(cut_ms)
         series.extend(times, values)
-        for (name, _, _), rolling in self.rolling.items():
-            if name == metric_type:
+        if self.rolling or series.rolling:
+            for (name, _, _), rolling in self.rolling.items():
+                if name == metric_type:
+                    rolling.add(times, values)
+            for rolling in series.rolling.values():
                 rolling.add(times, values)
-        for rolling in series.rolling.values():
-            rolling.add(times, values)
         if self.falls is not None and self.falls.series is series:
             self.falls.add(times, values)
         self.accepted_total += len(times)

@@ -59,6 +59,7 @@ class Timeline:
         "_work",
         "classrooms",
         "clock_ms",
+        "live",
         "timeline_id",
         "touched_ms",
         "windows",
@@ -68,6 +69,8 @@ class Timeline:
         self, timeline_id: str, copies: Copies[StudentWindow], spellings: Spellings, work: Work
     ) -> None:
         self.timeline_id = timeline_id
+        self.live = timeline_id == LIVE
+        """Whether its clock is log time."""
         self._copies = copies
         self._spellings = spellings
         self._work = work
@@ -78,11 +81,6 @@ class Timeline:
         self.windows: dict[Key, StudentWindow] = {}
         self.classrooms: dict[str, list[Key]] = {}
         self._due: list[tuple[int, Key]] = []
-
-    @property
-    def live(self) -> bool:
-        """Whether its clock is log time."""
-        return self.timeline_id == LIVE
 
     def place(self, key: Key, classroom_id: str, now_ms: int) -> StudentWindow:
         """The window of a student in an app, in the classroom named; creates it if needed.
@@ -237,12 +235,10 @@ class Timelines:
         ]
         return sorted(found, key=lambda window: (window.timeline_id, window.key))
 
-    def has_room(self, timeline_id: str, key: Key) -> bool:
-        """Whether `place` would stay within the limits."""
-        timeline = self._timelines.get(timeline_id)
-        if timeline is None:
-            return len(self._timelines) <= MAX_TIMELINES and self.window_count < MAX_WINDOWS
-        return key in timeline.windows or self.window_count < MAX_WINDOWS
+    def has_room(self, timeline_id: str) -> bool:
+        """Whether one more window on this timeline would stay within the limits."""
+        may_open = timeline_id in self._timelines or len(self._timelines) <= MAX_TIMELINES
+        return may_open and self.window_count < MAX_WINDOWS
 
     def open(self, timeline_id: str, now_ms: int) -> Timeline:
         """The timeline; creates it if needed."""
