@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from gaia.command.v1 import command_pb2, query_pb2
-from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.commands import INCARNATION_LEVEL
@@ -44,25 +43,25 @@ class TaskClaims:
 
     def claim(self, body: command_pb2.ClaimTasks) -> command_pb2.CommandResult:
         """Claims the best tasks for the session; if there are none, waits for `wait_ms`."""
-        if self._context.feature_level >= INCARNATION_LEVEL:
-            self._sessions.current(body.session_id, body.incarnation)
-        session = self._claimant(body.session_id)
-        if body.max_tasks < 1:
+        session_id, max_tasks, task_types = body.session_id, body.max_tasks, body.task_types[:]
+        if body.incarnation and self._context.feature_level >= INCARNATION_LEVEL:
+            self._sessions.current(session_id, body.incarnation)
+        session = self._claimant(session_id)
+        if max_tasks < 1:
             raise refusal.invalid("max_tasks", "max_tasks is less than 1")
-        settings = self._context.settings
-        wait_ms = min(body.wait_ms, settings.milliseconds("task.max_wait"))
         tasks = self._assignment.take(
-            session, body.max_tasks, body.task_types, include_unmatched=body.include_unmatched
+            session, max_tasks, task_types, include_unmatched=body.include_unmatched
         )
         self._assignment.serve_accounts()
-        if tasks or wait_ms <= 0:
+        settings = self._context.settings
+        if tasks or (wait_ms := min(body.wait_ms, settings.milliseconds("task.max_wait"))) <= 0:
             return self._result(tasks)
         if self._assignment.waits.count >= settings.integer("task.max_waiters"):
             raise refusal.full("TOO_MANY_WAITERS", "too many claims wait (task.max_waiters)")
         waiter = self._assignment.wait(
             session,
-            body.max_tasks,
-            body.task_types,
+            max_tasks,
+            task_types,
             wait_ms,
             include_unmatched=body.include_unmatched,
             ingress_id=ingress_of(self._context, body.ingress_id),
@@ -119,7 +118,8 @@ class TaskClaims:
         )
         if waiter is not None:
             answer.must_accept = waiter.accept_by_ms > 0
-            answer.tasks.extend(self._granted(self._assignment.live_grants(waiter.grants)))
+            for task in self._assignment.live_grants(waiter.grants):
+                self._store.show_granted(task, answer.tasks.add())
         return query_pb2.QueryResult(claim_wait=answer)
 
     # --- Replay
@@ -127,7 +127,7 @@ class TaskClaims:
     def to_stored(self, result: command_pb2.CommandResult) -> bytes:
         """Keeps ids and tokens only: the payloads are in the tasks."""
         slim = result
-        if tasks := result.claim.tasks:
+        if tasks := result.claim.tasks[:]:
             slim = command_pb2.CommandResult()
             add = slim.claim.tasks.add
             for task in tasks:
@@ -186,13 +186,11 @@ class TaskClaims:
             )
         return session
 
-    def _granted(self, tasks: Iterable[Task]) -> list[task_pb2.Task]:
-        """Returns the tasks as messages with their payloads."""
-        return [self._store.granted(task) for task in tasks]
-
     def _result(self, tasks: Iterable[Task], waiter_id: int = 0) -> command_pb2.CommandResult:
         result = command_pb2.CommandResult()
         claim = result.claim
         claim.waiter_id = waiter_id  # also 0 makes it a claim
-        claim.tasks.extend(map(self._store.granted, tasks))
+        add = claim.tasks.add
+        for task in tasks:
+            self._store.show_granted(task, add())
         return result

@@ -2,49 +2,48 @@
 
 from __future__ import annotations
 
-from operator import itemgetter
-
 from gaia_grpc.state.tasks.record import FINISHED_STATES, OPEN_STATES, State, Task
 
-_FINISHED, _OPEN = itemgetter(*FINISHED_STATES), itemgetter(*OPEN_STATES)
+_NONE = dict.fromkeys((*OPEN_STATES, *FINISHED_STATES), 0)
 
 
 class TaskCounts:
     """Updated with each change of a task, so that a question costs the same for any number."""
 
     def __init__(self) -> None:
-        self._all: dict[State, int] = dict.fromkeys((*OPEN_STATES, *FINISHED_STATES), 0)
+        self.open = 0
+        self.finished = 0
+        """The number of finished tasks that are retained."""
+        self._all: dict[State, int] = _NONE.copy()
         self._by_type: dict[str, dict[State, int]] = {}
 
     def __getitem__(self, state: State) -> int:
         """Returns the number of all tasks in a state."""
         return self._all[state]
 
-    @property
-    def finished(self) -> int:
-        """The number of finished tasks that are retained."""
-        return sum(_FINISHED(self._all))
-
-    @property
-    def open(self) -> int:
-        """The number of tasks that are not finished."""
-        return sum(_OPEN(self._all))
-
     def enter(self, task: Task, state: State) -> None:
-        """Counts a task that comes into a state."""
-        self._all[state] += 1
-        counts = self._by_type.setdefault(task.task_type, {})
-        counts[state] = counts.get(state, 0) + 1
+        """Counts a task that is added in a state."""
+        if task.task_type not in self._by_type:
+            self._by_type[task.task_type] = _NONE.copy()
+        self._count(task, state, 1)
+
+    def move(self, task: Task, before: State, after: State) -> None:
+        self._count(task, before, -1)
+        self._count(task, after, 1)
 
     def leave(self, task: Task, state: State) -> None:
-        """Counts a task that leaves a state."""
-        self._all[state] -= 1
-        counts = self._by_type[task.task_type]
-        counts[state] -= 1
-        if not counts[state]:
-            del counts[state]
-            if not counts:
-                del self._by_type[task.task_type]
+        """Counts a task that is removed in a state."""
+        self._count(task, state, -1)
+        if self._by_type[task.task_type] == _NONE:
+            del self._by_type[task.task_type]
+
+    def _count(self, task: Task, state: State, change: int) -> None:
+        self._all[state] += change
+        self._by_type[task.task_type][state] += change
+        if state in OPEN_STATES:
+            self.open += change
+        else:
+            self.finished += change
 
     def types(self) -> list[str]:
         """Returns all types that have tasks, sorted."""

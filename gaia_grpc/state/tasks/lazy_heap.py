@@ -58,6 +58,8 @@ class LazyHeap:
 
     def first(self, is_live: Callable[[int], bool]) -> int | None:
         """Returns the smallest member without removing it, or None."""
+        if 0 < self.live == len(self._keys) and not self._moved:  # no key is stale
+            return self._keys[0]
         top = _top(self._keys, is_live)
         if not self._moved:
             return top

@@ -159,7 +159,9 @@ class PendingIndex:
     def _first(self, place: tuple[str, str], passes: Callable[[str], bool] | None) -> int | None:
         heap = self._heaps.get(place)
         key = heap.first(self._is_live) if heap is not None else None
-        other = self._by_account[place].first(passes) if place in self._by_account else None
+        if not self._by_account or place not in self._by_account:
+            return key
+        other = self._by_account[place].first(passes)
         return other if key is None or (other is not None and other < key) else key
 
     def _task_of(self, key: int) -> Task | None:
