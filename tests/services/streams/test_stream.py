@@ -210,7 +210,9 @@ async def test_a_bug_in_one_call_leaves_no_call_without_an_answer(
 ) -> None:
     spec = task_service.task_spec
     monkeypatch.setattr(
-        task_service, "task_spec", lambda each: 1 / 0 if each.task_type == "bug" else spec(each)
+        task_service,
+        "task_spec",
+        lambda each, new: 1 / 0 if each.task_type == "bug" else spec(each, new),
     )
     async with serve_peer() as peer, asyncio.timeout(PATIENCE_S / 6):
         results = await exchange(await raw_stream(peer), enqueue("a", "bug"), enqueue("b"))
