@@ -27,7 +27,7 @@ class _Bytes:
     """Keeps bytes as they are."""
 
     def encode(self, value: bytes, /) -> bytes:
-        if not isinstance(value, bytes | bytearray | memoryview):
+        if not isinstance(value, (bytes, bytearray, memoryview)):
             kind = type(value).__name__
             raise InvalidArgumentError(
                 f"{kind} is not bytes: encode it, or name a codec (codec=JSON)"

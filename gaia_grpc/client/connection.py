@@ -21,7 +21,7 @@ from gaia.cluster.v1 import cluster_pb2
 from google.protobuf.message import Message
 
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
-from gaia_grpc.client.calls._carrier import TRACING, Carrier, may_wait, send
+from gaia_grpc.client.calls._carrier import METHODS, TRACING, WITH_REQUEST_ID, Carrier, may_wait
 from gaia_grpc.client.calls._series import OWN_ID
 from gaia_grpc.client.calls._stream import CallStream
 from gaia_grpc.client.channels import PeerSet
@@ -288,56 +288,53 @@ class Connection:
         given_up: list[grpc.aio.Call],
     ) -> Response:
         """Makes one attempt after the other; adds those at silent peers to `given_up`."""
-        loop = asyncio.get_running_loop()
-        deadline = loop.time() + total
-        attempts = Attempts(self.draw)
+        peers = self.peers
+        loop = self._loop or asyncio.get_running_loop()  # which costs a system call
+        deadline, left = loop.time() + total, total
+        attempts: Attempts | None = None
         while True:
-            peers = self.peers
             peer = first = peers.preferred
-            if not attempts.failed and may_wait(request):
+            if attempts is None and may_wait(request):
                 peer = peers.spread(self._share, loop.time())
             # After an unknown outcome a call goes alone, with more patience for each next peer.
             stream = None
-            if not attempts.outcome_unknown:
+            if attempts is None or not attempts.outcome_unknown:
                 stream = self._carrier.find(peers, peer, request, self.metadata)
-            hint = ""
             failure: GaiaError
             cause: Exception
             try:
                 if stream is not None:
+                    left = each if each <= left else min(each, max(left, MIN_ATTEMPT_S))
+                    response: Response = await self._stream(stream, request, left, before_attempt)
+                    hint = stream.leader_address
+                else:
+                    _prepare_alone(request, before_attempt)
+                    await peers.require(peer)
                     left = max(deadline - loop.time(), MIN_ATTEMPT_S)
-                    response: Response = await self._stream(
-                        stream, request, min(each, left), before_attempt
-                    )
-                    return response
-                _prepare_alone(request, before_attempt)
-                await peers.require(peer)
-                left = max(deadline - loop.time(), MIN_ATTEMPT_S)
-                rpc = method(peer)(request, timeout=min(each, left), metadata=self.metadata)
-                response = await self._answer(peer, rpc, request, given_up)
-                self._follow(leader_hint(await rpc.trailing_metadata()))
+                    rpc = method(peer)(request, timeout=min(each, left), metadata=self.metadata)
+                    response = await self._answer(peer, rpc, request, given_up)
+                    hint = leader_hint(await rpc.trailing_metadata())
+                if hint and hint != peers.preferred.address:
+                    self.peers.suggest(hint, loop.time())
                 return response
             except grpc.aio.AioRpcError as error:
                 failure, cause = to_gaia_error(error), error
                 hint = leader_hint(error.trailing_metadata())
             except (OutcomeUnknownError, UnavailableError) as silent:
-                failure = cause = silent
+                failure, cause, hint = silent, silent, ""
             if isinstance(failure, OutcomeUnknownError):
                 each *= 2  # or a call that needs more than one attempt's time would never end well
-            step = attempts.after(failure)
-            if step is Next.RAISE:
-                if isinstance(failure, OutcomeUnknownError) and assign_request_id(request):
-                    failure.metadata = {**failure.metadata, REQUEST_ID: assign_request_id(request)}
-                raise failure from cause
+            attempts = attempts or Attempts(self.draw)
+            if (step := attempts.after(failure)) is Next.RAISE:
+                raise _with_request_id(failure, request) from cause
             if peer is not first and step is not Next.SAME_PEER:
                 peer.failed_at = loop.time()
-                continue
-            pause = self._choose_next(peer, step, attempts, hint)
-            if loop.time() + pause + min(MIN_RETRY_S, total / 4) >= deadline:
-                raise attempts.final_error(
-                    read=is_read(request), timeout_s=total, request_id=assign_request_id(request)
-                ) from cause
-            await asyncio.sleep(pause)
+            else:
+                pause = self._choose_next(peer, step, attempts, hint)
+                if loop.time() + pause + min(MIN_RETRY_S, total / 4) >= deadline:
+                    raise _out_of_time(attempts, request, total) from cause
+                await asyncio.sleep(pause)
+            peers, left = self.peers, deadline - loop.time()
 
     async def _stream(
         self,
@@ -348,22 +345,24 @@ class Connection:
     ) -> Any:
         """Makes one attempt on a stream. It has a number if it is the first with the SDK's id."""
         series, number, answered = None, 0, False
-        if getattr(request, REQUEST_ID, None) == OWN_ID:
-            series = self._carrier.series_of(stream)
-            number = series.open()
-            request.request_id = f"{series.name}.{number}"
-        elif getattr(request, REQUEST_ID, None) == "":
-            assign_request_id(request)
+        method, response = METHODS[type(request)]
+        if type(request) in WITH_REQUEST_ID:
+            if request.request_id == OWN_ID:
+                series = self._carrier.series_of(stream)
+                number = series.open()
+                request.request_id = f"{series.name}.{number}"
+            else:
+                assign_request_id(request)
         try:
             if before_attempt is not None:
                 before_attempt(request)
-            response = await send(stream, request, timeout_s, series, number)
+            data = request.SerializeToString()
+            data = await stream.start(method, data, timeout_s, series, number, may_wait(request))
             answered = True
         finally:
             if series is not None:
                 series.close(number, answered=answered)
-        self._follow(stream.leader_address)
-        return response
+        return response.FromString(data)
 
     async def _answer(
         self,
@@ -396,10 +395,6 @@ class Connection:
             (self.peers.follow if step is Next.REDIRECT else self.peers.suggest)(hint, now)
         return attempts.pause_s(step, fresh_peer=fresh)
 
-    def _follow(self, hint: str) -> None:
-        if hint and hint != self.peers.preferred.address:
-            self.peers.suggest(hint, asyncio.get_running_loop().time())
-
     async def close(self) -> None:
         """Closes all channels; idempotent."""
         await self._end_chores()
@@ -415,6 +410,17 @@ def _prepare_alone(request: Any, before_attempt: Callable[[Any], None] | None) -
         before_attempt(request)
     if may_wait(request):
         request.may_wait = False  # only a stream can end that wait
+
+
+def _with_request_id(failure: GaiaError, request: Message) -> GaiaError:
+    if isinstance(failure, OutcomeUnknownError) and (request_id := assign_request_id(request)):
+        failure.metadata = {**failure.metadata, REQUEST_ID: request_id}
+    return failure
+
+
+def _out_of_time(attempts: Attempts, request: Message, timeout_s: float) -> GaiaError:
+    request_id = assign_request_id(request)
+    return attempts.final_error(read=is_read(request), timeout_s=timeout_s, request_id=request_id)
 
 
 def assign_request_id(request: Message) -> str:

@@ -43,6 +43,8 @@ def task_id_of(task: TaskRef, name: str = "task_id") -> str:
 
 def task_ids_of(tasks: TaskRef | Iterable[TaskRef]) -> list[str]:
     """Returns the ids of one or several tasks. A string is one id."""
+    if isinstance(tasks, tuple) and not tasks:  # the default, for which the rest is slow
+        return []
     if isinstance(tasks, str) or not isinstance(tasks, Iterable):
         tasks = [tasks]
     return [task_id_of(task, "depends_on") for task in tasks]

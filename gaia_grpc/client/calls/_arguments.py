@@ -42,7 +42,7 @@ def to_seconds(value: Seconds) -> float: ...
 def to_seconds(value: Seconds | None) -> float | None: ...
 def to_seconds(value: object) -> Any:
     """Returns a duration in seconds, or None for None; raises `InvalidArgumentError`."""
-    if value is None or isinstance(value, float | int):
+    if value is None or isinstance(value, (float, int)):
         return value
     if isinstance(value, timedelta):
         return value.total_seconds()
@@ -85,11 +85,11 @@ def names_bad_arguments(function: Function) -> Function:
     """
     lists = [name for name, kind in function.__annotations__.items() if kind == _STRINGS]
 
-    def start(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+    def with_lists(kwargs: dict[str, Any]) -> dict[str, Any]:
         for name in lists:
             if isinstance(text := kwargs.get(name), str) and text:
                 kwargs[name] = [text]
-        return function(*args, **kwargs)
+        return kwargs
 
     def blame(args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
         given = dict(zip(inspect.signature(function).parameters, args, strict=False)) | kwargs
@@ -98,14 +98,14 @@ def names_bad_arguments(function: Function) -> Function:
 
     def call(*args: Any, **kwargs: Any) -> Any:
         try:
-            return start(args, kwargs)
+            return function(*args, **(with_lists(kwargs) if lists else kwargs))
         except _FAILURES:
             blame(args, kwargs)
             raise
 
     async def call_async(*args: Any, **kwargs: Any) -> Any:
         try:
-            return await start(args, kwargs)
+            return await function(*args, **(with_lists(kwargs) if lists else kwargs))
         except _FAILURES:
             blame(args, kwargs)
             raise

@@ -6,7 +6,6 @@ import asyncio
 import sys
 from collections.abc import Mapping
 from functools import partial
-from typing import Any
 
 from gaia.metrics.v1 import metrics_pb2
 from gaia.task.v1 import task_pb2
@@ -14,7 +13,7 @@ from google.protobuf.message import Message
 
 from gaia_grpc.client.calls import groups
 from gaia_grpc.client.calls._series import Series
-from gaia_grpc.client.calls._stream import CallStream, Metadata, StreamedCall
+from gaia_grpc.client.calls._stream import CallStream, Metadata
 from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.silence import is_silent
@@ -35,6 +34,9 @@ METHODS: Mapping[type[Message], tuple[str, type[Message]]] = {
     ),
 }  # fmt: skip
 """Request -> full name of the method, and its response."""
+WITH_REQUEST_ID = frozenset(
+    kind for kind in METHODS if "request_id" in kind.DESCRIPTOR.fields_by_name
+)
 
 
 class Carrier:
@@ -90,23 +92,12 @@ class Carrier:
             await asyncio.wait(self._ending)
 
 
-async def send(
-    stream: CallStream, request: Message, timeout_s: float, series: Series | None, number: int
-) -> Any:
-    """Makes one attempt on a stream; returns the response, or raises as gRPC would."""
-    method, response = METHODS[type(request)]
-    answer: asyncio.Future[bytes] = asyncio.get_running_loop().create_future()
-    data = request.SerializeToString()
-    stream.start(StreamedCall(method, data, timeout_s, answer, series, number, may_wait(request)))
-    return response.FromString(await answer)
-
-
 def may_wait(request: Message) -> bool:
     """Returns whether the request brings metrics that nobody is waiting for."""
-    return isinstance(request, metrics_pb2.PublishMetricsRequest) and request.may_wait
+    return type(request) is metrics_pb2.PublishMetricsRequest and request.may_wait
 
 
 def _goes_alone(request: Message) -> bool:
     """A claim that waits needs a call of its own, whose end tells the peer that its caller left."""
-    waits = isinstance(request, task_pb2.ClaimTasksRequest) and request.HasField("wait")
+    waits = type(request) is task_pb2.ClaimTasksRequest and request.HasField("wait")
     return waits or request.ByteSize() > LARGE_BYTES

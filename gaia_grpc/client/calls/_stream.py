@@ -59,14 +59,14 @@ class StreamedCall:
 
     method: str
     request: bytes
-    timeout_s: float
+    timeout_ms: int
     answer: asyncio.Future[bytes]
-    series: Series | None = None
-    number: int = 0
-    may_wait: bool = False
-    ends_s: float = 0.0
+    series: Series | None
+    number: int
+    may_wait: bool
+    ends_s: float
     """Loop time of its deadline."""
-    look_s: float = math.inf
+    look_s: float
     """Loop time from which its peer may be silent."""
     message: list[int] | None = None
     """Shared by the calls of a message: how many of them, that somebody waits for, are open."""
@@ -186,22 +186,35 @@ class CallStream:
 
     # --- requests
 
-    def start(self, call: StreamedCall) -> None:
-        """Sends the call with the others of this moment."""
-        now_s = self._loop.time()
-        call.ends_s = now_s + call.timeout_s
-        patience_s = PATIENT_LOOK_S if call.may_wait else FIRST_LOOK_S
-        call.look_s = now_s + patience_s + len(call.request) / SLOW_LINE_BYTES_PER_S
-        if call.ends_s < self._watch_s or call.look_s < self._watch_s:
-            self._watch_at(min(call.ends_s, call.look_s))
+    def start(
+        self,
+        method: str,
+        request: bytes,
+        timeout_s: float,
+        series: Series | None,
+        number: int,
+        may_wait: bool,
+    ) -> asyncio.Future[bytes]:
+        """Sends a call with the others of this moment; returns the future of its answer."""
+        now_s, answer = self._loop.time(), self._loop.create_future()
+        ends_s = now_s + timeout_s
+        patience_s = PATIENT_LOOK_S if may_wait else FIRST_LOOK_S
+        look_s = now_s + patience_s + len(request) / SLOW_LINE_BYTES_PER_S
+        if ends_s < self._watch_s or look_s < self._watch_s:
+            self._watch_at(min(ends_s, look_s))
+        timeout_ms = round(timeout_s * 1000) if timeout_s > 0.001 else 1
+        call = StreamedCall(
+            method, request, timeout_ms, answer, series, number, may_wait, ends_s, look_s
+        )
         self._gathered.append(call)
-        if not call.may_wait and not self._is_pressing:
+        if not may_wait and not self._is_pressing:
             self._is_pressing = True
             self._send_within(GATHER_S if self._on_their_way >= ON_THEIR_WAY else 0.0)
         elif len(self._gathered) >= MOST_CALLS:
             self._may_write.set()
         elif len(self._gathered) == 1:
             self._send_within(SHARE_S if self._sent else 0.0)
+        return answer
 
     def hurry(self) -> None:
         """Ends the wait of calls that may wait, here and at the peer."""
@@ -268,7 +281,7 @@ class CallStream:
             call_ids=call_ids,
             methods=[call.method for call in calls],
             requests=[call.request for call in calls],
-            timeouts_ms=[max(round(call.timeout_s * 1000), 1) for call in calls],
+            timeouts_ms=[call.timeout_ms for call in calls],
             numbers=[call.number for call in calls],
             receipt=None if series is None else series.receipt(),
             hurry=hurry,
@@ -282,12 +295,12 @@ class CallStream:
         if message.received_below and self.series and self.series.name == message.series:
             self.series.received(message.received_below)
         sent = self._sent
-        for call_id, response in zip(message.call_ids, message.responses, strict=True):
+        for call_id, response in zip(message.call_ids[:], message.responses[:], strict=True):
             if call_id in sent:
                 call = self._take(call_id)
                 if not call.answer.done():
                     call.answer.set_result(response)
-        for call_id, result in zip(message.failed_call_ids, message.failures, strict=True):
+        for call_id, result in zip(message.failed_call_ids[:], message.failures[:], strict=True):
             if call_id in sent:
                 code = _STATUS_CODES.get(result.code, grpc.StatusCode.UNKNOWN)
                 trailers = (DETAILS_KEY, result.status_details), (LEADER_KEY, self.leader_address)
