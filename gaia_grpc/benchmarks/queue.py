@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import time
+from dataclasses import replace
 
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure, repeat_until
+from gaia_grpc.benchmarks.figures import Figure, quantile, repeat_until
 from gaia_grpc.benchmarks.load import Calls, repeat
 from gaia_grpc.errors import InvariantError
 
@@ -41,15 +42,13 @@ async def idle(bed: Bed) -> list[Figure]:
         for task in claimed.tasks:
             await bed.client.tasks.complete(task)
     how = "3 peers, fsync, 1 client, one call at a time, 100-byte payload"
+    claim = Figure.of_durations("claim, p99, idle", claims, how, guide=5.0, first=5.0)
+    median_ms = quantile(claims, 50) * 1e3
     return [
-        Figure.of_durations(
-            f"{name}, p99, idle",
-            values,
-            how,
-            guide=guide,
-            first=guide,
-        )
-        for name, values, guide in (("enqueue", enqueues, 10.0), ("claim", claims, 5.0))
+        Figure.of_durations("enqueue, p99, idle", enqueues, how, guide=10.0, first=10.0),
+        claim,
+        # The target of a claim names no percentile, so both are judged.
+        replace(claim, name="claim, p50, idle", value=median_ms, p50=None, spread=()),
     ]
 
 

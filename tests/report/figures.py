@@ -33,10 +33,11 @@ COORDINATION = (
 
 TASK_QUEUE = (
     Target("add a task", case="queue", figure="enqueue", reason=ON_TWO_DISKS),
+    Target("claim a task, p50", case="queue", figure="claim, p50, idle", reason=ON_TWO_DISKS),
     Target(
-        "claim a task",
+        "claim a task, p99",
         case="queue",
-        figure="claim",
+        figure="claim, p99, idle",
         beside=(("A write of etcd in the same run, p99", "etcd", "one claim, idle, p99: etcd"),),
         reason=ON_TWO_DISKS,
     ),

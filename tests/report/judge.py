@@ -97,7 +97,7 @@ def judge_figure(target: Target, measured: Measured) -> Line:
         note = f"{len(found)} figures with a limit, not 1"
         return Line(target.text, shown_by, "-", wanted(target), Verdict.NOT_SHOWN, note)
     figure = found[0]
-    p99 = "p99 " if "p99" in figure["name"] else ""
+    percentile = next((f"{each} " for each in ("p99", "p50") if each in figure["name"]), "")
     beside = [
         f"{words}: {number(each['value'], each['unit'])}."
         for words, _, name in target.beside
@@ -112,7 +112,7 @@ def judge_figure(target: Target, measured: Measured) -> Line:
         at_least=figure["higher_is_better"],
         reason=" ".join([*beside, target.reason]).strip(),
     )
-    return compare(limited, shown_by, figure["value"], p99)
+    return compare(limited, shown_by, figure["value"], percentile)
 
 
 def compare(target: Target, shown_by: str, value: float, prefix: str = "") -> Line:

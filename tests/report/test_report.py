@@ -67,6 +67,17 @@ def test_a_target_is_met_only_if_all_that_it_names_ran_and_passed(
     assert note in line.note
 
 
+def test_the_median_of_a_claim_is_judged_apart_from_its_p99() -> None:
+    values = {"claim, p50, idle": 3.1, "claim, p99, idle": 5.6, "claim, p99, 100 pending tasks": 1}
+    figures = [{**FIGURE, "name": name, "value": value} for name, value in values.items()]
+    claims = [target for target in TARGETS if target.text.startswith("claim a task")]
+    lines = [judge(target, Measured({}, figures)) for target in claims]
+    assert [(line.measured, line.verdict) for line in lines] == [
+        ("p50 3.1 ms", Verdict.MET),
+        ("p99 5.6 ms", Verdict.MISSED),
+    ]
+
+
 def test_results_of_pytest_are_read_by_function(tmp_path: Path) -> None:
     (tmp_path / "tests.xml").write_text(
         '<testsuites><testsuite><testcase name="test_a[1]" time="1"/><testcase name="test_a[2]" '
