@@ -8,14 +8,15 @@ import tempfile
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from itertools import chain, cycle, islice
 from pathlib import Path
 
 from gaia.access.v1 import access_pb2
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, peak_resident_mb
-from gaia_grpc.benchmarks.simulated import Device
+from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, peak_resident_mb, repeat_until
+from gaia_grpc.benchmarks.simulated import Device, encode_metrics
 from gaia_grpc.client import Client
 from gaia_grpc.common.credentials import Credentials, read_credentials
 from gaia_grpc.common.open_files import raise_limit
@@ -23,12 +24,23 @@ from gaia_grpc.testing._principals import keep_principal
 
 DEVICES = 1_000
 REAL_DEVICES = 300
-KEYS = ("keypress",) * 20
+APPS = ("math", "reading", "typing")
+WORK = (*(*("keypress",) * 8, "click") * 2, "keypress", "wpm")
+RIGHT = (*WORK[3:], "response_time", "accuracy", "correct")
+WRONG = (*RIGHT[:-1], "error")
+PLAN = (*(RIGHT, *(WORK,) * 14) * 9, WRONG, *(WORK,) * 14)
+"""A student's batches: an answer every 15 s, and every tenth one wrong."""
+KEYS = (("keypress",) * 2,)
 STUCK = ("error",) * 5
 WARM_UP_BATCHES = 4
 BATCHES = 10
 """Batches of each device, one a second."""
 LESSON_BATCHES = 900
+SHORT_BATCHES = 30
+SHORT_PEERS = {"GAIA_STORAGE_SNAPSHOT_EVERY_SIZE_BYTES": str(15 << 20)}
+"""A short lesson writes a little more, so each peer takes a snapshot in it."""
+WINDOW_S = 300
+FILLS_AT_ONCE = 6
 FLUSH_SHARE = 0.9
 """Share of the interval after which the SDK's timer sends a batch: before the next one begins."""
 ALERTS = 200
@@ -50,6 +62,11 @@ async def devices(bed: Bed) -> list[Figure]:
 async def long_lesson(bed: Bed) -> list[Figure]:
     """The same devices for 15 minutes, in which the peers write snapshots."""
     return await _hold_lesson(bed, LESSON_BATCHES, DEVICES)
+
+
+async def short_lesson(bed: Bed) -> list[Figure]:
+    """The worst half minute of a long lesson: windows are full, and each peer takes a snapshot."""
+    return await _hold_lesson(bed, SHORT_BATCHES, ALERTS, is_late=True)
 
 
 async def reconnect(bed: Bed) -> list[Figure]:
@@ -75,23 +92,30 @@ async def reconnect(bed: Bed) -> list[Figure]:
 
 
 @asynccontextmanager
-async def _simulate(bed: Bed) -> AsyncIterator[list[Device]]:
+async def _simulate(bed: Bed, *, is_late: bool = False) -> AsyncIterator[list[Device]]:
     """Yields connected devices that have sent for a while; a third of them uses each peer."""
     raise_limit()
     name, addresses = bed.name("device"), bed.cluster.addresses
     students = [f"{name}.{number}" for number in range(bed.scaled(DEVICES))]
-    credentials = await _admit_app(bed, students) if bed.cluster.credentials else None
-    simulated = [
-        Device(addresses[number % len(addresses)], student_id, _class_of(student_id), credentials)
-        for number, student_id in enumerate(students)
-    ]
+    credentials = await _admit_apps(bed, students) if bed.cluster.credentials else {}
+    simulated = []
+    for number, student_id in enumerate(students):
+        address, app = (
+            addresses[number % len(addresses)],
+            APPS[number // len(addresses) % len(APPS)],
+        )
+        simulated.append(
+            Device(address, student_id, _class_of(student_id), credentials.get(app), app)
+        )
+    if is_late:
+        await _fill_windows(bed, simulated)
     async with AsyncExitStack() as stack:
         async with asyncio.timeout(CONNECT_S):
             for device in simulated:
                 stack.push_async_callback(device.close)
                 await device.connect()
         _freeze(stack)
-        await _work(bed, [each.send for each in simulated], KEYS, WARM_UP_BATCHES)
+        await _work(bed, [each.send for each in simulated], PLAN, WARM_UP_BATCHES)
         yield simulated
 
 
@@ -100,19 +124,32 @@ def _class_of(student_id: str) -> str:
     return f"{name}.class{int(number) // CLASS_SIZE}"
 
 
-async def _admit_app(bed: Bed, students: Sequence[str]) -> Credentials:
-    """Returns the credentials of an app for these students."""
+async def _admit_apps(bed: Bed, students: Sequence[str]) -> dict[str, Credentials]:
+    """Returns the credentials of each app, for these students."""
     for first in range(0, len(students), CLASS_SIZE):
         members = students[first : first + CLASS_SIZE]
         await bed.client.classrooms.put(_class_of(members[0]), student_ids=members)
-    wanted = access_pb2.PutPrincipalRequest(
-        principal_id=bed.name("app"), role=access_pb2.ROLE_APP, all_classrooms=True
-    )
     with tempfile.TemporaryDirectory(prefix="gaia-bench-") as folder:
-        await keep_principal(
-            Path(bed.cluster.credentials), wanted, file := Path(folder, "app.json")
-        )
-        return read_credentials(file)
+        for app in APPS:
+            wanted = access_pb2.PutPrincipalRequest(
+                principal_id=bed.name(app), role=access_pb2.ROLE_APP, all_classrooms=True
+            )
+            await keep_principal(Path(bed.cluster.credentials), wanted, Path(folder, app))
+        return {app: read_credentials(Path(folder, app)) for app in APPS}
+
+
+async def _fill_windows(bed: Bed, simulated: Sequence[Device]) -> None:
+    """Stores what each device would have sent in the time of a window."""
+    seconds, waiting = bed.scaled(WINDOW_S), iter(simulated)
+    metrics = encode_metrics(tuple(chain(*islice(cycle(PLAN), seconds))), seconds * 1000)
+
+    async def fill() -> None:
+        for device in waiting:
+            request = device.next_request(metrics)
+            request.batches[0].source_id += ".before"  # a source belongs to its first principal
+            await bed.client.call(lambda peer: peer.metrics.PublishMetrics, request)
+
+    await asyncio.gather(*(fill() for _ in range(FILLS_AT_ONCE)))
 
 
 def _freeze(stack: AsyncExitStack) -> None:
@@ -121,7 +158,9 @@ def _freeze(stack: AsyncExitStack) -> None:
     stack.callback(gc.unfreeze)
 
 
-async def _work(bed: Bed, senders: Sequence[Send], metrics: Sequence[str], batches: int) -> int:
+async def _work(
+    bed: Bed, senders: Sequence[Send], plan: Sequence[Sequence[str]], batches: int
+) -> int:
     """Sends by a fixed plan, so a slow cluster can't lower the load; returns the batches."""
     interval_s, begin_s = bed.seconds(1.0), time.perf_counter()
     count = len(senders) * (2 if bed.quick else batches)
@@ -129,7 +168,8 @@ async def _work(bed: Bed, senders: Sequence[Send], metrics: Sequence[str], batch
         due_s = begin_s + interval_s * number / len(senders)
         if (early_s := due_s - time.perf_counter()) > 0:
             await asyncio.sleep(max(early_s, 0.001))  # the loop would spin for a shorter time
-        await senders[number % len(senders)](metrics)
+        second, place = divmod(number, len(senders))
+        await senders[place](plan[(place + second - batches) % len(plan)])
     return count
 
 
@@ -155,9 +195,9 @@ async def _measure_real_clients(bed: Bed) -> Figure:
     async with AsyncExitStack() as stack:
         senders = [await connect(f"{name}.{each}") for each in range(bed.scaled(REAL_DEVICES))]
         _freeze(stack)
-        await _work(bed, senders, KEYS[:2], WARM_UP_BATCHES)
+        await _work(bed, senders, KEYS, WARM_UP_BATCHES)
         before_s, client_s = [cpu_seconds(pid) for pid in bed.pids], time.process_time()
-        batches = await _work(bed, senders, KEYS[:2], BATCHES)
+        batches = await _work(bed, senders, KEYS, BATCHES)
         client_s = time.process_time() - client_s
         used_s = [cpu_seconds(pid) - was for pid, was in zip(bed.pids, before_s, strict=True)]
     named = f"{len(senders):,} devices with 2 metrics a second each"
@@ -174,23 +214,36 @@ async def _measure_real_clients(bed: Bed) -> Figure:
     )
 
 
-async def _hold_lesson(bed: Bed, seconds: int, alerts: int) -> list[Figure]:
-    async with _simulate(bed) as simulated, asyncio.TaskGroup() as group:
+async def _hold_lesson(
+    bed: Bed, seconds: int, alerts: int, *, is_late: bool = False
+) -> list[Figure]:
+    async with _simulate(bed, is_late=is_late) as simulated, asyncio.TaskGroup() as group:
         stuck = simulated[:: len(simulated) // bed.scaled(alerts)]
         delays = group.create_task(_get_stuck(bed, stuck, bed.seconds(seconds)))
-        stored = -sum(each.acknowledged for each in simulated)
+        first_index = (await bed.client.cluster.status()).commit_index
+        before = sum(each.acknowledged for each in simulated)
         peers_s, client_s = -sum(map(cpu_seconds, bed.pids)), -time.process_time()
         begin_s = time.perf_counter()
-        batches = await _work(bed, [each.send for each in simulated], KEYS, seconds)
+        batches = await _work(bed, [each.send for each in simulated], PLAN, seconds)
         took_s = time.perf_counter() - begin_s
-        stored += sum(each.acknowledged for each in simulated)
+        stored = sum(each.acknowledged for each in simulated) - before
+        await _wait_for_responses(simulated)
         peers_s += sum(map(cpu_seconds, bed.pids))
         client_s += time.process_time()
-    status = await bed.client.cluster.status()
-    named = f"{len(simulated):,} devices with {len(KEYS)} metrics a second each"
-    how = f"{SIMULATED}; for {seconds} s, up to term {status.term}"
-    if status.snapshot_index:
-        how += f", with a last snapshot at entry {status.snapshot_index:,}"
+        # Peers that fall behind must not look cheap.
+        done = max((sum(each.acknowledged for each in simulated) - before) // len(WORK), 1)
+        await delays
+        await _wait_for_responses(simulated)
+    missing = sum(each.sent - each.acknowledged for each in simulated)
+    peers = [await bed.client.cluster.status(address=each) for each in bed.cluster.addresses]
+    named = f"{len(simulated):,} devices with {len(WORK)} metrics a second each"
+    how = (
+        f"{SIMULATED}; {'secure' if bed.cluster.credentials else 'open'}, {len(APPS)} apps, "
+        f"{len(set(WORK))} types in a batch, {len(set(RIGHT))} with an answer; "
+        f"for {seconds} s, up to term {peers[0].term}; "
+        f"{sum(each.snapshot_index > first_index for each in peers)} peers took snapshots; "
+        f"{missing:,} metrics were not stored"
+    )
     return [
         Figure(
             f"metrics a second that were acknowledged, {named}",
@@ -198,11 +251,11 @@ async def _hold_lesson(bed: Bed, seconds: int, alerts: int) -> list[Figure]:
             "/s",
             how,
             # A batch more or less is under way at the start than at the end.
-            first=0.99 * len(simulated) * len(KEYS),
+            first=0.99 * len(simulated) * len(WORK),
             higher_is_better=True,
             samples=batches,
-            operations=batches,
-            peer_cpu_us=peers_s / batches * 1e6,
+            operations=done,
+            peer_cpu_us=peers_s / done * 1e6,
             client_cpu_us=client_s / batches * 1e6,
             peak_peer_mb=peak_resident_mb(bed.pids),
         ),
@@ -210,6 +263,13 @@ async def _hold_lesson(bed: Bed, seconds: int, alerts: int) -> list[Figure]:
             f"from errors in a device to the alert, p99, {named}", delays.result(), how, guide=100.0
         ),
     ]
+
+
+async def _wait_for_responses(simulated: Sequence[Device]) -> None:
+    for _ in repeat_until(time.perf_counter() + WAIT_S):
+        if not any(each.open_calls for each in simulated):
+            return
+        await asyncio.sleep(0.1)
 
 
 async def _get_stuck(bed: Bed, stuck: Sequence[Device], seconds: float) -> list[float]:
@@ -230,7 +290,7 @@ async def _get_stuck(bed: Bed, stuck: Sequence[Device], seconds: float) -> list[
             async with asyncio.timeout(seconds + WAIT_S):
                 async for event in events:
                     student_id = event.alert.student_id
-                    if event.change == alert_pb2.ALERT_CHANGE_OPENED and student_id in due_s:
+                    if event.alert.severity >= alert_pb2.SEVERITY_HIGH and student_id in due_s:
                         delays_s.append(time.perf_counter() - due_s.pop(student_id))
                         if len(delays_s) == len(stuck):
                             break

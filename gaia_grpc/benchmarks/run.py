@@ -85,6 +85,7 @@ FRESH_CASES: Mapping[str, Case] = {
     "school": windows.school,
     "term": windows.term,
     "devices": devices.devices,
+    "short-lesson": devices.short_lesson,
     "long-lesson": devices.long_lesson,
     "reconnect": devices.reconnect,
     "browsers": browsers.browsers,
@@ -98,7 +99,17 @@ FRESH_CASES: Mapping[str, Case] = {
     "steady": steady.steady,
 }
 """Cases that get a new cluster each, because they stop peers or fill them with data."""
-SECURE_CASES = ("browsers", "capacity", "grid", "imports", "passes", "reconnect")
+SECURE_CASES = (
+    "browsers",
+    "capacity",
+    "grid",
+    "imports",
+    "long-lesson",
+    "passes",
+    "reconnect",
+    "short-lesson",
+)
+ENVIRONMENTS = {"short-lesson": devices.SHORT_PEERS}
 ECHO = "echo"
 OTHERS = "peers"
 ONE_OTHER = {"jetstream": JETSTREAM, "etcd": ETCD}
@@ -107,6 +118,7 @@ ONLY_WHEN_NAMED = (
     "million",
     "term",
     "devices",
+    "short-lesson",
     "long-lesson",
     "reconnect",
     "browsers",
@@ -153,7 +165,8 @@ async def run_benchmarks(
     for name in chosen:
         if name in FRESH_CASES:
             tell(name)
-            async with make_bed(Cluster(3, secure=name in SECURE_CASES), quick=quick) as bed:
+            cluster = Cluster(3, secure=name in SECURE_CASES, environment=ENVIRONMENTS.get(name))
+            async with make_bed(cluster, quick=quick) as bed:
                 await _warm_up(bed)
                 await _run_case(report, name, FRESH_CASES[name], bed)
     if ECHO in chosen:

@@ -25,6 +25,8 @@ from gaia_grpc.http2.tls import ClientTls
 PUBLISH = ("/gaia.metrics.v1.MetricsService/PublishMetrics",)
 CLOCK_MS = 1_700_000_000_000
 """A live metric is placed by its age, so the device's clock may stand still."""
+VALUES = {"response_time": 850.0, "accuracy": 93.0, "wpm": 41.0}
+"""Usual values of the types that measure something; all others count events."""
 TIMEOUT_MS = 30_000
 OPTIONS = tuple((dict(CHANNEL_OPTIONS) | {"grpc.min_reconnect_backoff_ms": 60_000}).items())
 """Their handshakes wait for one loop. In the SDK's 5 s all would give up, and begin anew."""
@@ -39,10 +41,14 @@ def cheapest_transport() -> str:
 
 
 @cache
-def _encode_metrics(metric_types: tuple[str, ...]) -> bytes:
-    step_ms = 900 // len(metric_types)
+def encode_metrics(metric_types: tuple[str, ...], span_ms: int = 900) -> bytes:
+    """Returns a batch with only these metrics, spread over the time before `CLOCK_MS`."""
     metrics = [
-        metrics_pb2.Metric(metric_type=name, value=1, event_time_ms=CLOCK_MS - age * step_ms)
+        metrics_pb2.Metric(
+            metric_type=name,
+            value=VALUES[name] + age % 7 / 4 if name in VALUES else 1,
+            event_time_ms=CLOCK_MS - age * span_ms // len(metric_types),
+        )
         for age, name in reversed(list(enumerate(metric_types)))
     ]
     return metrics_pb2.MetricBatch(metrics=metrics).SerializeToString()
@@ -52,9 +58,16 @@ class Device:
     """Sends to one peer, between `connect` and `close`; it may connect again."""
 
     def __init__(
-        self, address: str, student_id: str, classroom_id: str, credentials: Credentials | None
+        self,
+        address: str,
+        student_id: str,
+        classroom_id: str,
+        credentials: Credentials | None,
+        app_name: str = "math",
     ) -> None:
         self.student_id = student_id
+        self.open_calls = 0
+        self.sent = 0
         self.acknowledged = 0
         """Metrics that the cluster has stored."""
         self._address = address
@@ -65,7 +78,7 @@ class Device:
             sent_at_ms=CLOCK_MS,
             student_id=student_id,
             classroom_id=classroom_id,
-            app_name="math",
+            app_name=app_name,
         ).SerializeToString()
         self._sequence = 0
         self._writing = asyncio.Lock()
@@ -90,10 +103,10 @@ class Device:
     async def send(self, metric_types: Sequence[str]) -> None:
         """Sends a batch, and does not wait for its answer."""
         self._check()
-        self._sequence += 1
-        request = metrics_pb2.PublishMetricsRequest(may_wait="error" not in metric_types)
-        batch = request.batches.add(sequence=self._sequence)
-        batch.MergeFromString(self._head + _encode_metrics(tuple(metric_types)))
+        request = self.next_request(encode_metrics(tuple(metric_types)))
+        request.may_wait = "error" not in metric_types
+        self.open_calls += 1
+        self.sent += len(metric_types)
         message = batch_pb2.StreamCallsRequest(
             call_ids=(self._sequence,),
             methods=PUBLISH,
@@ -104,6 +117,13 @@ class Device:
         async with self._writing:
             await self._stream.write(message)
 
+    def next_request(self, metrics: bytes) -> metrics_pb2.PublishMetricsRequest:
+        """Returns the device's next batch, with the result of `encode_metrics`."""
+        self._sequence += 1
+        request = metrics_pb2.PublishMetricsRequest()
+        request.batches.add(sequence=self._sequence).MergeFromString(self._head + metrics)
+        return request
+
     def _check(self) -> None:
         if self._reading.done():
             raise UnavailableError(f"the stream of a device to {self._address} has ended")
@@ -113,8 +133,9 @@ class Device:
             with suppress(grpc.aio.AioRpcError):
                 while (message := await self._stream.read()) is not grpc.aio.EOF:
                     greeted.set()
-                    for data in message.responses:
-                        [result] = metrics_pb2.PublishMetricsResponse.FromString(data).results
+                    self.open_calls -= len(message.call_ids) + len(message.failed_call_ids)
+                    for data in message.responses[:]:
+                        result = metrics_pb2.PublishMetricsResponse.FromString(data).results[0]
                         self.acknowledged += result.accepted_count
         finally:
             greeted.set()

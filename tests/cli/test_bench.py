@@ -153,11 +153,14 @@ def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_pat
 @pytest.mark.benchmark
 @pytest.mark.uncounted
 def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_path):
-    only = ["--only", "long-lesson", "--only", "reconnect"]
+    only = ["--only", "short-lesson", "--only", "long-lesson", "--only", "reconnect"]
     assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
-    assert [figure["samples"] for figure in figures] == [40, 20, 20, 20]
-    assert figures[1]["value"] < devices.WAIT_S * 1000, "an alert did not come"
+    assert [figure["samples"] for figure in figures] == [40, 4, 40, 20, 20, 20]
+    for alerts in (figures[1], figures[3]):
+        assert alerts["value"] < devices.WAIT_S * 1000, "an alert did not come"
+        assert "secure, 3 apps" in alerts["how"]
+        assert "; 0 metrics were not stored" in alerts["how"]
 
 
 @pytest.mark.benchmark
