@@ -95,7 +95,7 @@ class StorageConfig:
     """
 
     snapshot_every_entries: int = 50_000
-    """A snapshot is taken after so many entries."""
+    """A snapshot is taken after so many entries; under load sooner, so that peers take turns."""
     snapshot_every_size_bytes: int = 64 << 20
     """Or after so many bytes of entries, if that comes first."""
     snapshot_keep_entries: int = 10_000

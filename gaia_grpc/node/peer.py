@@ -36,6 +36,7 @@ from gaia_grpc.node.resources import ResourceMeter
 from gaia_grpc.node.routing import Router
 from gaia_grpc.node.snapshots.compacting import Compactor
 from gaia_grpc.node.snapshots.restoring import Restorer
+from gaia_grpc.node.snapshots.rota import place_of
 from gaia_grpc.node.snapshots.taking import Snapshots
 from gaia_grpc.node.snapshots.transfer import SnapshotTransfer
 from gaia_grpc.node.status import status_of
@@ -228,7 +229,8 @@ class Peer:
     def on_tick(self) -> None:
         self._note_lag()
         self._end_streams_of_removed()
-        self.snapshots.on_tick()
+        core = self.engine.core
+        self.snapshots.on_tick(place=place_of(core.node_id, core.members.voters))
         self.snapshots.erase_late_text()
         self._promoter.on_tick()
         self._levels.on_tick()

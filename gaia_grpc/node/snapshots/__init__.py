@@ -1,7 +1,8 @@
 """Snapshots of the state machine.
 
 taking.py       takes snapshots and shortens the log
-compacting.py   shortens it, but not for followers that still need it
+rota.py         lets the peers take them in turn
+compacting.py   shortens the log, but not for followers that still need it
 transfer.py     sends and receives snapshot files
 restoring.py    replaces the state by a snapshot's
 discarding.py   frees the replaced state without blocking the loop

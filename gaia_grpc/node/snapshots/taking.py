@@ -27,12 +27,17 @@ from gaia_grpc.errors import (
 )
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.loop.host import LogHost
+from gaia_grpc.node.snapshots.rota import Rota
 from gaia_grpc.raft.types import SnapshotMeta
 from gaia_grpc.state.base.snapshot_codec import SnapshotEncoder
 from gaia_grpc.storage.api import SnapshotStore, SnapshotWriter
 
 SLICE_NS = 1_000_000
-_SLICE_S = SLICE_NS / 1e9
+_PAUSE_S = 0.001
+_GENTLE_PAUSE_S = 0.004
+"""After each slice of a snapshot that nobody waits for."""
+_GENTLE_GROWTH = 0.25
+"""If the log grows by this share of its limit meanwhile, the snapshot hurries."""
 _WRITE_BYTES = 256 << 10
 _RECORDS = 2
 _FULL_PAUSE_MS = 30_000
@@ -102,6 +107,8 @@ class Snapshots:
         self._refusal = ""
         self._ticked = asyncio.Event()
         self._counted_bytes = 0
+        self._rota = Rota()
+        self._is_gentle = False
         self._making: asyncio.Task[SnapshotSummary | None] | None = None
 
     # --- when ---
@@ -117,23 +124,37 @@ class Snapshots:
             self._shared_index = index
             self._counted_bytes = self._engine.applier.stats.size_bytes
 
-    def on_tick(self, patience: int = 1) -> None:
+    def on_tick(self, patience: int = 1, place: float | None = None) -> None:
         """Starts a snapshot if one is due; one at a time.
 
-        The limits count `patience` times, for a peer that lets another one go first.
+        The limits count `patience` times, for a peer that can use the snapshot of another one.
+        A peer that needs its own has a `place` in the rota.
         """
         self._ticked.set()
         self._pause_ticks = max(0, self._pause_ticks - 1)
-        applier, config = self._engine.applier, self._config
-        if self._making is not None or self._pause_ticks or applier.restoring:
+        applier, machine = self._engine.applier, self._engine.applier.machine
+        stats = applier.stats
+        unsaved = self._shares(
+            machine.applied_index - self.newest_index, stats.size_bytes - self._counted_bytes
+        )
+        has_turn = place is not None and self._rota.is_due(
+            machine.elapsed_ms, place, self._shares(stats.entries, stats.size_bytes), unsaved
+        )
+        if self._making is not None:
+            # The entries that this snapshot covers still count, unlike their bytes.
+            if max(unsaved[0] - patience, unsaved[1]) >= _GENTLE_GROWTH:
+                self._is_gentle = False
             return
-        entries = applier.machine.applied_index - self.newest_index
-        size_bytes = applier.stats.size_bytes - self._counted_bytes
-        if (
-            entries >= patience * config.snapshot_every_entries
-            or size_bytes >= patience * config.snapshot_every_size_bytes
-        ):
-            self._begin()
+        is_due = has_turn or max(unsaved) >= patience
+        if is_due and not self._pause_ticks and not applier.restoring:
+            self._begin(gently=True)
+
+    def _shares(self, entries: int, size_bytes: int) -> tuple[float, float]:
+        config = self._config
+        return (
+            entries / config.snapshot_every_entries,
+            size_bytes / config.snapshot_every_size_bytes,
+        )
 
     def erase_late_text(self) -> None:
         """At each tick: starts a snapshot if the log has got text about a deleted student."""
@@ -152,7 +173,7 @@ class Snapshots:
                 while self.latest is None or self.latest.index < wanted:
                     if applier.restoring or wanted == 0 or self._engine.stopped:
                         raise UnavailableError("there is no state yet", retry_after_ms=100)
-                    making = self._making or self._begin()
+                    making, self._is_gentle = self._making or self._begin(), False
                     await asyncio.wait((making,))
                     if making.cancelled() or making.result() is None:
                         why = "the state was replaced" if making.cancelled() else self._refusal
@@ -190,8 +211,8 @@ class Snapshots:
 
     # --- how ---
 
-    def _begin(self) -> asyncio.Task[SnapshotSummary | None]:
-        applier = self._engine.applier
+    def _begin(self, *, gently: bool = False) -> asyncio.Task[SnapshotSummary | None]:
+        applier, self._is_gentle = self._engine.applier, gently
         self._counted_bytes = applier.stats.size_bytes
         # Before anything else is applied: the records must be those of this index.
         meta = self._engine.snapshot_meta()
@@ -257,7 +278,7 @@ class Snapshots:
         return self.latest
 
     async def _copy(self, encoder: SnapshotEncoder, writer: SnapshotWriter) -> None:
-        """Copies all records, in at most half of the loop's time.
+        """Copies all records, in at most half of the loop's time, or gently in a fifth.
 
         A record takes from 2 to 150 us, and that is not known before. So the clock is read after
         each few of them.
@@ -277,4 +298,4 @@ class Snapshots:
             if size_bytes >= _WRITE_BYTES or not more:
                 await self._disk.run(partial(writer.write, b"".join(chunks)))
                 chunks, size_bytes = [], 0
-            await asyncio.sleep(_SLICE_S)
+            await asyncio.sleep(_GENTLE_PAUSE_S if self._is_gentle else _PAUSE_S)
