@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import socket
 from collections.abc import Iterable
+from functools import lru_cache
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
 from gaia_grpc.errors import ConfigError
@@ -22,6 +23,7 @@ def split_address(address: str) -> tuple[str, int]:
     return match["host"].strip("[]"), int(match["port"])
 
 
+@lru_cache(maxsize=256)  # each status of a peer asks for every member
 def is_wildcard(address: str) -> bool:
     """Returns whether HOST stands for all addresses of a machine, so that nobody can connect to it.
 

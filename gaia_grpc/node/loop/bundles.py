@@ -53,6 +53,8 @@ def pack(
     proposals: Sequence[Proposal], times_ms: tuple[int, int], machine: StateMachine
 ) -> list[tuple[bytes, Waiting]]:
     """Returns the stamped commands of the entries, in order, and who waits for each."""
+    if len(proposals) == 1:  # weighing it would delay each call to an idle peer
+        return [(stamp(proposals[0].command, *times_ms), proposals[0].future)]
     most = MOST_COMMANDS if machine.feature_level >= COMMANDS["bundle"].level else 1
     groups: list[list[Proposal]] = []
     size_bytes = 0

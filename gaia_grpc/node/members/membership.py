@@ -171,8 +171,10 @@ class Membership:
     def members(self) -> tuple[Member, ...]:
         """All members, sorted by node id, with the client addresses that they announced last."""
         return tuple(
-            replace(member, client_address=self.client_address(member.node_id))
-            for _, member in sorted(self._members.items())
+            member
+            if (address := self.client_address(name)) == member.client_address
+            else replace(member, client_address=address)
+            for name, member in sorted(self._members.items())
         )
 
     @property
