@@ -7,7 +7,6 @@ Operators and open clusters have no such limits. The settings `access.*` change 
 from __future__ import annotations
 
 import time
-from collections import Counter
 from collections.abc import Callable, Hashable, Sequence
 from typing import Final
 
@@ -27,23 +26,26 @@ LIMITED_BY_SOURCE: Final = ("/gaia.metrics.v1.MetricsService/PublishMetrics",)
 class Cost:
     """The amounts of one call in several rates. All are counted, or none."""
 
+    __slots__ = ("amounts",)
+
     def __init__(self) -> None:
-        self.amounts: Counter[tuple[Rate, Hashable, int]] = Counter()
-        """(rate, caller, limit a second) -> amount."""
+        self.amounts: list[tuple[Rate, Hashable, int, int]] = []
+        """Rate, caller, limit a second and amount; once for each rate and caller."""
 
     def take(self) -> float:
         """Returns how long the call must wait; 0 if it need not, and then counts it."""
-        items = self.amounts.items()
-        waits_s = [rate.missing_s(who, most, amount) for (rate, who, most), amount in items]
-        wait_s = max(waits_s, default=0.0)
+        wait_s = 0.0
+        for rate, who, most, amount in self.amounts:
+            if (missing_s := rate.missing_s(who, most, amount)) > wait_s:
+                wait_s = missing_s
         if not wait_s:
-            for (rate, who, most), amount in items:
+            for rate, who, most, amount in self.amounts:
                 rate.count(who, most, amount)
         return wait_s
 
     def give_back(self) -> None:
         """Undoes `take`, for a call that was refused afterwards."""
-        for (rate, who, most), amount in self.amounts.items():
+        for rate, who, most, amount in self.amounts:
             rate.count(who, most, -amount)
 
 
@@ -77,17 +79,20 @@ class SourceRates:
         cost, caller = Cost(), CALLER.get()
         if caller is None or caller.role == access_pb2.ROLE_OPERATOR:
             return cost
-        most_calls = self._settings.last_number("access.principal_calls")
         most_batches = self._settings.last_number("access.source_calls")
         most_metrics = self._settings.last_number("access.source_metrics")
+        sizes: dict[tuple[str, str], list[int]] = {}
         for batch in batches:
             sender = caller.principal_id, f"sender {sender_id}" if sender_id else sender_of(batch)
-            cost.amounts[self._batches, sender, most_batches] += 1
-            cost.amounts[self._metrics, sender, most_metrics] += len(batch.metrics)
-        counted = self._batches if most_batches else self._metrics
-        new = sum(rate is counted and not rate.knows(who) for rate, who, _ in cost.amounts)
+            sizes.setdefault(sender, []).append(len(batch.metrics))
+        counted, new = self._batches if most_batches else self._metrics, 0
+        for sender, own in sizes.items():
+            cost.amounts.append((self._batches, sender, most_batches, len(own)))
+            cost.amounts.append((self._metrics, sender, most_metrics, sum(own)))
+            new += not counted.knows(sender)
         if new and (most_batches or most_metrics):
-            cost.amounts[self._new_sources, caller.principal_id, most_calls] = new
+            most_calls = self._settings.last_number("access.principal_calls")
+            cost.amounts.append((self._new_sources, caller.principal_id, most_calls, new))
         return cost
 
 

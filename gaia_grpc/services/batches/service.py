@@ -59,13 +59,15 @@ def _check_lists(request: batch_pb2.StreamCallsRequest) -> Iterator[FieldViolati
     count, receipt = len(request.call_ids), request.receipt
     if count > MAX_CALLS:
         yield FieldViolation("call_ids", f"has {count} items, at most {MAX_CALLS} are allowed")
-    for name in ("methods", "requests", "timeouts_ms", "numbers"):
-        if len(getattr(request, name)) != count:
+    timeouts_ms, numbers = request.timeouts_ms[:], request.numbers[:]
+    lists = request.methods, request.requests, timeouts_ms, numbers
+    for name, items in zip(("methods", "requests", "timeouts_ms", "numbers"), lists, strict=True):
+        if len(items) != count:
             yield FieldViolation(name, f"must have {count} items, as call_ids has")
-    for name in ("timeouts_ms", "numbers"):
-        if min(getattr(request, name), default=0) < 0:
+    for name, values in (("timeouts_ms", timeouts_ms), ("numbers", numbers)):
+        if values and min(values) < 0:
             yield FieldViolation(name, "has a negative item")
-    if not receipt.series and any(request.numbers):
+    if not receipt.series and any(numbers):
         yield FieldViolation("receipt.series", "is required if a call has a number")
     if len(receipt.series) > MAX_SERIES_CHARACTERS:
         yield FieldViolation("receipt.series", f"has over {MAX_SERIES_CHARACTERS} characters")
@@ -79,7 +81,7 @@ class BatchService(Service):
     contract = batch_pb2.DESCRIPTOR
 
     def __init__(
-        self, merger: Merger, handlers: Mapping[str, UnaryCall], hurry: Callable[[], None]
+        self, merger: Merger, handlers: Mapping[str, UnaryCall], hurry: Callable[[str], None]
     ) -> None:
         """`handlers` has the calls that may be in a batch: none waits, unless a claim asks to."""
         super().__init__(merger.ingress)
@@ -110,7 +112,7 @@ class BatchService(Service):
         WORKER,
         APP,
         uses=("merged_calls",),
-        rules={"receipt": Part({"series": optional_id, "below": NOT_NEGATIVE})},
+        rules={"receipt": Part({"series": optional_id, "below": NOT_NEGATIVE}, optional=True)},
         check=_check_lists,
         checks_itself=True,
         retry=RETRY,

@@ -28,8 +28,8 @@ class Parts:
     check: Callable[[batch_pb2.StreamCallsRequest], None]
     handlers: Mapping[str, UnaryCall]
     merger: Merger
-    hurry: Callable[[], None]
-    """Ends the wait of metrics that were sent with `may_wait`."""
+    hurry: Callable[[str], None]
+    """Ends the wait of the metrics that a connection has sent with `may_wait`."""
     leader_address: Callable[[], str]
 
 
@@ -114,7 +114,7 @@ class CallStream:
             self._start_calls(message)
             if message.hurry:
                 # In turn after the calls before it, which have yet to reach their queue.
-                asyncio.get_running_loop().call_soon(self._parts.hurry)
+                asyncio.get_running_loop().call_soon(self._parts.hurry, self._context.peer())
             while self._owed >= MAX_OWED:
                 self._has_room.clear()
                 await self._has_room.wait()
@@ -124,8 +124,8 @@ class CallStream:
         merger = self._parts.merger
         groups: list[list[SmallCall]] = []
         last_kind = None
-        columns = message.call_ids, message.methods, message.requests, message.timeouts_ms
-        for call in map(SmallCall, *columns, message.numbers):
+        columns = message.call_ids[:], message.methods[:], message.requests[:]
+        for call in map(SmallCall, *columns, message.timeouts_ms[:], message.numbers[:]):
             self._owed += 1
             kind = merger.kind_of(call)
             if kind is None:

@@ -2,6 +2,7 @@
 
 service.py           the RPCs
 stream.py            one stream of batches
+sharing.py           lets calls that nobody waits for rest, and go on together
 gate.py              limits how many metrics a peer holds; says when to retry
 publishing.py        packs batches of many callers into log entries
 refused_batches.py   the error for a batch that was not stored

@@ -5,10 +5,6 @@ holds and proposes the command. Meanwhile more batches gather, so many small cal
 At most `max_metrics_in_log` metrics are proposed at once. So another command waits behind no more
 than that many in the log, however many metrics wait here.
 
-Devices that send one after the other would still pay for a round of the log each. So batches that
-nobody waits for (`may_wait`) gather until `SHARE_S` after the last command. Any other takes them
-along.
-
 An entry whose work is done leaves its last batches (state/base/work.py). They return to the queue.
 """
 
@@ -16,7 +12,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections import Counter, deque
+from collections import deque
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
@@ -42,9 +38,6 @@ MAX_WINDOW_BATCHES = 32
 """Limits the batches of one student in one app, so that others get their turn."""
 MAX_COMMANDS_IN_LOG = 4
 """While so many are proposed, batches gather for the next one."""
-SHARE_S = 0.05
-ENOUGH_CALLS = 100
-"""So many calls are worth a round of their own."""
 PACK_SLICE_NS = 2_000_000
 """Packing pauses after this time, since peers wait for heartbeats."""
 
@@ -54,7 +47,7 @@ ANY = object()
 """A value that differs from every other."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class Published:
     """One result for each batch, and the place of the last log entry."""
 
@@ -115,7 +108,7 @@ class Submission:
         return waits and not self.is_done
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class Packed:
     """One batch, ready for the log."""
 
@@ -158,7 +151,7 @@ class Gathered:
     metrics: int = 0
     pieces: int = 0
     full: bool = False
-    _windows: Counter[tuple[str, str, str]] = field(default_factory=Counter)
+    _windows: dict[tuple[str, str, str], int] = field(default_factory=dict)
 
     @property
     def submissions(self) -> list[Submission]:
@@ -172,25 +165,35 @@ class Gathered:
             if self.metrics + packed.metrics > self.room or pieces > MAX_PARTS_PER_COMMAND:
                 self.full = True
                 return False
-        is_due = packed.window[0] or self._windows[packed.window] < MAX_WINDOW_BATCHES
-        if not is_due or any(_differ(self.ahead, key, value) for key, value in order.items()):
+        before = self._windows.get(packed.window, 0)
+        is_due = packed.window[0] or before < MAX_WINDOW_BATCHES
+        if not is_due or _conflicts(self.ahead, order):
             self.ahead.update(dict.fromkeys(order, ANY))
             return False
         _join(self.order, order)
         self.parts.append((submission, packed))
         self.metrics += packed.metrics
         self.pieces += packed.parts
-        self._windows[packed.window] += 1
+        self._windows[packed.window] = before + 1
         return True
 
 
-def _differ(order: Order, key: tuple[str, ...], value: object) -> bool:
-    return key in order and (value is ANY or order[key] != value)
+def _conflicts(order: Order, other: Order) -> Sequence[tuple[str, ...]]:
+    """Returns the keys that both set, but not to the same value."""
+    if order.keys().isdisjoint(other.keys()):
+        return ()
+    return [
+        key
+        for key, value in other.items()
+        if key in order and (value is ANY or order[key] != value)
+    ]
 
 
 def _join(order: Order, other: Order) -> None:
-    for key, value in other.items():
-        order[key] = ANY if _differ(order, key, value) else value
+    conflicts = _conflicts(order, other)
+    order.update(other)
+    for key in conflicts:
+        order[key] = ANY
 
 
 class Publisher:
@@ -209,19 +212,21 @@ class Publisher:
         self._in_log = 0
         self._woken = asyncio.Event()
         """Set when a command is done or a new submission is queued."""
-        self._share_until_s = 0.0
-        self._sharing: asyncio.TimerHandle | None = None
 
-    def publish(self, call: OpenCall, timeout_s: float, finish: Finish) -> None:
+    def publish(
+        self,
+        call: OpenCall,
+        batches: Sequence[metrics_pb2.MetricBatch],
+        timeout_s: float,
+        finish: Finish,
+    ) -> None:
         """Queues the batches of a PublishMetrics; raises `OverloadedError` if there is no room.
 
         Batches are idempotent, so a retry is safe.
         """
-        request = call.request
-        metrics = sum([len(batch.metrics) for batch in request.batches])
-        hold = self.gate.admit(sender_of(request.batches[0]), metrics, request.ByteSize())
-        may_wait = request.may_wait and timeout_s > 10 * SHARE_S
-        call.on_leave = self.submit(request.batches, hold, timeout_s, finish, may_wait=may_wait)
+        metrics = sum([len(batch.metrics) for batch in batches])
+        hold = self.gate.admit(sender_of(batches[0]), metrics, call.request.ByteSize())
+        call.on_leave = self.submit(batches, hold, timeout_s, finish)
 
     def submit(
         self,
@@ -229,8 +234,6 @@ class Publisher:
         hold: Hold,
         timeout_s: float,
         finish: Finish,
-        *,
-        may_wait: bool = False,
     ) -> Callable[[], None]:
         """Queues batches; frees their room once they have results or an error.
 
@@ -251,28 +254,17 @@ class Publisher:
             submission.max_sources = self._ingress.limits.max_sources_per_principal
         expiries.add(submission, timeout_s, submission.expire)
         self._queue.append(submission)
-        left_s = self._share_until_s - time.monotonic()
-        if not may_wait or left_s <= 0 or len(self._queue) >= ENOUGH_CALLS:
-            self.hurry()
-        elif self._sharing is None:
-            self._sharing = asyncio.get_running_loop().call_later(left_s, self.hurry)
+        self._wake()
         return lambda: submission.end(errors.OutcomeUnknownError("the caller has left"))
 
-    def hurry(self) -> None:
+    def _wake(self) -> None:
         """Sends what is queued, as soon as the log has room."""
-        if self._sharing is not None:
-            self._sharing.cancel()
-            self._sharing = None
-        if not self._queue and not self._left:
-            return
-        self._share_until_s = time.monotonic() + SHARE_S
         self._woken.set()
         if self._gathering is None or self._gathering.done():
             self._gathering = asyncio.get_running_loop().create_task(self._serve())
 
     async def close(self) -> None:
         """Waits for all commands; each has a deadline."""
-        self.hurry()
         while busy := [
             each for each in (self._gathering, *self._commands) if each and not each.done()
         ]:
@@ -346,12 +338,12 @@ class Publisher:
         """Packs the next batch. If it is invalid, fails the submission and returns False."""
         batch = submission.batches[submission.next_batch]
         try:
-            counted = not batch.omissions or self._level() >= OMISSIONS_LEVEL
+            counted = not batch.omissions or self._ingress.has_level(OMISSIONS_LEVEL)
             packing = pack_batch(
                 batch,
                 max_future_ms=max_future_ms,
                 with_omissions=counted,
-                keep_one_in=one_in if self.gate.under_pressure else 1,
+                keep_one_in=one_in if one_in > 1 and self.gate.under_pressure else 1,
             )
         except errors.InvalidArgumentError as error:
             if submission.proposed:
@@ -365,14 +357,10 @@ class Publisher:
         packed.max_sources = submission.max_sources
         window = (packed.timeline_id, packed.student_id, packed.app_name)
         # A value takes 8 bytes.
-        metrics = sum([len(column.values_micro) // 8 for column in packed.columns])
-        parts = 1 + len(packed.columns) + len(packed.omissions)
+        sizes = [len(column.values_micro) for column in packed.columns[:]]
+        metrics, parts = sum(sizes) // 8, 1 + len(sizes) + len(packed.omissions)
         submission.packed.append(Packed(place, len(batch.metrics), packing, metrics, parts, window))
         return True
-
-    def _level(self) -> int:
-        """Reads the cluster's feature level, which costs more time than packing most batches."""
-        return self._ingress.log.status().feature_level
 
     async def _send(self, gathered: Gathered) -> None:
         """Proposes a command and gives every caller its results."""
@@ -403,7 +391,7 @@ class Publisher:
         if left := gathered.parts[len(results) :]:
             served = gathered.parts[len(results) - 1][0] if results else None
             self._left += [(each, packed, each is served) for each, packed in left]
-            self.hurry()
+            self._wake()
 
     def _queue_again(self) -> None:
         """Returns batches to the front of the queue; a caller who was served in part goes last."""
@@ -420,7 +408,8 @@ class Publisher:
     def _complete(self, packed: Packed, result: metrics_pb2.BatchResult) -> None:
         """Adds rejected and sampled metrics to the result, and updates the counters."""
         rejected, stats = packed.packing.rejected, self.gate.stats
-        result.rejected.extend(rejected)
+        if rejected:
+            result.rejected.extend(rejected)
         if result.status == metrics_pb2.BATCH_STATUS_REFUSED:
             if result.reason == errors.ResourceExhaustedError.reason:
                 stats.refused += packed.sent

@@ -42,8 +42,8 @@ def call_refusal(results: Sequence[metrics_pb2.BatchResult]) -> errors.GaiaError
     Batches that were stored before the move are duplicates, and must not be sent to the new cell.
     So a call with some of them returns its results.
     """
-    moved = all(result.reason == WRONG_CELL for result in results)
-    return batch_refusal(results[0]) if moved or len(results) == 1 else None
+    is_whole = len(results) == 1 or all(result.reason == WRONG_CELL for result in results)
+    return batch_refusal(results[0]) if is_whole else None
 
 
 def batch_refusal(result: metrics_pb2.BatchResult) -> errors.GaiaError | None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import AsyncIterator
-from typing import Any
 
 import grpc
 import pytest
@@ -14,7 +13,7 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia_grpc.client import Client
 from gaia_grpc.client.buffer import MetricsBuffer
 from gaia_grpc.client.calls import _stream
-from gaia_grpc.services.metrics import publishing
+from gaia_grpc.services.metrics import sharing
 from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import ServedPeer, eventually, serve_peer
 from tests.support.streamed_calls import exchange, raw_stream, streaming
@@ -45,6 +44,7 @@ class Device:
 async def served(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[ServedPeer]:
     monkeypatch.setattr(_stream, "SHARE_S", LONG_S)
     async with serve_peer() as peer:
+        monkeypatch.setattr(sharing_of(peer)._expiries, "add", lambda *_: None)
         yield peer
 
 
@@ -54,70 +54,39 @@ def rounds(peer: ServedPeer) -> list[list[str]]:
     return [[batch.student_id for batch in each.batches] for each in commands]
 
 
+def sharing_of(peer: ServedPeer) -> sharing.Sharing:
+    return peer.port.services._metrics.sharing
+
+
 def begin_a_round(peer: ServedPeer) -> None:
     """As after a command, but until the end of the test."""
-    peer.port.services._publisher._share_until_s = time.monotonic() + LONG_S
+    sharing_of(peer)._until_s = time.monotonic() + LONG_S
 
 
 async def waiting(peer: ServedPeer, count: int) -> None:
-    await eventually(lambda: len(peer.port.services._publisher._queue) == count)
+    await eventually(lambda: sharing_of(peer).resting == count)
 
 
-async def test_a_lone_batch_does_not_wait(
-    served: ServedPeer, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    publisher = served.port.services._publisher
-    submit, timers = publisher.submit, []
-
-    def submit_and_look(*arguments: Any, may_wait: bool) -> Any:
-        submission = submit(*arguments, may_wait=may_wait)
-        timers.append((may_wait, publisher._sharing))
-        return submission
-
-    monkeypatch.setattr(publisher, "submit", submit_and_look)
-    async with streaming(served) as client:
-        Device(client, "ana").send_by_timer()
-        await eventually(lambda: rounds(served) == [["ana"]])
-    assert timers == [(True, None)]
-
-
-async def test_batches_of_several_devices_share_a_round_that_ends_by_itself(
-    served: ServedPeer,
-) -> None:
-    publisher = served.port.services._publisher
-    async with streaming(served) as one, streaming(served) as other:
+async def test_an_urgent_metric_passes_the_batches_of_others_which_share_a_round(served):
+    async with streaming(served) as one, streaming(served) as two, streaming(served) as three:
         begin_a_round(served)
         Device(one, "ana").send_by_timer()
         await waiting(served, 1)
-        timer, publisher._sharing = publisher._sharing, None
-        timer.cancel()
-        publisher._share_until_s = time.monotonic() + publishing.SHARE_S
-        Device(other, "ben").send_by_timer()
-        await eventually(lambda: rounds(served) == [["ana", "ben"]])
-
-
-async def test_an_urgent_metric_takes_waiting_batches_along(served: ServedPeer) -> None:
-    async with streaming(served) as one, streaming(served) as other:
-        begin_a_round(served)
-        Device(one, "ana").send_by_timer()
-        await waiting(served, 1)
-        Device(other, "ben").buffer.record("help", 1)
-        await eventually(lambda: rounds(served) == [["ana", "ben"]])
+        Device(two, "ben").send_by_timer()
+        await waiting(served, 2)
+        Device(three, "cem").buffer.record("help", 1)
+        await eventually(lambda: rounds(served) == [["cem"]])
+        sharing_of(served)._until_s = 0.0
+        sharing_of(served)._look()
+        await eventually(lambda: rounds(served) == [["cem"], ["ana", "ben"]])
 
 
 @pytest.mark.parametrize("behind", [0, 1])
 @pytest.mark.parametrize("by", ["urgent metric", "flush"])
 async def test_nothing_urgent_waits_behind_a_call_that_may_wait(
-    served: ServedPeer, monkeypatch: pytest.MonkeyPatch, by: str, behind: int
+    served: ServedPeer, by: str, behind: int
 ) -> None:
-    publisher = served.port.services._publisher
-    submit = publisher.submit
-
-    def submit_in_a_round(*arguments: Any, **options: Any) -> Any:
-        begin_a_round(served)
-        return submit(*arguments, **options)
-
-    monkeypatch.setattr(publisher, "submit", submit_in_a_round)
+    begin_a_round(served)
     async with streaming(served) as client:
         device = Device(client, "ana")
         device.send_by_timer()

@@ -240,8 +240,9 @@ class PublishMetricsRequest(_message.Message):
     MAY_WAIT_FIELD_NUMBER: _builtins.int
     SENDER_ID_FIELD_NUMBER: _builtins.int
     may_wait: _builtins.bool
-    """Nobody is waiting for these metrics. A busy peer may then hold them for up to 50 ms, so that many
-    devices share one write to the log. Leave it unset for errors and requests for help.
+    """Nobody is waiting for these metrics. A busy peer may then hold them for 100 ms, so that many
+    devices share one write to the log; an overloaded one for up to half of the call's time. Leave it
+    unset for errors and requests for help, which pass those of other senders.
     """
     sender_id: _builtins.str
     """For a program that forwards the batches of others, as `gaia web` does: whose they are. The
