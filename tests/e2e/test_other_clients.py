@@ -13,8 +13,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import grpc
 import pytest
-from google.protobuf import duration_pb2
+from google.protobuf import descriptor_pb2, duration_pb2
 from google.rpc import error_details_pb2, status_pb2
 
 from gaia_grpc.client import Client
@@ -310,3 +311,48 @@ def test_buf_curl_uses_a_secure_cluster_as_gaia_access_prints(
     call = call.replace("SERVICE/METHOD", "gaia.access.v1.AccessService/GetPrincipal")
     answer = json.loads(run("bash", "-c", begin + call, folder=tmp_path, PATH=path))
     assert answer["principal"]["principalId"] == "operator"
+
+
+def test_the_service_config_works_with_a_token_in_the_channel(credentials: str) -> None:
+    file = json.loads(Path(credentials).read_text())
+    signed = grpc.composite_channel_credentials(
+        grpc.ssl_channel_credentials(file["ca"].encode()),
+        grpc.access_token_call_credentials(file["token"]),
+    )
+    options = [
+        ("grpc.service_config", (ROOT / "protos" / "service_config.json").read_text()),
+        ("grpc.ssl_target_name_override", "cluster.gaia"),
+    ]
+    with grpc.secure_channel(file["addresses"][0], signed, options) as channel:
+        call = channel.unary_unary("/gaia.access.v1.AccessService/ListPrincipals")
+        assert b"operator" in call(b"")
+
+
+LOAD_EACH = """
+const grpc = require("@grpc/grpc-js");
+for (const name of process.env.NAMES.split(" ")) {
+  const files = require("@grpc/proto-loader").loadSync(name, { includeDirs: ["."] });
+  if (grpc.loadPackageDefinition(files).gaia) console.log(name);
+}
+"""
+
+
+@pytest.mark.parametrize("tool", ["protoc", "buf", "proto-loader"])
+def test_a_copy_of_the_protos_compiles_alone(
+    tool: str, tmp_path: Path, request: pytest.FixtureRequest
+) -> None:
+    copy = shutil.copytree(ROOT / "protos", tmp_path / "protos")
+    names = sorted(path.relative_to(copy).as_posix() for path in copy.rglob("*.proto"))
+    # A file of google/rpc would clash with the one that a user's libraries register.
+    assert {name.split("/")[0] for name in names} == {"gaia"}
+    if tool == "proto-loader":
+        modules = request.getfixturevalue("node_modules")
+        assert run_node(LOAD_EACH, copy, modules, NAMES=" ".join(names)).split() == names
+        return
+    if tool == "protoc":
+        need("protoc")
+        run("protoc", "-I.", "-oall.binpb", *names, folder=copy)
+    else:
+        run(str(Path(sys.executable).parent / "buf"), "build", "-o", "all.binpb", folder=copy)
+    built = descriptor_pb2.FileDescriptorSet.FromString((copy / "all.binpb").read_bytes())
+    assert set(names) <= {file.name for file in built.file}

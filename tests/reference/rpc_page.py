@@ -54,7 +54,8 @@ or a message or metadata too large to be read. Go by its code.
 ## Service config
 
 Give the text of [`protos/service_config.json`](../../protos/service_config.json) to a channel whose
-target names all peers. gRPC then spreads the calls over the healthy ones.
+target names all peers. gRPC then spreads the calls over the healthy ones. Its health checks keep
+one stream open at each peer, which counts among that peer's [streams](limits.md).
 
 - **Retries.** After `UNAVAILABLE`, gRPC makes up to {RETRY_POLICY["maxAttempts"]} attempts at a
   method that this page marks as retried; at a stream only until its first message. It retries no
