@@ -67,6 +67,8 @@ one stream open at each peer, which counts among that peer's [streams](limits.md
 - **In a secure cluster** gRPC's health checks need the token too. Put it into the channel's
   credentials, or remove `healthCheckConfig`. Without a valid token no peer counts as healthy, and
   calls end with `DEADLINE_EXCEEDED`.
+- **Send the metadata `gaia-require-leader: true`.** Node's library ignores health checks, and a
+  peer that is cut off would otherwise hold each call until its deadline.
 - **Use a channel without the config** to ask one peer about itself, as with `GetStatus` and
   `ListAuditEvents`, and for `LOCAL` reads without a quorum.
 
