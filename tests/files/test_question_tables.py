@@ -133,6 +133,13 @@ def test_no_key_is_wrong_without_a_question_to_the_teacher(rows, marks):
     assert rights(found) == [c[at] for c, at in rows] or "open_key" in codes(found)
 
 
+def test_a_header_that_is_an_example_row_does_not_decide_the_right_choice():
+    rows = "\nFrozen?,ice,steam,rain,0\nHot?,ice,rain,steam,2"
+    found = read("Question,Wrong (0),Right (1),Wrong (2),1" + rows)
+    assert (rights(found), codes(found)) == (["ice", "steam"], ["guessed_columns"])
+    assert rights(read("Question,Wrong,Right,Wrong,Stars" + rows)) == ["steam", "rain"]
+
+
 @pytest.mark.parametrize("head", ["", "Soal,P1,P2,P3,Kunci\n", "Question,V1,V2,V3,Answer\n"])
 def test_columns_without_known_headings_are_guessed_until_the_teacher_names_them(head):
     text = f"{head}{PERU},B\n{PLANET},C"

@@ -77,6 +77,7 @@ def assign_roles(columns: Sequence[Column]) -> None:
         _give(having(columns, role)[1:], "")
     if not is_own(columns):
         _give([each for each in columns if each.filled and _is_namesake(each, columns)], "")
+        _find_example(columns)
         _guess(columns)
 
 
@@ -196,6 +197,18 @@ def _is_namesake(column: Column, columns: Sequence[Column]) -> bool:
             if cell
         )
     return False
+
+
+def _find_example(columns: Sequence[Column]) -> None:
+    """In `Question, Wrong, Right, Wrong, B` the header is an example: each row has its own key."""
+    answers = having(columns, "right", "wrong")
+    right = frozenset(place for place, each in enumerate(answers) if each.role == "right")
+    for key in having(columns, "") if having(answers, "wrong") else ():
+        named = keys.readings_of([key.name], [each.name for each in answers]).values()
+        if keys.is_mark(key.name) and right in named and _fit(key, answers) > 0.7:
+            _give(answers, "choice", is_guessed=True)
+            _give([key], "right", is_guessed=True)
+            return
 
 
 def _guess(columns: Sequence[Column]) -> None:
