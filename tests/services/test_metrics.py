@@ -12,7 +12,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
 from gaia_grpc.raft.types import EntryKind
-from gaia_grpc.services.metrics.classroom_watch import LEAST_PAUSE_S, READ_SHARE, ReadBudget
+from gaia_grpc.services.metrics.classroom_watch import BURST_S, LEAST_PAUSE_S, ReadBudget
 from gaia_grpc.services.metrics.publishing import MAX_METRICS_PER_COMMAND, MAX_WINDOW_BATCHES
 from gaia_grpc.services.metrics.refused_batches import batch_refusal
 from gaia_grpc.state.base import work
@@ -367,18 +367,18 @@ async def test_a_watch_reads_a_large_classroom_page_by_page(peer: ServedPeer) ->
     await eventually(lambda: peer.port.calls.streams == 0)
 
 
-def test_watches_together_read_for_a_quarter_of_the_time() -> None:
+def test_watches_together_read_for_a_tenth_of_the_time() -> None:
     """Without a common limit a thousand watches would use all of the peer's time."""
     now_s = 50.0
     budget = ReadBudget(lambda: now_s)
     assert budget.pause_s() == LEAST_PAUSE_S
-    budget.spend(READ_SHARE)
+    budget.spend(BURST_S)
     assert budget.pause_s() == LEAST_PAUSE_S
     for _ in range(1_000):
         budget.spend(0.001)
-    assert budget.pause_s() == pytest.approx(4.0)
-    now_s += 3.0
+    assert budget.pause_s() == pytest.approx(10.0)
+    now_s += 9.0
     assert budget.pause_s() == pytest.approx(1.0)
     now_s += 3_600.0
-    budget.spend(READ_SHARE)
+    budget.spend(BURST_S)
     assert budget.pause_s() == LEAST_PAUSE_S

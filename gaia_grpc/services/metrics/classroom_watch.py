@@ -26,8 +26,10 @@ from gaia_grpc.state.base.topics import classroom_metrics
 
 LEAST_PAUSE_S = 0.002
 """Pause between updates, so that changes of one moment are sent together."""
-READ_SHARE = 0.25
-"""Share of the peer's time that all its watches together may spend on reads."""
+READ_SHARE = 0.1
+"""Share of the peer's time that all its watches together may spend on reads. Sending and showing
+what they have read costs as much again."""
+BURST_S = 0.25
 WINDOWS_PER_READ = 20
 """Limits one read, since reads can't be interrupted."""
 
@@ -36,7 +38,7 @@ _Key = tuple[str, str]
 
 
 class ReadBudget:
-    """Limits the time that all watches of a peer spend on reads to a quarter of each second.
+    """Limits the time that all watches of a peer spend on reads to `READ_SHARE`.
 
     A few watches of small classes see each change at once. With many watches of busy classes each
     sees changes later, but writes are not delayed.
@@ -44,13 +46,13 @@ class ReadBudget:
 
     def __init__(self, now_s: Callable[[], float] = time.monotonic) -> None:
         self._now_s = now_s
-        self._left_s = READ_SHARE
+        self._left_s = BURST_S
         self._at_s = now_s()
 
     def spend(self, seconds: float) -> None:
         now_s = self._now_s()
         refill_s = (now_s - self._at_s) * READ_SHARE
-        self._left_s = min(self._left_s + refill_s, READ_SHARE) - seconds
+        self._left_s = min(self._left_s + refill_s, BURST_S) - seconds
         self._at_s = now_s
 
     def pause_s(self) -> float:
