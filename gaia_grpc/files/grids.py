@@ -28,7 +28,7 @@ MAX_COLUMNS: Final = 200
 CPU_S: Final = 2
 MEMORY_BYTES: Final = 512 << 20
 SUMS: Final = ("total", "totals", "sum", "summe", "gesamt", "anzahl")
-"""What a spreadsheet calls a row below its table."""
+"""Labels of the row of totals below a table."""
 
 Score = Callable[[Sequence[Record]], int]
 """Says how well the first rows fit what is looked for; 0 if they have no known header."""

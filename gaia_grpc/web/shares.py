@@ -1,4 +1,4 @@
-"""What one visitor may take of a web process, with all sockets together."""
+"""One visitor's share of a web process, with all sockets together."""
 
 from __future__ import annotations
 

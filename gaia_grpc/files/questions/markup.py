@@ -71,7 +71,7 @@ def plain_text(
 
 
 def _parse(markup: str) -> tuple[_Element, bool]:
-    """What is no HTML stays text, such as `List<String>` and `a<b and c>d`."""
+    """Keeps text that only looks like HTML, such as `List<String>` and `a<b and c>d`."""
     path, has_media, end = [_Element("")], False, 0
     for tag in _TAG.finditer(markup):
         name, attributes = (tag[2] or "").lower(), tag[3] or ""

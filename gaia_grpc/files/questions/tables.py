@@ -44,7 +44,7 @@ _NOTHING: Final = ("", "na", "nan", "null", "none", "no", "0", "false")
 
 @dataclass(frozen=True, slots=True)
 class Reading:
-    """What the teacher has said about a table. GAIA decides the rest."""
+    """The teacher's choices for a table. GAIA decides the rest."""
 
     columns: Sequence[str] = ()
     """One of `ROLES` for each column from the left, or nothing."""
