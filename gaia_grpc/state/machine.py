@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 from collections import Counter, deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from struct import Struct
 
 from gaia.cluster.v1 import cluster_pb2
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
@@ -42,6 +43,7 @@ HASHES_KEPT = 4_096
 MINUTE_MS = 60_000
 RECORDS_A_CHUNK = 500
 FIRST_HASH = bytes(32)
+_ENTRY_HEAD = Struct(">QBI")
 MERGED_RESULTS_BYTES = 1 << 20
 """Results of merged calls, after which no further one is applied. A claim brings up to 3 MiB."""
 
@@ -68,10 +70,7 @@ class ChainHash:
 
     def extend(self, index: int, kind: int, data: bytes, result: bytes) -> None:
         """Adds the next entry; `index` must be one more than the last."""
-        digest = hashlib.sha256(self.value)
-        digest.update(index.to_bytes(8, "big"))
-        digest.update(kind.to_bytes(1, "big"))
-        digest.update(len(data).to_bytes(4, "big"))
+        digest = hashlib.sha256(self.value + _ENTRY_HEAD.pack(index, kind, len(data)))
         digest.update(data)
         digest.update(len(result).to_bytes(4, "big"))
         digest.update(result)
@@ -228,10 +227,8 @@ class StateMachine:
         Raises `InvariantError` if this version can't understand or apply the entry. The peer must
         stop then, because other peers may have applied it.
         """
-        invariant(
-            index == self.applied_index + 1,
-            f"entry {index} can't be applied after {self.applied_index}",
-        )
+        if index != self._chain.index + 1:
+            raise InvariantError(f"entry {index} can't be applied after {self.applied_index}")
         result = b""
         if kind == EntryKind.COMMAND:
             result = self._apply_command(index, data)

@@ -177,6 +177,8 @@ class WindowWriter:
     def evict_idle(self) -> None:
         """Drops some windows and timelines that have had no batch for long."""
         now_ms = self._context.now_ms
+        if not self._timelines.may_have_idle(now_ms):
+            return
         self._timelines.evict_idle_windows(now_ms, self._evict)
         for timeline in self._timelines.evict_idle_timelines(now_ms):
             self._alerts.end_timeline(timeline)

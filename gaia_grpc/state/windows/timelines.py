@@ -147,13 +147,15 @@ class Timeline:
         keys = self.classrooms.get(classroom_id, [])
         return bisect_left(keys, (f"{student_id}\0", "")) - bisect_left(keys, (student_id, ""))
 
+    def may_have_idle(self, now_ms: int) -> bool:
+        """Whether the earliest time has come at which a window can be idle."""
+        return bool(self._due) and self._due[0][0] <= now_ms
+
     def evict_idle(self, now_ms: int, evicting: Evicting) -> list[Key]:
         """Drops up to 64 live windows without a recent batch, the longest idle first."""
         evicted: list[Key] = []
         left = METRICS_EVICTED_AT_ONCE
-        while (
-            left > 0 and len(evicted) < EVICTED_AT_ONCE and self._due and self._due[0][0] <= now_ms
-        ):
+        while left > 0 and len(evicted) < EVICTED_AT_ONCE and self.may_have_idle(now_ms):
             bound_ms, key = self._due[0]
             window = self.windows.get(key)
             if window is None:
@@ -260,6 +262,10 @@ class Timelines:
     def changing(self, window: StudentWindow) -> None:
         """Must be called before a window changes, unless `place` has returned it."""
         self._copies.changing(window)
+
+    def may_have_idle(self, now_ms: int) -> bool:
+        """Whether a window may be idle, or there is a timeline that could be."""
+        return bool(self._due) or self.live.may_have_idle(now_ms)
 
     def evict_idle_windows(self, now_ms: int, evicting: Evicting) -> list[Key]:
         """Drops idle live windows; returns their keys."""
