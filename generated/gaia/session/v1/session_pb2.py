@@ -26,7 +26,7 @@ from gaia.common.v1 import common_pb2 as gaia_dot_common_dot_v1_dot_common__pb2
 from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1dgaia/session/v1/session.proto\x12\x0fgaia.session.v1\x1a\x1bgaia/common/v1/common.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xb4\x03\n\x07Session\x12\x12\n\nsession_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12#\n\x04tier\x18\x03 \x01(\x0e\x32\x15.gaia.session.v1.Tier\x12\x10\n\x08provider\x18\x04 \x01(\t\x12\x11\n\tspecialty\x18\x05 \x01(\t\x12\x1c\n\x14max_concurrent_tasks\x18\x06 \x01(\x05\x12\'\n\x06health\x18\x07 \x01(\x0e\x32\x17.gaia.session.v1.Health\x12\x13\n\x0bincarnation\x18\x08 \x01(\x03\x12\x37\n\x13last_heartbeat_time\x18\t \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x31\n\rregister_time\x18\n \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x15\n\rclaimed_tasks\x18\x0b \x01(\x05\x12&\n\x06labels\x18\x0c \x03(\x0b\x32\x16.gaia.session.v1.Label\x12\r\n\x05limit\x18\r \x01(\t\x12\'\n\x08\x65stimate\x18\x0e \x01(\x0b\x32\x15.gaia.common.v1.Usage\"#\n\x05Label\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t\"\x82\x02\n\x16RegisterSessionRequest\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x11\n\tspecialty\x18\x02 \x01(\t\x12\x1c\n\x14max_concurrent_tasks\x18\x03 \x01(\x05\x12#\n\x04tier\x18\x04 \x01(\x0e\x32\x15.gaia.session.v1.Tier\x12\x10\n\x08provider\x18\x05 \x01(\t\x12\x12\n\nrequest_id\x18\x06 \x01(\t\x12&\n\x06labels\x18\x07 \x03(\x0b\x32\x16.gaia.session.v1.Label\x12\r\n\x05limit\x18\x08 \x01(\t\x12\'\n\x08\x65stimate\x18\t \x01(\x0b\x32\x15.gaia.common.v1.Usage\"\x88\x01\n\x17RegisterSessionResponse\x12)\n\x07session\x18\x01 \x01(\x0b\x32\x18.gaia.session.v1.Session\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\x12\x1d\n\x15heartbeat_interval_ms\x18\x04 \x01(\x03\";\n\x10HeartbeatRequest\x12\x12\n\nsession_id\x18\x01 \x01(\t\x12\x13\n\x0bincarnation\x18\x02 \x01(\x03\"c\n\x11HeartbeatResponse\x12)\n\x07session\x18\x01 \x01(\x0b\x32\x18.gaia.session.v1.Session\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"W\n\x18\x44\x65registerSessionRequest\x12\x12\n\nsession_id\x18\x01 \x01(\t\x12\x13\n\x0bincarnation\x18\x02 \x01(\x03\x12\x12\n\nrequest_id\x18\x03 \x01(\t\"\x83\x01\n\x19\x44\x65registerSessionResponse\x12)\n\x07session\x18\x01 \x01(\x0b\x32\x18.gaia.session.v1.Session\x12\x16\n\x0ereleased_tasks\x18\x02 \x01(\x05\x12\x0c\n\x04term\x18\x03 \x01(\x03\x12\x15\n\rapplied_index\x18\x04 \x01(\x03\"Y\n\x11GetSessionRequest\x12\x12\n\nsession_id\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"?\n\x12GetSessionResponse\x12)\n\x07session\x18\x01 \x01(\x0b\x32\x18.gaia.session.v1.Session\"\x89\x02\n\x13ListSessionsRequest\x12\x11\n\tpage_size\x18\x01 \x01(\x05\x12\x12\n\npage_token\x18\x02 \x01(\t\x12\'\n\x06health\x18\x03 \x01(\x0e\x32\x17.gaia.session.v1.Health\x12#\n\x04tier\x18\x04 \x01(\x0e\x32\x15.gaia.session.v1.Tier\x12\x10\n\x08provider\x18\x05 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x06 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\x12\x11\n\tspecialty\x18\x07 \x01(\t\x12&\n\x06labels\x18\x08 \x03(\x0b\x32\x16.gaia.session.v1.Label\"[\n\x14ListSessionsResponse\x12*\n\x08sessions\x18\x01 \x03(\x0b\x32\x18.gaia.session.v1.Session\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\"\xef\x01\n\x14WatchSessionsRequest\x12#\n\x04tier\x18\x01 \x01(\x0e\x32\x15.gaia.session.v1.Tier\x12\x10\n\x08provider\x18\x02 \x01(\t\x12\'\n\x06health\x18\x03 \x01(\x0e\x32\x17.gaia.session.v1.Health\x12\x13\n\x0b\x61\x66ter_index\x18\x04 \x01(\x03\x12\x12\n\ncluster_id\x18\x05 \x01(\t\x12\x13\n\x0binterval_ms\x18\x06 \x01(\x05\x12\x11\n\tspecialty\x18\x07 \x01(\t\x12&\n\x06labels\x18\x08 \x03(\x0b\x32\x16.gaia.session.v1.Label\"\xda\x01\n\x15WatchSessionsResponse\x12(\n\x04kind\x18\x01 \x01(\x0e\x32\x1a.gaia.session.v1.WatchKind\x12)\n\x07session\x18\x02 \x01(\x0b\x32\x18.gaia.session.v1.Session\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\x12*\n\x08sessions\x18\x04 \x03(\x0b\x32\x18.gaia.session.v1.Session\x12\x15\n\rthrough_index\x18\x05 \x01(\x03\x12\x12\n\ncluster_id\x18\x06 \x01(\t\"m\n\x14ScoreSessionsRequest\x12\x10\n\x08\x61\x66\x66inity\x18\x01 \x01(\t\x12\x11\n\tpage_size\x18\x02 \x01(\x05\x12\x30\n\x0b\x63onsistency\x18\x03 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"F\n\x15ScoreSessionsResponse\x12-\n\x06scores\x18\x01 \x03(\x0b\x32\x1d.gaia.session.v1.SessionScore\"\xcc\x01\n\x0cSessionScore\x12)\n\x07session\x18\x01 \x01(\x0b\x32\x18.gaia.session.v1.Session\x12\x16\n\x0e\x61\x66\x66inity_score\x18\x02 \x01(\x01\x12\x15\n\rfree_capacity\x18\x03 \x01(\x05\x12\x10\n\x08\x65ligible\x18\x04 \x01(\x08\x12\x13\n\x0b\x65xplanation\x18\x05 \x01(\t\x12\r\n\x05score\x18\x06 \x01(\x01\x12\x16\n\x0e\x63\x61pacity_score\x18\x07 \x01(\x01\x12\x14\n\x0chealth_score\x18\x08 \x01(\x01*?\n\x04Tier\x12\x14\n\x10TIER_UNSPECIFIED\x10\x00\x12\x10\n\x0cTIER_MANAGER\x10\x01\x12\x0f\n\x0bTIER_WORKER\x10\x02*\\\n\x06Health\x12\x16\n\x12HEALTH_UNSPECIFIED\x10\x00\x12\x12\n\x0eHEALTH_HEALTHY\x10\x01\x12\x13\n\x0fHEALTH_DEGRADED\x10\x02\x12\x11\n\rHEALTH_FAILED\x10\x03*\xb9\x01\n\tWatchKind\x12\x1a\n\x16WATCH_KIND_UNSPECIFIED\x10\x00\x12\x17\n\x13WATCH_KIND_EXISTING\x10\x01\x12\x17\n\x13WATCH_KIND_COMPLETE\x10\x02\x12\x16\n\x12WATCH_KIND_CHANGED\x10\x03\x12\x16\n\x12WATCH_KIND_REMOVED\x10\x04\x12\x15\n\x11WATCH_KIND_RESYNC\x10\x05\x12\x17\n\x13WATCH_KIND_PROGRESS\x10\x06\x32\xac\x05\n\x0eSessionService\x12\x64\n\x0fRegisterSession\x12\'.gaia.session.v1.RegisterSessionRequest\x1a(.gaia.session.v1.RegisterSessionResponse\x12R\n\tHeartbeat\x12!.gaia.session.v1.HeartbeatRequest\x1a\".gaia.session.v1.HeartbeatResponse\x12j\n\x11\x44\x65registerSession\x12).gaia.session.v1.DeregisterSessionRequest\x1a*.gaia.session.v1.DeregisterSessionResponse\x12U\n\nGetSession\x12\".gaia.session.v1.GetSessionRequest\x1a#.gaia.session.v1.GetSessionResponse\x12[\n\x0cListSessions\x12$.gaia.session.v1.ListSessionsRequest\x1a%.gaia.session.v1.ListSessionsResponse\x12`\n\rWatchSessions\x12%.gaia.session.v1.WatchSessionsRequest\x1a&.gaia.session.v1.WatchSessionsResponse0\x01\x12^\n\rScoreSessions\x12%.gaia.session.v1.ScoreSessionsRequest\x1a&.gaia.session.v1.ScoreSessionsResponseB\x1bZ\x19gaia/session/v1;sessionv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1dgaia/session/v1/session.proto\x12\x0fgaia.session.v1\x1a\x1bgaia/common/v1/common.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xb4\x03\n\x07Session\x12\x12\n\nsession_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12#\n\x04tier\x18\x03 \x01(\x0e\x32\x15.gaia.session.v1.Tier\x12\x10\n\x08provider\x18\x04 \x01(\t\x12\x11\n\tspecialty\x18\x05 \x01(\t\x12\x1c\n\x14max_concurrent_tasks\x18\x06 \x01(\x05\x12\'\n\x06health\x18\x07 \x01(\x0e\x32\x17.gaia.session.v1.Health\x12\x13\n\x0bincarnation\x18\x08 \x01(\x03\x12\x37\n\x13last_heartbeat_time\x18\t \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x31\n\rregister_time\x18\n \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x15\n\rclaimed_tasks\x18\x0b \x01(\x05\x12&\n\x06labels\x18\x0c \x03(\x0b\x32\x16.gaia.session.v1.Label\x12\r\n\x05limit\x18\r \x01(\t\x12\'\n\x08\x65stimate\x18\x0e \x01(\x0b\x32\x15.gaia.common.v1.Usage\"#\n\x05Label\x12\x0b\n\x03key\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t\"\x82\x02\n\x16RegisterSessionRequest\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x11\n\tspecialty\x18\x02 \x01(\t\x12\x1c\n\x14max_concurrent_tasks\x18\x03 \x01(\x05\x12#\n\x04tier\x18\x04 \x01(\x0e\x32\x15.gaia.session.v1.Tier\x12\x10\n\x08provider\x18\x05 \x01(\t\x12\x12\n\nrequest_id\x18\x06 \x01(\t\x12&\n\x06labels\x18\x07 \x03(\x0b\x32\x16.gaia.session.v1.Label\x12\r\n\x05limit\x18\x08 \x01(\t\x12\'\n\x08\x65stimate\x18\t \x01(\x0b\x32\x15.gaia.common.v1.Usage\"\x88\x01\n\x17RegisterSessionResponse\x12)\n\x07session\x18\x01 \x01(\x0b\x32\x18.gaia.session.v1.Session\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\x12\x1d\n\x15heartbeat_interval_ms\x18\x04 \x01(\x03\"i\n\x10HeartbeatRequest\x12\x12\n\nsession_id\x18\x01 \x01(\t\x12\x13\n\x0bincarnation\x18\x02 \x01(\x03\x12\x16\n\x0eregister_again\x18\x03 \x01(\x08\x12\x14\n\x0c\x63laim_tokens\x18\x04 \x03(\x03\"c\n\x11HeartbeatResponse\x12)\n\x07session\x18\x01 \x01(\x0b\x32\x18.gaia.session.v1.Session\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"W\n\x18\x44\x65registerSessionRequest\x12\x12\n\nsession_id\x18\x01 \x01(\t\x12\x13\n\x0bincarnation\x18\x02 \x01(\x03\x12\x12\n\nrequest_id\x18\x03 \x01(\t\"\x83\x01\n\x19\x44\x65registerSessionResponse\x12)\n\x07session\x18\x01 \x01(\x0b\x32\x18.gaia.session.v1.Session\x12\x16\n\x0ereleased_tasks\x18\x02 \x01(\x05\x12\x0c\n\x04term\x18\x03 \x01(\x03\x12\x15\n\rapplied_index\x18\x04 \x01(\x03\"Y\n\x11GetSessionRequest\x12\x12\n\nsession_id\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"?\n\x12GetSessionResponse\x12)\n\x07session\x18\x01 \x01(\x0b\x32\x18.gaia.session.v1.Session\"\x89\x02\n\x13ListSessionsRequest\x12\x11\n\tpage_size\x18\x01 \x01(\x05\x12\x12\n\npage_token\x18\x02 \x01(\t\x12\'\n\x06health\x18\x03 \x01(\x0e\x32\x17.gaia.session.v1.Health\x12#\n\x04tier\x18\x04 \x01(\x0e\x32\x15.gaia.session.v1.Tier\x12\x10\n\x08provider\x18\x05 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x06 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\x12\x11\n\tspecialty\x18\x07 \x01(\t\x12&\n\x06labels\x18\x08 \x03(\x0b\x32\x16.gaia.session.v1.Label\"[\n\x14ListSessionsResponse\x12*\n\x08sessions\x18\x01 \x03(\x0b\x32\x18.gaia.session.v1.Session\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\"\xef\x01\n\x14WatchSessionsRequest\x12#\n\x04tier\x18\x01 \x01(\x0e\x32\x15.gaia.session.v1.Tier\x12\x10\n\x08provider\x18\x02 \x01(\t\x12\'\n\x06health\x18\x03 \x01(\x0e\x32\x17.gaia.session.v1.Health\x12\x13\n\x0b\x61\x66ter_index\x18\x04 \x01(\x03\x12\x12\n\ncluster_id\x18\x05 \x01(\t\x12\x13\n\x0binterval_ms\x18\x06 \x01(\x05\x12\x11\n\tspecialty\x18\x07 \x01(\t\x12&\n\x06labels\x18\x08 \x03(\x0b\x32\x16.gaia.session.v1.Label\"\xda\x01\n\x15WatchSessionsResponse\x12(\n\x04kind\x18\x01 \x01(\x0e\x32\x1a.gaia.session.v1.WatchKind\x12)\n\x07session\x18\x02 \x01(\x0b\x32\x18.gaia.session.v1.Session\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\x12*\n\x08sessions\x18\x04 \x03(\x0b\x32\x18.gaia.session.v1.Session\x12\x15\n\rthrough_index\x18\x05 \x01(\x03\x12\x12\n\ncluster_id\x18\x06 \x01(\t\"m\n\x14ScoreSessionsRequest\x12\x10\n\x08\x61\x66\x66inity\x18\x01 \x01(\t\x12\x11\n\tpage_size\x18\x02 \x01(\x05\x12\x30\n\x0b\x63onsistency\x18\x03 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"F\n\x15ScoreSessionsResponse\x12-\n\x06scores\x18\x01 \x03(\x0b\x32\x1d.gaia.session.v1.SessionScore\"\xcc\x01\n\x0cSessionScore\x12)\n\x07session\x18\x01 \x01(\x0b\x32\x18.gaia.session.v1.Session\x12\x16\n\x0e\x61\x66\x66inity_score\x18\x02 \x01(\x01\x12\x15\n\rfree_capacity\x18\x03 \x01(\x05\x12\x10\n\x08\x65ligible\x18\x04 \x01(\x08\x12\x13\n\x0b\x65xplanation\x18\x05 \x01(\t\x12\r\n\x05score\x18\x06 \x01(\x01\x12\x16\n\x0e\x63\x61pacity_score\x18\x07 \x01(\x01\x12\x14\n\x0chealth_score\x18\x08 \x01(\x01*?\n\x04Tier\x12\x14\n\x10TIER_UNSPECIFIED\x10\x00\x12\x10\n\x0cTIER_MANAGER\x10\x01\x12\x0f\n\x0bTIER_WORKER\x10\x02*\\\n\x06Health\x12\x16\n\x12HEALTH_UNSPECIFIED\x10\x00\x12\x12\n\x0eHEALTH_HEALTHY\x10\x01\x12\x13\n\x0fHEALTH_DEGRADED\x10\x02\x12\x11\n\rHEALTH_FAILED\x10\x03*\xb9\x01\n\tWatchKind\x12\x1a\n\x16WATCH_KIND_UNSPECIFIED\x10\x00\x12\x17\n\x13WATCH_KIND_EXISTING\x10\x01\x12\x17\n\x13WATCH_KIND_COMPLETE\x10\x02\x12\x16\n\x12WATCH_KIND_CHANGED\x10\x03\x12\x16\n\x12WATCH_KIND_REMOVED\x10\x04\x12\x15\n\x11WATCH_KIND_RESYNC\x10\x05\x12\x17\n\x13WATCH_KIND_PROGRESS\x10\x06\x32\xac\x05\n\x0eSessionService\x12\x64\n\x0fRegisterSession\x12\'.gaia.session.v1.RegisterSessionRequest\x1a(.gaia.session.v1.RegisterSessionResponse\x12R\n\tHeartbeat\x12!.gaia.session.v1.HeartbeatRequest\x1a\".gaia.session.v1.HeartbeatResponse\x12j\n\x11\x44\x65registerSession\x12).gaia.session.v1.DeregisterSessionRequest\x1a*.gaia.session.v1.DeregisterSessionResponse\x12U\n\nGetSession\x12\".gaia.session.v1.GetSessionRequest\x1a#.gaia.session.v1.GetSessionResponse\x12[\n\x0cListSessions\x12$.gaia.session.v1.ListSessionsRequest\x1a%.gaia.session.v1.ListSessionsResponse\x12`\n\rWatchSessions\x12%.gaia.session.v1.WatchSessionsRequest\x1a&.gaia.session.v1.WatchSessionsResponse0\x01\x12^\n\rScoreSessions\x12%.gaia.session.v1.ScoreSessionsRequest\x1a&.gaia.session.v1.ScoreSessionsResponseB\x1bZ\x19gaia/session/v1;sessionv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -34,12 +34,12 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'gaia.session.v1.session_pb2
 if not _descriptor._USE_C_DESCRIPTORS:
   _globals['DESCRIPTOR']._loaded_options = None
   _globals['DESCRIPTOR']._serialized_options = b'Z\031gaia/session/v1;sessionv1'
-  _globals['_TIER']._serialized_start=2743
-  _globals['_TIER']._serialized_end=2806
-  _globals['_HEALTH']._serialized_start=2808
-  _globals['_HEALTH']._serialized_end=2900
-  _globals['_WATCHKIND']._serialized_start=2903
-  _globals['_WATCHKIND']._serialized_end=3088
+  _globals['_TIER']._serialized_start=2789
+  _globals['_TIER']._serialized_end=2852
+  _globals['_HEALTH']._serialized_start=2854
+  _globals['_HEALTH']._serialized_end=2946
+  _globals['_WATCHKIND']._serialized_start=2949
+  _globals['_WATCHKIND']._serialized_end=3134
   _globals['_SESSION']._serialized_start=113
   _globals['_SESSION']._serialized_end=549
   _globals['_LABEL']._serialized_start=551
@@ -49,31 +49,31 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_REGISTERSESSIONRESPONSE']._serialized_start=850
   _globals['_REGISTERSESSIONRESPONSE']._serialized_end=986
   _globals['_HEARTBEATREQUEST']._serialized_start=988
-  _globals['_HEARTBEATREQUEST']._serialized_end=1047
-  _globals['_HEARTBEATRESPONSE']._serialized_start=1049
-  _globals['_HEARTBEATRESPONSE']._serialized_end=1148
-  _globals['_DEREGISTERSESSIONREQUEST']._serialized_start=1150
-  _globals['_DEREGISTERSESSIONREQUEST']._serialized_end=1237
-  _globals['_DEREGISTERSESSIONRESPONSE']._serialized_start=1240
-  _globals['_DEREGISTERSESSIONRESPONSE']._serialized_end=1371
-  _globals['_GETSESSIONREQUEST']._serialized_start=1373
-  _globals['_GETSESSIONREQUEST']._serialized_end=1462
-  _globals['_GETSESSIONRESPONSE']._serialized_start=1464
-  _globals['_GETSESSIONRESPONSE']._serialized_end=1527
-  _globals['_LISTSESSIONSREQUEST']._serialized_start=1530
-  _globals['_LISTSESSIONSREQUEST']._serialized_end=1795
-  _globals['_LISTSESSIONSRESPONSE']._serialized_start=1797
-  _globals['_LISTSESSIONSRESPONSE']._serialized_end=1888
-  _globals['_WATCHSESSIONSREQUEST']._serialized_start=1891
-  _globals['_WATCHSESSIONSREQUEST']._serialized_end=2130
-  _globals['_WATCHSESSIONSRESPONSE']._serialized_start=2133
-  _globals['_WATCHSESSIONSRESPONSE']._serialized_end=2351
-  _globals['_SCORESESSIONSREQUEST']._serialized_start=2353
-  _globals['_SCORESESSIONSREQUEST']._serialized_end=2462
-  _globals['_SCORESESSIONSRESPONSE']._serialized_start=2464
-  _globals['_SCORESESSIONSRESPONSE']._serialized_end=2534
-  _globals['_SESSIONSCORE']._serialized_start=2537
-  _globals['_SESSIONSCORE']._serialized_end=2741
-  _globals['_SESSIONSERVICE']._serialized_start=3091
-  _globals['_SESSIONSERVICE']._serialized_end=3775
+  _globals['_HEARTBEATREQUEST']._serialized_end=1093
+  _globals['_HEARTBEATRESPONSE']._serialized_start=1095
+  _globals['_HEARTBEATRESPONSE']._serialized_end=1194
+  _globals['_DEREGISTERSESSIONREQUEST']._serialized_start=1196
+  _globals['_DEREGISTERSESSIONREQUEST']._serialized_end=1283
+  _globals['_DEREGISTERSESSIONRESPONSE']._serialized_start=1286
+  _globals['_DEREGISTERSESSIONRESPONSE']._serialized_end=1417
+  _globals['_GETSESSIONREQUEST']._serialized_start=1419
+  _globals['_GETSESSIONREQUEST']._serialized_end=1508
+  _globals['_GETSESSIONRESPONSE']._serialized_start=1510
+  _globals['_GETSESSIONRESPONSE']._serialized_end=1573
+  _globals['_LISTSESSIONSREQUEST']._serialized_start=1576
+  _globals['_LISTSESSIONSREQUEST']._serialized_end=1841
+  _globals['_LISTSESSIONSRESPONSE']._serialized_start=1843
+  _globals['_LISTSESSIONSRESPONSE']._serialized_end=1934
+  _globals['_WATCHSESSIONSREQUEST']._serialized_start=1937
+  _globals['_WATCHSESSIONSREQUEST']._serialized_end=2176
+  _globals['_WATCHSESSIONSRESPONSE']._serialized_start=2179
+  _globals['_WATCHSESSIONSRESPONSE']._serialized_end=2397
+  _globals['_SCORESESSIONSREQUEST']._serialized_start=2399
+  _globals['_SCORESESSIONSREQUEST']._serialized_end=2508
+  _globals['_SCORESESSIONSRESPONSE']._serialized_start=2510
+  _globals['_SCORESESSIONSRESPONSE']._serialized_end=2580
+  _globals['_SESSIONSCORE']._serialized_start=2583
+  _globals['_SESSIONSCORE']._serialized_end=2787
+  _globals['_SESSIONSERVICE']._serialized_start=3137
+  _globals['_SESSIONSERVICE']._serialized_end=3821
 # @@protoc_insertion_point(module_scope)

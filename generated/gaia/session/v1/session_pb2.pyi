@@ -327,19 +327,34 @@ class HeartbeatRequest(_message.Message):
 
     SESSION_ID_FIELD_NUMBER: _builtins.int
     INCARNATION_FIELD_NUMBER: _builtins.int
+    REGISTER_AGAIN_FIELD_NUMBER: _builtins.int
+    CLAIM_TOKENS_FIELD_NUMBER: _builtins.int
     session_id: _builtins.str
     """The session."""
     incarnation: _builtins.int
     """Incarnation that the caller got when it registered; 0 skips the check."""
+    register_again: _builtins.bool
+    """If the session has failed, registers it again as it was, under the same session_id. Its claims
+    stay lost. Send no incarnation, here or in other calls, and give each process a name of its own.
+    A removed session is still NOT_FOUND. Peers before 0.5.0 ignore this field and the next.
+    """
+    @_builtins.property
+    def claim_tokens(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Tokens of the tasks that the worker still runs, at most 2,000. Their claims are extended when
+        they would end within twice session.failed_after. Stale tokens are ignored.
+        """
+
     def __init__(
         self,
         *,
         session_id: _builtins.str = ...,
         incarnation: _builtins.int = ...,
+        register_again: _builtins.bool = ...,
+        claim_tokens: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["incarnation", b"incarnation", "session_id", b"session_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_tokens", b"claim_tokens", "incarnation", b"incarnation", "register_again", b"register_again", "session_id", b"session_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

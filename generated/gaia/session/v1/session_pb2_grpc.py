@@ -97,7 +97,7 @@ class SessionServiceServicer(object):
 
     def Heartbeat(self, request, context):
         """Heartbeat keeps a session alive; send one every 10 s by default. After FAILED_PRECONDITION with
-        the reason STALE_INCARNATION or SESSION_FAILED register again.
+        the reason STALE_INCARNATION or SESSION_FAILED register again, or let register_again do that.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -46,7 +46,7 @@ class SessionServiceStub:
     """
     Heartbeat: _grpc.UnaryUnaryMultiCallable[_session_pb2.HeartbeatRequest, _session_pb2.HeartbeatResponse]
     """Heartbeat keeps a session alive; send one every 10 s by default. After FAILED_PRECONDITION with
-    the reason STALE_INCARNATION or SESSION_FAILED register again.
+    the reason STALE_INCARNATION or SESSION_FAILED register again, or let register_again do that.
     """
     DeregisterSession: _grpc.UnaryUnaryMultiCallable[_session_pb2.DeregisterSessionRequest, _session_pb2.DeregisterSessionResponse]
     """DeregisterSession removes a session. Its tasks return to the queue at once, without a counted
@@ -85,7 +85,7 @@ class SessionServiceAsyncStub(SessionServiceStub):
     """
     Heartbeat: _aio.UnaryUnaryMultiCallable[_session_pb2.HeartbeatRequest, _session_pb2.HeartbeatResponse]  # type: ignore[assignment]
     """Heartbeat keeps a session alive; send one every 10 s by default. After FAILED_PRECONDITION with
-    the reason STALE_INCARNATION or SESSION_FAILED register again.
+    the reason STALE_INCARNATION or SESSION_FAILED register again, or let register_again do that.
     """
     DeregisterSession: _aio.UnaryUnaryMultiCallable[_session_pb2.DeregisterSessionRequest, _session_pb2.DeregisterSessionResponse]  # type: ignore[assignment]
     """DeregisterSession removes a session. Its tasks return to the queue at once, without a counted
@@ -131,7 +131,7 @@ class SessionServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_session_pb2.HeartbeatResponse, _abc.Awaitable[_session_pb2.HeartbeatResponse]]:
         """Heartbeat keeps a session alive; send one every 10 s by default. After FAILED_PRECONDITION with
-        the reason STALE_INCARNATION or SESSION_FAILED register again.
+        the reason STALE_INCARNATION or SESSION_FAILED register again, or let register_again do that.
         """
 
     def DeregisterSession(

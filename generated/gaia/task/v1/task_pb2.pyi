@@ -344,7 +344,7 @@ class Task(_message.Message):
     """Account that pays for it; empty if there is none."""
     over_budget: _builtins.bool
     """The budget of its account has no room for the current claim. Do not run it: fail it for good,
-    with the error_type BudgetSpent.
+    with the error_type BudgetSpent. A claim with fail_over_budget does that by itself.
     """
     @_builtins.property
     def claim_expire_time(self) -> _timestamp_pb2.Timestamp:
@@ -735,6 +735,7 @@ class ClaimTasksRequest(_message.Message):
     TASK_TYPES_FIELD_NUMBER: _builtins.int
     INCLUDE_UNMATCHED_FIELD_NUMBER: _builtins.int
     INCARNATION_FIELD_NUMBER: _builtins.int
+    FAIL_OVER_BUDGET_FIELD_NUMBER: _builtins.int
     session_id: _builtins.str
     """Session that will hold the tasks; required."""
     max_tasks: _builtins.int
@@ -746,6 +747,10 @@ class ClaimTasksRequest(_message.Message):
     incarnation: _builtins.int
     """Incarnation that the caller got when it registered. If the session has registered again since,
     the call fails with the reason STALE_INCARNATION. 0 skips the check.
+    """
+    fail_over_budget: _builtins.bool
+    """The peer fails each claimed task that is over_budget, and leaves it out of the response, which
+    may then be empty before the wait is over. Needs a request_id. Peers before 0.5.0 ignore it.
     """
     @_builtins.property
     def wait(self) -> _duration_pb2.Duration:
@@ -765,10 +770,11 @@ class ClaimTasksRequest(_message.Message):
         task_types: _abc.Iterable[_builtins.str] | None = ...,
         include_unmatched: _builtins.bool = ...,
         incarnation: _builtins.int = ...,
+        fail_over_budget: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["wait", b"wait"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["incarnation", b"incarnation", "include_unmatched", b"include_unmatched", "max_tasks", b"max_tasks", "request_id", b"request_id", "session_id", b"session_id", "task_types", b"task_types", "wait", b"wait"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["fail_over_budget", b"fail_over_budget", "incarnation", b"incarnation", "include_unmatched", b"include_unmatched", "max_tasks", b"max_tasks", "request_id", b"request_id", "session_id", b"session_id", "task_types", b"task_types", "wait", b"wait"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
