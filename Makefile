@@ -118,7 +118,7 @@ test: ## run all checks and tests, as CI does (`pytest` runs the quick tests)
 	@$(MAKE) gates
 	@tail -n 1 $(CACHE)/pytest.log
 
-check: setup js-tools ## check format, types, imports between folders, protos, the reference, and js/
+check: setup js-tools ## check format, types, imports between folders, protos, the reference, js/ and examples/
 	$(PY) -m ruff format --check .
 	$(PY) -m ruff check .
 	$(PY) -m mypy
@@ -129,6 +129,7 @@ check: setup js-tools ## check format, types, imports between folders, protos, t
 	@$(MAKE) proto-check
 	$(PY) -m tests.reference --check
 	$(NO_JS_TOOLS) || $(NPM_RUN) check
+	{ ! command -v protoc-gen-go-grpc >/dev/null && [ -z "$${CI:-}" ]; } || examples/run go lint
 
 format: setup js-tools ## format code and protos
 	$(PY) -m ruff format .
@@ -209,5 +210,6 @@ report: setup ## check all targets, and write report/report.html (ONLY=alerts)
 
 clean: ## delete all files that these commands made, except .venv and the data of clusters
 	rm -rf .cache .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache \
-	  .coverage* htmlcov build dist js/dist js/node_modules js/*.tgz
+	  .coverage* htmlcov build dist js/dist js/node_modules js/*.tgz \
+	  examples/node/node_modules examples/go/gen
 	find . -name __pycache__ -type d -not -path "./.venv/*" -prune -exec rm -rf {} +

@@ -27,3 +27,5 @@ if [ ! -e "$stamp" ]; then
   npm ci --ignore-scripts --loglevel=error
   touch "$stamp"
 fi
+# The check of types reads these packages too.
+../examples/run node build

@@ -51,7 +51,7 @@ def demo(
     json_output: JsonOption = False,
     transport: TransportOption = None,
 ) -> int:
-    """Simulate a class on three real peers, then check every number.
+    """Simulate a class on three real peers, and check every number.
 
     Exits with 1 if a number is wrong. The peers are new and deleted at the end, unless --cluster or
     GAIA_CLUSTER names a cluster.

@@ -21,6 +21,7 @@ injured.py      `InjuredCluster`: a cluster with a network and disks that can fa
 network.py      cuts, delays and losses between peers and clients
 proxy.py        one TCP proxy of that network
 disk.py         disks that are slow, full, damaged or return errors
+_conformance/   `gaia conformance`: takes programs in any language through such faults
 
 jetstream_cluster.py  `JetStreamCluster`: a cluster whose log is on NATS JetStream
 nats_servers.py       its servers

@@ -22,12 +22,12 @@ kept = set()
 for line in sys.stdin:
     (kept.add if line[0] == "+" else kept.discard)(line[1:].rstrip("\\n"))
 for pid in kept:
-    if pid.isdigit():
+    if pid.lstrip("-").isdigit():
         try:
             os.kill(int(pid), signal.SIGKILL)
         except OSError:
             pass
-directories = [path for path in kept if not path.isdigit()]
+directories = [path for path in kept if not path.lstrip("-").isdigit()]
 if directories:
     import shutil, time
     time.sleep(0.2)
@@ -49,7 +49,10 @@ class Guard:
         return None if self._helper is None else self._helper.pid
 
     def watch(self, what: int | Path) -> None:
-        """Has a process killed or a directory deleted if this process ends before `forget`."""
+        """Has a process killed or a directory deleted if this process ends before `forget`.
+
+        A negative id names a process group.
+        """
         self._tell(f"+{what}\n")
 
     def forget(self, what: int | Path) -> None:

@@ -47,6 +47,7 @@ NAMES = [
     "clock",
     "settings",
     "call",
+    "conformance",
     "bench",
     "peers",
     "backup",

@@ -46,7 +46,7 @@ def lint(tmp_path):
 
 
 def test_the_list_of_old_files_only_shrinks():
-    assert len(OLD_FILES) <= 72
+    assert len(OLD_FILES) <= 69
 
 
 def test_the_types_are_those_of_the_vendored_versions():

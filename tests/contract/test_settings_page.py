@@ -15,6 +15,7 @@ PAGE = (ROOT / "docs/reference/settings.md").read_text(encoding="utf-8")
 NO_SETTINGS = {
     "GAIA_TOKEN",  # of the shell, in the lines that `gaia access show` prints
     "GAIA_DATA",  # of `make evaluate`
+    "GAIA_TASK_TYPE",  # of the programs that `gaia conformance` starts
 }
 
 

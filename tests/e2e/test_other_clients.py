@@ -1,144 +1,36 @@
-"""Clients that share no code with this project: Node.js, and `buf curl` through reflection."""
+"""Clients that share no code with this project: Node.js, Java, and `buf curl`."""
 
 from __future__ import annotations
 
 import asyncio
-import base64
+import itertools
 import json
 import os
 import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
+from contextlib import AsyncExitStack
 from pathlib import Path
 from typing import Any
 
 import grpc
 import pytest
-from google.protobuf import descriptor_pb2, duration_pb2
-from google.rpc import error_details_pb2, status_pb2
+from google.protobuf import descriptor_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.testing import Cluster
-from tests.e2e.support import report
+from gaia_grpc.testing import Cluster, peer_environment
 from tests.support.patience import PATIENCE_S
 
 ROOT = Path(__file__).resolve().parents[2]
-NODE_CLIENT = Path(__file__).parent / "node_client"
-CACHE = ROOT / ".cache" / "node_client"
+EXAMPLES = ROOT / "examples"
 
 
 @pytest.fixture(scope="module")
 def node_modules() -> Path:
-    """Runs `npm ci` in a cache outside the tree; skips the test without Node or the registry."""
-    if shutil.which("node") is None or shutil.which("npm") is None:
-        pytest.skip("Node.js or npm is not installed: the client in another language is not tested")
-    wanted = (NODE_CLIENT / "package-lock.json").read_bytes()
-    installed = CACHE / "package-lock.json"
-    if not (CACHE / "node_modules").is_dir() or installed.read_bytes() != wanted:
-        shutil.rmtree(CACHE, ignore_errors=True)
-        CACHE.mkdir(parents=True)
-        for name in ("package.json", "package-lock.json"):
-            shutil.copy(NODE_CLIENT / name, CACHE / name)
-        done = subprocess.run(
-            ["npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts"],
-            cwd=CACHE,
-            capture_output=True,
-            text=True,
-            timeout=4 * PATIENCE_S,
-            check=False,
-        )
-        if done.returncode:
-            shutil.rmtree(CACHE, ignore_errors=True)
-            pytest.skip(f"npm ci failed: {done.stderr.strip().splitlines()[-1:]}")
-    return CACHE / "node_modules"
-
-
-async def test_a_node_client_works_with_nothing_but_the_proto_files(
-    cluster3: Cluster, client3: Client, node_modules: Path
-) -> None:
-    follower = cluster3.address(await cluster3.aio.follower())
-    process = await asyncio.create_subprocess_exec(
-        "node",
-        str(NODE_CLIENT / "client.js"),
-        str(ROOT / "protos"),
-        follower,
-        env={**os.environ, "NODE_PATH": str(node_modules)},
-        stdout=asyncio.subprocess.PIPE,
-        stderr=asyncio.subprocess.PIPE,
-    )
-    output, errors = await asyncio.wait_for(process.communicate(), PATIENCE_S)
-    assert process.returncode == 0, errors.decode()
-    result = json.loads(output)
-    task_id = result["work"].pop("task_id")
-    assert result["work"] == {
-        "same_task": True,
-        "payload": "essay",
-        "state": "TASK_STATE_COMPLETED",
-    }
-    assert result["refusal"] == "NOT_FOUND"
-    assert result["alert"]["pattern"] == "excessive_errors"
-    assert result["alert"]["student_id"] == "node-student"
-    assert result["alert"]["through_sequence"] >= result["alert"]["sequence"] > 0
-    assert (await client3.tasks.get(task_id)).task.result == b"A"
-
-
-async def test_a_node_app_repeats_its_batches_after_a_leader_kill_and_they_count_once(
-    cluster3: Cluster, client3: Client, node_modules: Path
-) -> None:
-    """Tests the documented example for other languages: buffer, timer, retry, RetryInfo."""
-    leader = await cluster3.aio.leader()
-    addresses = [cluster3.address(leader), *cluster3.addresses]
-    process = await asyncio.create_subprocess_exec(
-        *("node", str(NODE_CLIENT / "metrics.js"), str(ROOT / "protos"), ",".join(addresses)),
-        env={**os.environ, "NODE_PATH": str(node_modules)},
-        stdin=asyncio.subprocess.PIPE,
-        stdout=asyncio.subprocess.PIPE,
-    )
-    assert process.stdin is not None
-    assert process.stdout is not None
-
-    async def said() -> dict[str, Any]:
-        assert process.stdout is not None
-        line = await asyncio.wait_for(process.stdout.readline(), PATIENCE_S)
-        answer: dict[str, Any] = json.loads(line)
-        return answer
-
-    try:
-        first = await said()
-        assert (first["buffered"], first["batches"]) == (50, 2)
-        report(f"Node: the rest came by the timer after {first['took_ms']:.0f} ms")
-        assert first["took_ms"] >= 1_000
-        assert await said() == {"other_content": "ALREADY_EXISTS"}
-        await cluster3.aio.kill(leader)
-        process.stdin.write(b"go\n")
-        last = await said()
-        assert last["pending"] == 0
-        assert last["counts"] == {
-            "recorded": 180,
-            "acknowledged": 180,
-            "late": 0,
-            "rejected": 0,
-            "sampled": 0,
-            "dropped": 0,
-        }
-        assert last["attempts"] > last["batches"], "the dead leader was asked first"
-        status = status_pb2.Status(code=8)
-        delay = duration_pb2.Duration(seconds=2, nanos=500_000_000)
-        status.details.add().Pack(error_details_pb2.RetryInfo(retry_delay=delay))
-        process.stdin.write(b"go\n" + base64.b64encode(status.SerializeToString()) + b"\n")
-        assert await said() == {"retry_delay_ms": 2_500}
-        assert await asyncio.wait_for(process.wait(), PATIENCE_S) == 0
-    finally:
-        if process.returncode is None:
-            process.kill()
-            await process.wait()
-    window = (await client3.metrics.aggregate("node-ben", "math")).aggregate
-    assert {part.metric_type: part.count for part in window.metrics} == {
-        "error": 3,
-        "keypress": 177,
-    }
-    await cluster3.aio.heal()
+    need("node", "npm")
+    run("./run", "node", "build", folder=EXAMPLES)
+    return EXAMPLES / "node" / "node_modules"
 
 
 def buf_curl(*arguments: str) -> str:
@@ -224,19 +116,6 @@ def run_node(code: str, folder: Path, modules: Path, **environment: str) -> str:
     return run("node", "main.js", folder=folder, **paths, **environment)
 
 
-def run_go(code: str, folder: Path) -> str:
-    need("go", "protoc-gen-go", "protoc-gen-go-grpc")
-    connections = Path(GO_LIBRARIES, "src/google.golang.org/grpc/clientconn.go")
-    if not connections.exists() or "func NewClient(" not in connections.read_text():
-        pytest.skip("golang-google-grpc-dev 1.63 or newer is not installed")
-    module = folder / "src/example.com/school"
-    module.mkdir(parents=True)
-    generate("Go", module)
-    (folder / "main.go").write_text(code)
-    path = {"GO111MODULE": "off", "GOPATH": f"{folder}:{GO_LIBRARIES}"}
-    return run("go", "run", "main.go", folder=folder, **path)
-
-
 def run_java(code: str, folder: Path) -> str:
     need("javac", "protoc", "grpc_java_plugin")
     for name in ("grpc-netty", "netty-all", "perfmark-api", "protobuf"):
@@ -266,21 +145,11 @@ def example(name: str, language: str) -> tuple[str, str]:
     return page, page.partition(f"```{language}\n")[2].partition("```")[0]
 
 
-@pytest.mark.parametrize("language", ["javascript", "go", "java"])
-def test_examples_in_other_languages(
-    cluster3: Cluster, language: str, tmp_path: Path, request: pytest.FixtureRequest
-) -> None:
-    page, code = example("apps/other-languages.md", language)
+def test_the_example_in_java(cluster3: Cluster, tmp_path: Path) -> None:
+    page, code = example("apps/other-languages.md", "java")
     shown = page.partition(code)[2].partition("```text\n")[2].partition("```")[0]
     code = code.replace("127.0.0.1:50051", cluster3.addresses[0])
-    match language:
-        case "javascript":
-            printed = run_node(code, tmp_path, request.getfixturevalue("node_modules"))
-        case "go":
-            printed = run_go(code, tmp_path)
-        case _:
-            printed = run_java(code, tmp_path)
-    assert printed == shown != ""
+    assert run_java(code, tmp_path) == shown != ""
 
 
 @pytest.fixture(scope="module")
@@ -290,15 +159,34 @@ def credentials(transport: str) -> Iterator[str]:
         yield cluster.credentials
 
 
-def test_a_node_client_uses_a_secure_cluster(
-    credentials: str, tmp_path: Path, node_modules: Path
-) -> None:
-    _, code = example("apps/other-languages.md", "javascript")
-    _, secure = example("operators/security.md", "javascript")
-    lines = [secure if "createInsecure" in line else line for line in code.splitlines()]
-    assert secure in lines
-    printed = run_node("\n".join(lines), tmp_path, node_modules, GAIA_CREDENTIALS=credentials)
-    assert printed == "TASK_STATE_PENDING\n"
+@pytest.mark.usefixtures("node_modules")
+async def test_the_examples_in_node_use_a_secure_cluster(credentials: str) -> None:
+    async with AsyncExitStack() as stack, asyncio.timeout(4 * PATIENCE_S):
+
+        async def start(program: str) -> Any:
+            process = await asyncio.create_subprocess_exec(
+                *(EXAMPLES / "run", "node", program),
+                env=peer_environment({"GAIA_CREDENTIALS": credentials}),
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+            )
+            stack.push_async_callback(process.communicate)
+            stack.callback(lambda: process.returncode is None and process.kill())
+            return process
+
+        worker, subscriber, sender = [await start(it) for it in ("worker", "subscriber", "sender")]
+        async with Client.connect(credentials=credentials) as client:
+            assert await client.tasks.run("sleep", b"5") == b"slept 5"
+        alert = asyncio.create_task(subscriber.stdout.readline())
+        for number in itertools.count():  # it may not have subscribed yet
+            sender.stdin.write(b"ben-%d help 1\n" % number)
+            assert b"BATCH_STATUS_" in await sender.stdout.readline()
+            if (await asyncio.wait([alert], timeout=1))[0]:
+                break
+        assert b" ben-" in alert.result()
+        worker.terminate()
+        sender.stdin.close()
+        assert (await worker.wait(), await sender.wait()) == (0, 0)
 
 
 def test_buf_curl_uses_a_secure_cluster_as_gaia_access_prints(

@@ -27,7 +27,12 @@ SLOW = frozenset(
     )
 )  # fmt: skip
 """All tests in these folders and files are slow, without a marker of their own."""
-LONGEST = ("tests/systemd/", "tests/deploy/test_installed.py", "tests/year/")
+LONGEST = (
+    "tests/systemd/",
+    "tests/deploy/test_installed.py",
+    "tests/year/",
+    "tests/e2e/test_conformance.py",
+)
 """They start first, so that no process works alone at the end."""
 SCENARIOS = "tests/test_stub_scenarios.py"
 CATEGORIES = {

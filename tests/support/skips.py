@@ -16,8 +16,6 @@ ALLOWED = [
     # Data or a model that is no part of the project.
     r"GAIA_DATA|the recorded log of real students",
     r"`make llama`",
-    # Debian 12's gRPC for Go is too old for the manual's example.
-    r"\b(protoc-gen-go(-grpc)?|golang-google-grpc-dev 1.63 or newer) is not installed",
     r"needs the commit \w+ in this clone",
     # Programs that `.ci/run` does not install.
     r"no systemd-analyze",

@@ -1,0 +1,161 @@
+// Package cluster has one channel to all peers, with calls and streams that outlast the loss of one.
+package cluster
+
+import (
+	"context"
+	"crypto/rand"
+	_ "embed"
+	"encoding/hex"
+	"log"
+	"os"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	_ "google.golang.org/grpc/health" // without it, grpc-go checks no health
+	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/resolver"
+	"google.golang.org/grpc/resolver/manual"
+	"google.golang.org/grpc/status"
+)
+
+const deadline = 3 * time.Second
+
+//go:embed service_config.json
+var serviceConfig string
+
+// Conn takes the place of a grpc.ClientConn in generated clients.
+type Conn struct {
+	channel atomic.Pointer[grpc.ClientConn]
+}
+
+// Connect connects to the peers in GAIA_CLUSTER.
+func Connect() *Conn {
+	c := &Conn{}
+	c.channel.Store(dial())
+	return c
+}
+
+func dial() *grpc.ClientConn {
+	var state resolver.State
+	addresses := Env("GAIA_CLUSTER", "127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053")
+	for _, address := range strings.Split(addresses, ",") {
+		state.Addresses = append(state.Addresses, resolver.Address{Addr: address})
+	}
+	peers := manual.NewBuilderWithScheme("gaia") // grpc-go has no target for a list
+	peers.InitialState(state)
+	pings := keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 2 * time.Second}
+	// From grpc-go 1.63 on, NewClient is preferred to Dial.
+	return Must(grpc.Dial("gaia:///cluster", grpc.WithInsecure(), grpc.WithResolvers(peers),
+		grpc.WithDefaultServiceConfig(serviceConfig), grpc.WithKeepaliveParams(pings),
+		grpc.WithBackoffMaxDelay(time.Second)))
+}
+
+// requireLeader lets a peer that is cut off refuse at once.
+func requireLeader(ctx context.Context) context.Context {
+	return metadata.AppendToOutgoingContext(ctx, "gaia-require-leader", "true")
+}
+
+// retry reports false after a success or a refusal. Otherwise it prepares the next attempt.
+func (c *Conn) retry(err error, trailer metadata.MD, used *grpc.ClientConn) bool {
+	wait, asked := 200*time.Millisecond, trailer.Get("gaia-retry-after-ms")
+	switch status.Code(err) {
+	case codes.DeadlineExceeded, codes.Canceled:
+		// A frozen peer would get its turn until keepalive notices. It never joins a new channel.
+		if used == c.channel.Load() {
+			c.channel.Swap(dial()).Close()
+		}
+	case codes.Unavailable, codes.Internal, codes.Unknown:
+	default:
+		if len(asked) == 0 {
+			return false
+		}
+	}
+	if len(asked) > 0 {
+		wait = Must(time.ParseDuration(asked[0] + "ms"))
+	}
+	log.Print("trying again: ", err)
+	time.Sleep(wait)
+	return true
+}
+
+// BeforeAttempt is a call option that may change the request.
+type BeforeAttempt struct {
+	grpc.EmptyCallOption
+	Do func()
+}
+
+// Invoke repeats a call until it has a response or a refusal, or ctx ends.
+func (c *Conn) Invoke(ctx context.Context, method string, in, out any, options ...grpc.CallOption) error {
+	for {
+		for _, option := range options {
+			if before, ok := option.(BeforeAttempt); ok {
+				before.Do()
+			}
+		}
+		var trailer metadata.MD
+		used := c.channel.Load()
+		attempt, cancel := context.WithTimeout(requireLeader(ctx), deadline)
+		err := used.Invoke(attempt, method, in, out, append(options, grpc.Trailer(&trailer))...)
+		cancel()
+		if ctx.Err() != nil || !c.retry(err, trailer, used) {
+			return err
+		}
+	}
+}
+
+// NewStream opens a stream once; see Follow.
+func (c *Conn) NewStream(ctx context.Context, kind *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
+	return c.channel.Load().NewStream(requireLeader(ctx), kind, method, options...)
+}
+
+// Follow handles a stream's messages until a refusal. It opens a broken or silent stream again.
+func Follow[M any](c *Conn, open func(context.Context) (grpc.ClientStream, error), handle func(*M)) error {
+	for {
+		var trailer metadata.MD
+		used := c.channel.Load()
+		ctx, cancel := context.WithCancel(context.Background())
+		silence := time.AfterFunc(deadline, cancel)
+		stream, err := open(ctx)
+		for err == nil {
+			message := new(M)
+			if err = stream.RecvMsg(message); err != nil {
+				trailer = stream.Trailer()
+				break
+			}
+			silence.Stop()
+			handle(message)
+			silence.Reset(deadline)
+		}
+		cancel()
+		if !c.retry(err, trailer, used) {
+			return err
+		}
+	}
+}
+
+// NewID returns an id that no other program has.
+func NewID() string {
+	id := make([]byte, 16)
+	Must(rand.Read(id))
+	return hex.EncodeToString(id)
+}
+
+// Env returns a variable of the environment, or its default.
+func Env(name, otherwise string) string {
+	if value := os.Getenv(name); value != "" {
+		return value
+	}
+	return otherwise
+}
+
+// Must ends the program after an error.
+func Must[T any](value T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return value
+}

@@ -1,0 +1,115 @@
+// One channel to all peers, with calls and streams that outlast the loss of one.
+import { lookup } from "node:dns/promises";
+import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import grpc from "@grpc/grpc-js";
+import loader from "@grpc/proto-loader";
+
+const { GAIA_CLUSTER, GAIA_CREDENTIALS, GAIA_PROTOS } = process.env;
+const DEADLINE_MS = 3000;
+const NO_ANSWER = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL", "UNKNOWN"];
+
+const protos = GAIA_PROTOS ?? fileURLToPath(new URL("../../protos", import.meta.url));
+const files = ["session", "task", "alert", "metrics"].map((it) => `gaia/${it}/v1/${it}.proto`);
+const format = { longs: String, enums: String, defaults: true };
+const loaded = Object.entries(loader.loadSync(files, { includeDirs: [protos], ...format }));
+const services = loaded.filter(([name]) => name.endsWith("Service")).map(([, rpcs]) => rpcs);
+const Client = grpc.makeClientConstructor(Object.assign({}, ...services), "Gaia");
+
+/** @type {grpc.ChannelOptions} */
+const options = {
+  "grpc.service_config": readFileSync(`${protos}/service_config.json`, "utf8"),
+  "grpc.keepalive_time_ms": 6000,
+  "grpc.keepalive_timeout_ms": 2000,
+  "grpc.max_reconnect_backoff_ms": 1000,
+  "grpc.use_local_subchannel_pool": 1, // or a new channel would reuse the old connections
+};
+// grpc-js has no health checks. With this, a peer that is cut off refuses at once.
+const metadata = grpc.Metadata.fromHttp2Headers({ "gaia-require-leader": "true" });
+let addresses = ["127.0.0.1:50051", "127.0.0.1:50052", "127.0.0.1:50053"];
+let credentials = grpc.credentials.createInsecure();
+if (GAIA_CREDENTIALS) {
+  const file = JSON.parse(readFileSync(GAIA_CREDENTIALS, "utf8"));
+  addresses = file.addresses;
+  credentials = grpc.credentials.createSsl(Buffer.from(file.ca));
+  options["grpc.ssl_target_name_override"] = "cluster.gaia";
+  metadata.set("authorization", `Bearer ${file.token}`);
+}
+// A target with several peers takes no host names.
+const peers = await Promise.all(
+  (GAIA_CLUSTER?.split(",") ?? addresses).map(async (address) => {
+    const [host = "", port] = address.split(":");
+    return `${(await lookup(host, 4)).address}:${port}`;
+  }),
+);
+
+/** @returns {any} */
+const connect = () => new Client(`ipv4:${peers}`, credentials, options);
+let client = connect();
+
+/**
+ * Throws a refusal. After any other error, prepares the next attempt.
+ * @param {any} error
+ * @param {grpc.Client} used
+ * @param {number} pauseMs
+ */
+async function recover(error, used, pauseMs = 200) {
+  const [waitMs] = error.metadata?.get("gaia-retry-after-ms") ?? [];
+  const code = grpc.status[error.code] ?? "";
+  if (!waitMs && !NO_ANSWER.includes(code)) throw error;
+  console.error(`trying again: ${error.message}`);
+  // A frozen peer would get its turn until keepalive notices. It never joins a new channel.
+  if (["DEADLINE_EXCEEDED", "CANCELLED"].includes(code) && used === client) {
+    client = connect();
+    used.close();
+  }
+  await sleep(Number(waitMs ?? pauseMs));
+}
+
+/**
+ * Repeats a call until it has a response or a refusal.
+ * @param {string} method
+ * @param {object | (() => object)} request a function makes it anew for each attempt
+ * @returns {Promise<any>}
+ */
+export async function call(method, request) {
+  // A peer that is cut off keeps its turn, so the first retry must cost no time.
+  for (let pauseMs = 0; ; pauseMs = 200) {
+    const used = client;
+    const sent = typeof request === "function" ? request() : request;
+    try {
+      return await new Promise((resolve, reject) => {
+        /** @type {grpc.requestCallback<object>} */
+        const end = (error, response) => (error ? reject(error) : resolve(response));
+        used[method](sent, metadata, { deadline: Date.now() + DEADLINE_MS }, end);
+      });
+    } catch (error) {
+      await recover(error, used, pauseMs);
+    }
+  }
+}
+
+/**
+ * Yields a stream's messages. If it breaks or is silent, sends `request` again as it is then.
+ * @param {string} method
+ * @param {object} request
+ */
+export async function* follow(method, request) {
+  for (;;) {
+    const used = client;
+    const stream = used[method](request, metadata).on("error", () => {});
+    const silence = setTimeout(() => stream.cancel(), DEADLINE_MS);
+    try {
+      for await (const message of stream) {
+        yield message;
+        silence.refresh();
+      }
+    } catch (error) {
+      await recover(error, used);
+    } finally {
+      clearTimeout(silence);
+      stream.cancel();
+    }
+  }
+}

@@ -1,0 +1,96 @@
+"""One channel to all peers, with calls and streams that outlast the loss of one."""
+
+import logging
+import os
+import socket
+import threading
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import grpc
+from gaia.alert.v1.alert_pb2_grpc import AlertServiceStub
+from gaia.metrics.v1.metrics_pb2_grpc import MetricsServiceStub
+from gaia.session.v1.session_pb2_grpc import SessionServiceStub
+from gaia.task.v1.task_pb2_grpc import TaskServiceStub
+from google.protobuf.message import Message
+
+ADDRESSES = os.getenv("GAIA_CLUSTER", "127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053")
+PROTOS = Path(os.getenv("GAIA_PROTOS") or Path(__file__).parent / "../../protos")
+DEADLINE_S = 3
+NO_ANSWER = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL", "UNKNOWN"}
+METADATA = [("gaia-require-leader", "true")]  # a peer that is cut off refuses at once
+OPTIONS = {
+    "grpc.service_config": (PROTOS / "service_config.json").read_text(),
+    "grpc.keepalive_time_ms": 6000,
+    "grpc.keepalive_timeout_ms": 2000,
+    "grpc.http2.ping_timeout_ms": 2000,  # without it, grpcio waits a minute
+    "grpc.http2.max_pings_without_data": 0,
+    "grpc.max_reconnect_backoff_ms": 1000,
+    "grpc.use_local_subchannel_pool": 1,  # or a new channel would reuse the old connections
+}
+# A target with several peers takes no host names.
+PEERS = [address.split(":") for address in ADDRESSES.split(",")]
+TARGET = "ipv4:" + ",".join(f"{socket.gethostbyname(host)}:{port}" for host, port in PEERS)
+
+
+class Connection:
+    def __init__(self) -> None:
+        self.channel = grpc.insecure_channel(TARGET, list(OPTIONS.items()))
+        self.methods: dict[str, Any] = {}
+        for stub in (SessionServiceStub, TaskServiceStub, AlertServiceStub, MetricsServiceStub):
+            self.methods |= vars(stub(self.channel))
+
+
+connection, lock = Connection(), threading.Lock()
+
+
+def later(seconds: float, action: Callable[[], object]) -> threading.Timer:
+    timer = threading.Timer(seconds, action)
+    timer.daemon = True
+    timer.start()
+    return timer
+
+
+def recover(error: Any, used: Connection) -> None:
+    """Raises a refusal. After any other error, prepares the next attempt."""
+    global connection
+    wait_ms = dict(error.trailing_metadata() or ()).get("gaia-retry-after-ms")
+    if not wait_ms and error.code().name not in NO_ANSWER:
+        raise error
+    logging.getLogger("gaia").warning("trying again: %s", error.details())
+    with lock:
+        # A frozen peer would get its turn until keepalive notices. It never joins a new channel.
+        if error.code().name in ("DEADLINE_EXCEEDED", "CANCELLED") and used is connection:
+            connection = Connection()
+            later(10, used.channel.close)  # other threads may still use it
+    time.sleep(int(wait_ms or 200) / 1000)
+
+
+def call(method: str, request: Message | Callable[[], Message]) -> Any:
+    """Repeats a call until it has a response or a refusal. A function makes each attempt anew."""
+    while True:
+        used, sent = connection, request() if callable(request) else request
+        try:
+            return used.methods[method](sent, metadata=METADATA, timeout=DEADLINE_S)
+        except grpc.RpcError as error:
+            recover(error, used)
+
+
+def follow(method: str, request: Message) -> Iterator[Any]:
+    """Yields a stream's messages. If it breaks or is silent, sends `request` as it is then."""
+    while True:
+        used = connection
+        stream = used.methods[method](request, metadata=METADATA)
+        silence = later(DEADLINE_S, stream.cancel)
+        try:
+            for message in stream:
+                silence.cancel()
+                yield message
+                silence = later(DEADLINE_S, stream.cancel)
+        except grpc.RpcError as error:
+            recover(error, used)
+        finally:
+            silence.cancel()
+            stream.cancel()

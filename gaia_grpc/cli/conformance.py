@@ -1,0 +1,96 @@
+"""`gaia conformance`: tests programs in any language against faults of the peers."""
+
+from __future__ import annotations
+
+import sys
+import tempfile
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any
+
+import typer
+
+from gaia_grpc.cli.options import JsonOption, TransportOption, use_transport
+from gaia_grpc.cli.output import print_plain_json, print_table, printable
+from gaia_grpc.cli.secure.credentials import use_none
+from gaia_grpc.errors import ConfigError
+
+if TYPE_CHECKING:
+    from gaia_grpc.testing._conformance._programs import Program
+
+
+def _command(role: str) -> Any:
+    return typer.Option(f"--{role}", metavar="COMMAND", help=f"Starts a {role}; may be repeated.")
+
+
+def conformance(
+    context: typer.Context,
+    workers: Annotated[list[str] | None, _command("worker")] = None,
+    subscribers: Annotated[list[str] | None, _command("subscriber")] = None,
+    senders: Annotated[list[str] | None, _command("sender")] = None,
+    only: Annotated[
+        list[str] | None,
+        typer.Option("--only", metavar="FAULT", help="Cause only this fault; may be repeated."),
+    ] = None,
+    json_output: JsonOption = False,
+    transport: TransportOption = None,
+) -> int:
+    """Test your gRPC programs against faults of three peers.
+
+    It starts a cluster of its own, and takes about 3 minutes. docs/apps/conformance.md says what
+    each program must do.
+    """
+    from gaia_grpc.testing._conformance._programs import SENDER, SUBSCRIBER, WORKER, Program
+    from gaia_grpc.testing._conformance._run import FAULTS, run_test
+
+    use_none()
+    use_transport(context, transport)
+    roles = {WORKER: workers, SUBSCRIBER: subscribers, SENDER: senders}
+    if not any(roles.values()):
+        raise ConfigError("name a program with --worker, --subscriber or --sender")
+    with tempfile.TemporaryDirectory(prefix="gaia-conformance-") as folder:
+        programs = [
+            Program(role, command, f"{role}-{number}", Path(folder))
+            for role, commands in roles.items()
+            for number, command in enumerate(commands or (), 1)
+        ]
+        run_test(programs, only or FAULTS, lambda step: print(f"{step} ...", file=sys.stderr))
+        if json_output:
+            print_plain_json({"programs": [_described(each) for each in programs]})
+        else:
+            header = ("PROGRAM", "LONGEST PAUSE", "LOWEST RATE", "RESULT")
+            print_table(header, map(_row, programs), "")
+        for program in programs:
+            _explain(program)
+    return int(any(each.broken for each in programs))
+
+
+def _described(program: Program) -> dict[str, object]:
+    return {
+        "role": program.role,
+        "command": program.command,
+        "pauseSeconds": program.pauses_s,
+        "rates": program.rates,
+        "brokenRules": program.broken,
+    }
+
+
+def _row(program: Program) -> tuple[str, ...]:
+    pauses = [(seconds, fault) for fault, seconds in program.pauses_s.items()]
+    return (
+        program.command,
+        "{:.1f} s in {}".format(*max(pauses)) if pauses else "",
+        f"{min(program.rates.values()):.0%}" if program.rates else "",
+        f"broke: {', '.join(program.broken)}" if program.broken else "passed",
+    )
+
+
+def _explain(program: Program) -> None:
+    from gaia_grpc.testing._conformance._programs import RULES
+
+    lines = [
+        f'error: `{program.command}` broke the rule "{rule}": {evidence}. {RULES[rule]}'
+        for rule, evidence in program.broken.items()
+    ]
+    if lines:
+        lines += [f"  | {line}" for line in program.last_errors()]
+        print(*map(printable, lines), sep="\n", file=sys.stderr)

@@ -1,0 +1,100 @@
+"""A program under test as a child process, and the rules that it can break."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import shutil
+import signal
+import subprocess
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+
+from gaia_grpc.errors import ConfigError
+from gaia_grpc.testing.guard import GUARD
+
+WORKER, SUBSCRIBER, SENDER = "worker", "subscriber", "sender"
+RULES = {
+    "contract": "Keep running, and do the work that docs/apps/conformance.md describes.",
+    "failover": "Know all peers, and leave a silent one: by deadlines, keepalive and progress.",
+    "rate": "Stop calling a peer that is lost.",
+    "session": "Send heartbeats with register_again, and go on after a refusal.",
+    "renewal": "Send the claim_tokens of running tasks with each heartbeat.",
+    "result": "End each task by CompleteTask or FailTask, and repeat that until it is answered.",
+    "stop": "After SIGTERM, finish or release the running tasks, and call DeregisterSession.",
+    "cursor": "Resume with the last through_sequence as after_sequence.",
+    "sequence": "Repeat a batch with the same source, epoch and sequence until it is answered.",
+}
+"""The remedy for each."""
+
+
+class Program:
+    """Its signals go to a process group, since a command may be a wrapper such as `go run`."""
+
+    def __init__(self, role: str, command: str, name: str, folder: Path) -> None:
+        try:
+            self._words = shlex.split(command) or ["''"]
+        except ValueError as error:
+            raise ConfigError(f"can't read the command of a {role}: {error}") from None
+        if shutil.which(self._words[0]) is None:
+            raise ConfigError(f"there is no program {self._words[0]}, or it is not executable")
+        self.role = role
+        self.command = command
+        self.name = name
+        """The type of a worker's tasks, or the student of a sender."""
+        self.done = 0
+        """Pieces of work."""
+        self.pauses_s: dict[str, float] = {}
+        self.rates: dict[str, float] = {}
+        self.broken: dict[str, str] = {}
+        """What showed first that a rule is broken, by rule."""
+        self._output, self._errors = folder / f"{name}.out", folder / f"{name}.err"
+
+    def start(self, variables: Mapping[str, str]) -> None:
+        # These would lead it to another cluster, or to a school that this one lacks.
+        foreign = ("GAIA_CREDENTIALS", "GAIA_SCHOOL")
+        environment = {key: value for key, value in os.environ.items() if key not in foreign}
+        try:
+            with self._output.open("wb") as output, self._errors.open("wb") as errors:
+                self._process = subprocess.Popen(
+                    self._words,
+                    bufsize=0,
+                    stdin=subprocess.PIPE,
+                    stdout=output,
+                    stderr=errors,
+                    env={**environment, **variables, "GAIA_TASK_TYPE": self.name},
+                    start_new_session=True,
+                )
+        except OSError as error:
+            raise ConfigError(f"can't start the {self.role} {self.command!r}: {error}") from None
+        GUARD.watch(-self._process.pid)
+
+    @property
+    def exit_code(self) -> int | None:
+        return self._process.poll()
+
+    def write(self, line: str) -> None:
+        if self._process.stdin is not None:
+            with suppress(BrokenPipeError):  # its end is noticed elsewhere
+                self._process.stdin.write(f"{line}\n".encode())
+
+    def lines(self) -> list[list[str]]:
+        """Returns the words of each whole line of its output that begins with a number."""
+        lines = self._output.read_text(encoding="utf-8", errors="replace").split("\n")[:-1]
+        return [words for words in map(str.split, lines) if words and words[0].isdecimal()]
+
+    def last_errors(self) -> list[str]:
+        return self._errors.read_text(encoding="utf-8", errors="replace").splitlines()[-10:]
+
+    def breaks(self, rule: str, evidence: str) -> None:
+        self.broken.setdefault(rule, evidence)
+
+    def send(self, number: signal.Signals) -> None:
+        with suppress(ProcessLookupError, PermissionError):  # macOS says the latter of zombies
+            os.killpg(self._process.pid, number)
+
+    def kill(self) -> None:
+        self.send(signal.SIGKILL)
+        self._process.communicate()
+        GUARD.forget(-self._process.pid)

@@ -1,0 +1,293 @@
+"""The course of the test: its faults, and the rules about time.
+
+All programs meet the same faults at once. They are judged by a clock that counts rounds of work. A
+round takes a second, or longer if the cluster or this machine stalls, for which no program is to
+blame. The pauses in the report are real time.
+"""
+
+from __future__ import annotations
+
+import signal
+import time
+from collections.abc import Callable, Sequence
+from contextlib import ExitStack
+
+from gaia.session.v1.session_pb2 import HEALTH_FAILED
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.errors import ConfigError
+from gaia_grpc.testing._conformance._programs import SENDER, SUBSCRIBER, WORKER, Program
+from gaia_grpc.testing._conformance._work import BAD, CLAIM_TIMEOUT_S, LONG, Work
+from gaia_grpc.testing.injured import InjuredCluster
+from gaia_grpc.testing.process import PATIENCE_S
+
+FAULTS = (
+    "lose-responses", "freeze-follower", "freeze-leader", "cut-follower", "cut-leader",
+    "kill-follower", "kill-leader", "fail-session",
+)  # fmt: skip
+MAX_PAUSE_S = 10
+MAX_UNAWARE_S = 5
+"""After false alarms on a busy machine, a peer may need so long to notice that it is cut off."""
+SETTLED_S = 15
+MIN_RATE = 0.8
+RATE_ROUNDS = range(5, 11)
+"""The rate is taken over the first of these lengths in which it is reached."""
+LOOKS = 3
+"""In a round, while a program has not got on."""
+WAIT_S = 60
+"""For the start, the rest of the work, and the stop."""
+PROGRAMS = "programs"
+USUAL_HEALTH = {"session.degraded_after": "15s", "session.failed_after": "30s"}
+FRAIL_HEALTH = {"session.degraded_after": "1s", "session.failed_after": "2s"}
+SETTINGS = {
+    "session.heartbeat_interval": "2s",
+    "task.claim_timeout": f"{CLAIM_TIMEOUT_S}s",
+    "task.retry_max_delay": "1s",
+    "metrics.window": "1h",
+}
+
+
+def run_test(
+    programs: Sequence[Program], faults: Sequence[str], tell: Callable[[str], None]
+) -> None:
+    """Takes the programs through the faults, and notes in each what it did."""
+    for fault in faults:
+        if fault not in FAULTS:
+            raise ConfigError(f"there is no fault {fault}, only {', '.join(FAULTS)}")
+    with ExitStack() as stack:
+        tell("start")
+        cluster = stack.enter_context(InjuredCluster(3, settings=SETTINGS))
+        work = Work(cluster.addresses[0], programs)
+        stack.callback(work.close)
+        addresses = [
+            cluster.network.link(PROGRAMS, _port(node_id), cluster.address(node_id))
+            for node_id in cluster.node_ids
+        ]
+        for program in programs:
+            program.start({"GAIA_CLUSTER": ",".join(addresses)})
+            stack.callback(program.kill)
+        course = Course(cluster, work)
+        course.begin()
+        for fault in faults:
+            if work.sound():
+                tell(fault)
+                course.injure(fault)
+        tell("results")
+        course.check_results()
+        course.check_stop()
+
+
+def _port(node_id: str) -> str:
+    """Names a peer's port for programs, which the network can close apart from that for peers."""
+    return f"{node_id}-clients"
+
+
+class Course:
+    def __init__(self, cluster: InjuredCluster, work: Work) -> None:
+        self._cluster = cluster
+        self._network = cluster.network
+        self._work = work
+        self._fault = "start"
+        self._progress: dict[Program, tuple[int, float]] = {}
+        """Round and time of the last progress of each program whose pauses count now."""
+
+    # --- rounds
+
+    def _round(self) -> None:
+        work, began_s = self._work, time.monotonic()
+        work.give()
+        step_s = max(began_s + 1 - time.monotonic(), 0.5) / LOOKS
+        idle = {each: each.done for each in work.sound()}
+        for _ in range(LOOKS):
+            time.sleep(step_s)
+            if idle:
+                work.count()
+            for program, done in list(idle.items()):
+                self._note_pause(program, has_ended=program.done > done)
+                if program.done > done:
+                    del idle[program]
+        for program in work.sound():
+            since, _ = self._progress.get(program, (work.rounds, 0))
+            if program.exit_code is not None:
+                program.breaks("contract", f"in {self._fault}, it exited with {program.exit_code}")
+            elif work.rounds - since >= MAX_PAUSE_S:
+                rule = "session" if self._fault == "fail-session" else "failover"
+                program.breaks(rule, f"in {self._fault}, it paused for over {MAX_PAUSE_S} s")
+
+    def _note_pause(self, program: Program, *, has_ended: bool) -> None:
+        if program in self._progress:
+            pause_s = round(time.monotonic() - self._progress[program][1], 1)
+            program.pauses_s[self._fault] = max(pause_s, program.pauses_s.get(self._fault, 0))
+            if has_ended:
+                self._progress[program] = self._work.rounds, time.monotonic()
+
+    def _count_pauses(self, role: str = "") -> None:
+        now = self._work.rounds, time.monotonic()
+        self._progress = dict.fromkeys(self._work.sound(role), now)
+
+    def _until_all_work(self, most_rounds: int, pieces: int = 1) -> list[Program]:
+        """Returns the programs that have not got on in that time."""
+        self._work.count()
+        idle = {each: each.done + pieces for each in self._work.sound()}
+        for _ in range(most_rounds):
+            if idle:
+                self._round()
+            idle = {each: due for each, due in idle.items() if each.done < due and not each.broken}
+        return list(idle)
+
+    def _wait(self, condition: Callable[[], bool]) -> None:
+        for _ in range(4 * WAIT_S):
+            if condition():
+                return
+            time.sleep(0.25)
+
+    def begin(self) -> None:
+        for program in self._until_all_work(WAIT_S):
+            program.breaks("contract", f"it did no work within {WAIT_S} s of its start")
+        self._work.enqueue(LONG)
+        self._work.enqueue(BAD, max_retries=2)
+
+    # --- faults
+
+    def injure(self, fault: str) -> None:
+        self._fault = fault
+        if fault == "lose-responses":
+            self._lose_responses()
+        elif fault == "fail-session":
+            self._fail_sessions()
+        else:
+            self._lose_peer(*fault.split("-"))
+        self._progress = {}
+        for subscriber in self._work.sound(SUBSCRIBER):
+            self._work.check_alerts(subscriber)
+
+    def _lose_responses(self) -> None:
+        """Calls take effect and events are sent, but no program learns of it."""
+        ports = [_port(node_id) for node_id in self._cluster.node_ids]
+        for port in ports:
+            self._network.lose(port, PROGRAMS)
+        self._round()
+        self._round()
+        for port in ports:
+            # No connection may outlive the loss of some of its bytes.
+            self._network.refuse(port)
+            self._network.reset(PROGRAMS, port)
+            self._network.heal(port, PROGRAMS)
+            self._network.accept(port)
+        self._count_pauses()
+        self._until_all_work(WAIT_S, pieces=3)
+
+    def _gather_at(self, victim: str) -> None:
+        """Makes it the peer of each program: for a moment, no other can be reached."""
+        others = [node_id for node_id in self._cluster.node_ids if node_id != victim]
+        self._work.move_to(self._cluster.address(others[0]))
+        for port in map(_port, others):
+            self._network.refuse(port)
+            self._network.reset(PROGRAMS, port)
+        self._until_all_work(WAIT_S // 2)
+        for port in map(_port, others):
+            self._network.accept(port)
+        self._round()
+
+    def _lose_peer(self, how: str, role: str) -> None:
+        cluster = self._cluster
+        for _ in range(3):  # a busy machine may elect another leader meanwhile
+            victim = (cluster.leader if role == "leader" else cluster.follower)(PATIENCE_S)
+            self._gather_at(victim)
+            if (victim == cluster.leader(PATIENCE_S)) == (role == "leader"):
+                break
+        if how == "kill":
+            cluster.kill(victim)
+            self._network.refuse(_port(victim))
+        elif how == "freeze":
+            cluster.pause(victim)
+        else:
+            self._network.isolate(victim, cluster.node_ids)
+        self._count_pauses()
+        for rounds in range(SETTLED_S):
+            self._round()
+            if how == "cut" and rounds < MAX_UNAWARE_S and self._seems_well(victim):
+                # No program can know better than the peer itself.
+                for program, (_, since_s) in self._progress.items():
+                    self._progress[program] = self._work.rounds, since_s
+        self._check_rates()
+        self._network.accept(_port(victim))
+        cluster.heal(PATIENCE_S)
+
+    def _seems_well(self, node_id: str) -> bool:
+        status = self._cluster.statuses().get(node_id)
+        return status is None or status.writable
+
+    def _check_rates(self) -> None:
+        slow = {each: each.done for each in self._work.sound()}
+        for rounds in range(1, RATE_ROUNDS.stop):
+            if not slow:
+                return
+            self._round()
+            for program, done in list(slow.items()):
+                rate = program.rates[self._fault] = round((program.done - done) / rounds, 2)
+                if program.broken or (rounds in RATE_ROUNDS and rate >= MIN_RATE):
+                    del slow[program]
+        for program in slow:
+            share = f"{program.rates[self._fault]:.0%} of its work"
+            program.breaks("rate", f"from {SETTLED_S} s after {self._fault} on, it did {share}")
+
+    def _occupy_workers(self) -> dict[Program, str]:
+        """Returns a task of each worker, once they have begun it."""
+        given = self._work.enqueue(b"2000")
+        self._wait(lambda: all(self._work.task(each).claim_token for each in given.values()))
+        return given
+
+    def _session_of(self, task_id: str) -> str:
+        history = reversed(self._work.task(task_id).history)
+        return next((event.session_id for event in history if event.session_id), "")
+
+    def _fail_sessions(self) -> None:
+        """Each worker sleeps like a laptop, and wakes with a failed session and a stale claim."""
+        work, given = self._work, self._occupy_workers()
+        for worker in given:
+            worker.send(signal.SIGSTOP)
+        sessions = [self._session_of(each) for each in given.values()]
+        work.change(FRAIL_HEALTH)
+        self._wait(lambda: set(map(work.health().get, sessions)) <= {HEALTH_FAILED, None})
+        work.change(USUAL_HEALTH)
+        for worker in given:
+            worker.send(signal.SIGCONT)
+        self._count_pauses(WORKER)
+        self._until_all_work(WAIT_S, pieces=3)
+
+    # --- the end
+
+    def check_results(self) -> None:
+        work = self._work
+
+        def is_finished() -> bool:
+            work.count()
+            return all(map(work.is_finished, work.sound()))
+
+        self._wait(is_finished)
+        for worker in work.sound(WORKER):
+            work.check_tasks(worker)
+        for sender in work.sound(SENDER):
+            work.check_metrics(sender)
+        for subscriber in work.sound(SUBSCRIBER):
+            work.check_alerts(subscriber)
+            if not work.is_finished(subscriber):
+                subscriber.breaks("failover", "it never printed the last alerts")
+
+    def check_stop(self) -> None:
+        work, given = self._work, self._occupy_workers()
+        for worker in given:
+            worker.send(signal.SIGTERM)
+        sessions = {worker: self._session_of(task_id) for worker, task_id in given.items()}
+        self._wait(lambda: all(worker.exit_code is not None for worker in given))
+        # A wrapper may end before its program.
+        self._wait(lambda: set(map(work.health().get, sessions.values())) <= {HEALTH_FAILED, None})
+        for worker, task_id in given.items():
+            kinds = [event.kind for event in work.task(task_id).history]
+            if worker.exit_code is None:
+                worker.breaks("stop", f"it still ran {WAIT_S} s after SIGTERM")
+            elif sessions[worker] in work.health():
+                worker.breaks("stop", "it left its session behind")
+            elif task_pb2.TASK_EVENT_KIND_ATTEMPT_FAILED in kinds:
+                worker.breaks("stop", "it failed the task that was running")

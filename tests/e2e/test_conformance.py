@@ -1,0 +1,113 @@
+"""`gaia conformance` passes the examples, and names the rule that a spoilt one breaks."""
+
+import json
+import os
+import shlex
+import shutil
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+
+import pytest
+
+from gaia_grpc.cli.main import main
+from gaia_grpc.http2.choice import TRANSPORTS
+from gaia_grpc.testing import peer_environment
+from gaia_grpc.testing._conformance._programs import RULES
+from gaia_grpc.testing._conformance._run import FAULTS
+from gaia_grpc.testing.process import PORT_SHARES
+from tests.e2e.support import report
+from tests.e2e.test_other_clients import EXAMPLES, ROOT, need
+from tests.support.quick_run import few
+
+LANGUAGES = ("node", "go", "python")
+ROLES = ("worker", "subscriber", "sender")
+TIMEOUT_S = 900
+NO_DEADLINES_OR_KEEPALIVE = {
+    ", timeout=DEADLINE_S": "",
+    "list(OPTIONS.items())": '[("grpc.max_reconnect_backoff_ms", 1000)]',
+}
+SPOILT = [
+    ("failover", "worker", NO_DEADLINES_OR_KEEPALIVE),
+    ("cursor", "subscriber", {"request.after_sequence, request": "_, request"}),
+    ("contract", "sender", {"in sys.stdin": "in []"}),
+    ("sequence", "sender", {"batch.sent_at_ms = now_ms()": "batch.sequence += 1"}),
+    ("rate", "sender", {"del batch.metrics[:]": "del batch.metrics[:]; time.sleep(2)"}),
+    ("session", "worker", {"register_again=True": "", "stopping.set()  #": "pass  #"}),
+    ("renewal", "worker", {"list(running)": "[]"}),
+    ("result", "worker", {'call("FailTask"': 'print("FailTask"'}),
+    ("stop", "worker", {'call("DeregisterSession"': 'print("DeregisterSession"'}),
+]
+"""The rule, and the changes by which an example in Python breaks it."""
+
+
+def spoil(folder, role, changes):
+    """Returns the command of a changed copy."""
+    shutil.copytree(EXAMPLES / "python", folder)
+    for old, new in changes.items():
+        files = (folder / "cluster.py", folder / f"{role}.py")
+        [file] = [each for each in files if old in each.read_text()]
+        file.write_text(file.read_text().replace(old, new))
+    return shlex.join([sys.executable, str(folder / f"{role}.py")])
+
+
+def run_conformance(arguments, transport):
+    # One run could take the port of the other's restarting peer, so each has a share of its own.
+    own, spare = os.environ.get("PYTEST_XDIST_WORKER", "gw0"), f"gw{PORT_SHARES - 1}"
+    share = own if transport == TRANSPORTS[0] else spare
+    variables = {"GAIA_PROTOS": str(ROOT / "protos"), "VIRTUAL_ENV": sys.prefix}
+    arguments = [*arguments, "--transport", transport]
+    return subprocess.run(
+        [sys.executable, "-m", "gaia_grpc", "conformance", "--json", *arguments],
+        cwd=ROOT,
+        env=peer_environment({**variables, "PYTEST_XDIST_WORKER": share}),
+        capture_output=True,
+        text=True,
+        timeout=TIMEOUT_S,
+        check=False,
+    )
+
+
+@pytest.mark.timeout(2 * TIMEOUT_S)
+def test_the_examples_pass_on_both_transports_and_spoilt_ones_fail(tmp_path):
+    need("node", "npm", "go", "protoc", "protoc-gen-go", "protoc-gen-go-grpc")
+    for language in LANGUAGES:
+        subprocess.run([EXAMPLES / "run", language, "build"], check=True)
+    expected = {(role, f"examples/run {each} {role}"): [] for each in LANGUAGES for role in ROLES}
+    for rule, role, changes in few(SPOILT, 3):
+        expected[role, spoil(tmp_path / rule, role, changes)] = [rule]
+    named = [f"--{role}={command}" for role, command in expected]
+    with ThreadPoolExecutor() as pool:  # most of a run is waiting
+        runs = pool.map(partial(run_conformance, named), TRANSPORTS)
+    for transport, done in zip(TRANSPORTS, runs, strict=True):
+        assert (done.returncode, bool(done.stdout)) == (1, True), done.stderr
+        programs = json.loads(done.stdout)["programs"]
+        for each in programs:
+            pauses, rates = list(each["pauseSeconds"].values()), list(each["rates"].values())
+            report(f"{transport}, {each['command']}: pauses {pauses} s, rates {rates}")
+        broken = {(each["role"], each["command"]): list(each["brokenRules"]) for each in programs}
+        assert broken == expected, done.stderr
+        assert 'broke the rule "failover": in freeze-' in done.stderr
+        assert tuple(programs[0]["pauseSeconds"]) == FAULTS
+
+
+def test_each_rule_has_a_spoilt_example_and_the_page_names_all(tmp_path):
+    assert {rule for rule, *how in SPOILT if spoil(tmp_path / rule, *how)} == set(RULES)
+    page = (ROOT / "docs/apps/conformance.md").read_text()
+    assert [name for name in (*RULES, *FAULTS) if f"`{name}`" not in page] == []
+
+
+@pytest.mark.parametrize(
+    ("arguments", "cause"),
+    [
+        ([], "name a program"),
+        (["--worker", "true", "--only", "flood"], "no fault flood"),
+        (["--worker", "./missing --fast"], "no program ./missing"),
+        (["--sender", "true 'open"], "No closing quotation"),
+    ],
+)
+def test_a_wrong_command_is_refused_before_a_peer_starts(arguments, cause, capsys):
+    assert main(["conformance", *arguments]) == 2
+    [line] = capsys.readouterr().err.splitlines()
+    assert cause in line
