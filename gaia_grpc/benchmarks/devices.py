@@ -13,6 +13,7 @@ from pathlib import Path
 
 from gaia.access.v1 import access_pb2
 from gaia.alert.v1 import alert_pb2
+from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.benchmarks.bed import Bed
 from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, peak_resident_mb, repeat_until
@@ -37,7 +38,7 @@ BATCHES = 10
 """Batches of each device, one a second."""
 LESSON_BATCHES = 900
 SHORT_BATCHES = 30
-SHORT_PEERS = {"GAIA_STORAGE_SNAPSHOT_EVERY_SIZE_BYTES": str(15 << 20)}
+SHORT_PEERS = {"GAIA_STORAGE_SNAPSHOT_EVERY_SIZE_BYTES": str(12 << 20)}
 """A short lesson writes a little more, so each peer takes a snapshot in it."""
 WINDOW_S = 300
 FILLS_AT_ONCE = 6
@@ -145,7 +146,7 @@ async def _fill_windows(bed: Bed, simulated: Sequence[Device]) -> None:
 
     async def fill() -> None:
         for device in waiting:
-            request = device.next_request(metrics)
+            device.add_batch(request := metrics_pb2.PublishMetricsRequest(), metrics)
             request.batches[0].source_id += ".before"  # a source belongs to its first principal
             await bed.client.call(lambda peer: peer.metrics.PublishMetrics, request)
 
@@ -267,7 +268,7 @@ async def _hold_lesson(
 
 async def _wait_for_responses(simulated: Sequence[Device]) -> None:
     for _ in repeat_until(time.perf_counter() + WAIT_S):
-        if not any(each.open_calls for each in simulated):
+        if not any(each.is_calling for each in simulated):
             return
         await asyncio.sleep(0.1)
 

@@ -1,7 +1,8 @@
 """A student's device that costs little, since real devices are other machines than the peers.
 
 It sends what the SDK does: its batches on one StreamCalls of its own connection, with `may_wait`
-unless they have errors. Its metrics are encoded beforehand, and it repeats nothing.
+unless they have errors. It has one call open at a time, which errors hurry. Its metrics are
+encoded beforehand, and it repeats nothing.
 """
 
 from __future__ import annotations
@@ -66,7 +67,7 @@ class Device:
         app_name: str = "math",
     ) -> None:
         self.student_id = student_id
-        self.open_calls = 0
+        self.is_calling = False
         self.sent = 0
         self.acknowledged = 0
         """Metrics that the cluster has stored."""
@@ -81,6 +82,7 @@ class Device:
             app_name=app_name,
         ).SerializeToString()
         self._sequence = 0
+        self._next = metrics_pb2.PublishMetricsRequest(may_wait=True)
         self._writing = asyncio.Lock()
 
     async def connect(self) -> None:
@@ -98,15 +100,24 @@ class Device:
 
     async def close(self) -> None:
         self._reading.cancel()
+        self.is_calling = False
         await self._channel.close()
 
     async def send(self, metric_types: Sequence[str]) -> None:
         """Sends a batch, and does not wait for its answer."""
         self._check()
-        request = self.next_request(encode_metrics(tuple(metric_types)))
-        request.may_wait = "error" not in metric_types
-        self.open_calls += 1
+        self.add_batch(self._next, encode_metrics(tuple(metric_types)))
         self.sent += len(metric_types)
+        if is_urgent := "error" in metric_types:
+            self._next.may_wait = False
+        if not self.is_calling:
+            await self._call()
+        elif is_urgent:
+            await self._write(batch_pb2.StreamCallsRequest(hurry=True))
+
+    async def _call(self) -> None:
+        request, self._next = self._next, metrics_pb2.PublishMetricsRequest(may_wait=True)
+        self.is_calling = True
         message = batch_pb2.StreamCallsRequest(
             call_ids=(self._sequence,),
             methods=PUBLISH,
@@ -114,15 +125,16 @@ class Device:
             timeouts_ms=(TIMEOUT_MS,),
             numbers=(0,),
         )
+        await self._write(message)
+
+    async def _write(self, message: batch_pb2.StreamCallsRequest) -> None:
         async with self._writing:
             await self._stream.write(message)
 
-    def next_request(self, metrics: bytes) -> metrics_pb2.PublishMetricsRequest:
-        """Returns the device's next batch, with the result of `encode_metrics`."""
+    def add_batch(self, request: metrics_pb2.PublishMetricsRequest, metrics: bytes) -> None:
+        """Adds the device's next batch, with the result of `encode_metrics`."""
         self._sequence += 1
-        request = metrics_pb2.PublishMetricsRequest()
         request.batches.add(sequence=self._sequence).MergeFromString(self._head + metrics)
-        return request
 
     def _check(self) -> None:
         if self._reading.done():
@@ -133,9 +145,12 @@ class Device:
             with suppress(grpc.aio.AioRpcError):
                 while (message := await self._stream.read()) is not grpc.aio.EOF:
                     greeted.set()
-                    self.open_calls -= len(message.call_ids) + len(message.failed_call_ids)
                     for data in message.responses[:]:
-                        result = metrics_pb2.PublishMetricsResponse.FromString(data).results[0]
-                        self.acknowledged += result.accepted_count
+                        response = metrics_pb2.PublishMetricsResponse.FromString(data)
+                        for result in response.results[:]:
+                            self.acknowledged += result.accepted_count
+                    self.is_calling = False
+                    if self._next.batches:
+                        await self._call()
         finally:
             greeted.set()
