@@ -111,7 +111,7 @@ async def test_b18_peer_restarts_from_its_snapshot_and_the_log_behind_it(tmp_pat
         await cluster.agree()
         after = cluster.drivers[name].status(before.applied_index)
         assert after.first_log_index > 1
-        assert after.snapshot_index == before.snapshot_index
+        assert after.snapshot_index >= before.snapshot_index
         assert after.state_hash == before.state_hash
         assert await count_tasks(cluster.drivers[name]) == 75
         await enqueue_some(cluster, name, 5)

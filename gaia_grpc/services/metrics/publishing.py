@@ -21,11 +21,10 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
 from gaia_grpc.services.access.caller import CALLER, Origin, origin
-from gaia_grpc.services.access.rates import sender_of
 from gaia_grpc.services.access.rights import OPERATOR
 from gaia_grpc.services.ingress import Ingress, Outcome, propose
 from gaia_grpc.services.metrics.gate import Hold, MetricGate
-from gaia_grpc.services.open_call import OpenCall
+from gaia_grpc.services.metrics.sharing import Rest, Sharing
 from gaia_grpc.services.settings_cache import SettingsCache
 from gaia_grpc.state.base.commands import OMISSIONS_LEVEL
 from gaia_grpc.state.windows.packing import Packing, pack_batch
@@ -204,6 +203,7 @@ class Publisher:
         self._ingress = ingress
         self._settings = settings
         self._max_in_log = ingress.limits.max_metrics_in_log
+        self.sharing = Sharing(self._enqueue)
         self._queue: deque[Submission] = deque()
         self._left: list[tuple[Submission, Packed, bool]] = []
         """Batches that their entries have left, and whether that entry has served their caller."""
@@ -213,27 +213,13 @@ class Publisher:
         self._woken = asyncio.Event()
         """Set when a command is done or a new submission is queued."""
 
-    def publish(
-        self,
-        call: OpenCall,
-        batches: Sequence[metrics_pb2.MetricBatch],
-        timeout_s: float,
-        finish: Finish,
-    ) -> None:
-        """Queues the batches of a PublishMetrics; raises `OverloadedError` if there is no room.
-
-        Batches are idempotent, so a retry is safe.
-        """
-        metrics = sum([len(batch.metrics) for batch in batches])
-        hold = self.gate.admit(sender_of(batches[0]), metrics, call.request.ByteSize())
-        call.on_leave = self.submit(batches, hold, timeout_s, finish)
-
     def submit(
         self,
         batches: Sequence[metrics_pb2.MetricBatch],
         hold: Hold,
         timeout_s: float,
         finish: Finish,
+        rest: Rest | None = None,
     ) -> Callable[[], None]:
         """Queues batches; frees their room once they have results or an error.
 
@@ -243,6 +229,7 @@ class Publisher:
 
         def end(outcome: Published | Exception) -> None:
             expiries.remove(submission)
+            self.sharing.discard(submission)
             submission.finish = bool  # or the two would be left to the garbage collector
             self.gate.release(hold)
             finish(outcome)
@@ -253,9 +240,12 @@ class Publisher:
         if (caller := CALLER.get()) is not None and caller.role != OPERATOR:
             submission.max_sources = self._ingress.limits.max_sources_per_principal
         expiries.add(submission, timeout_s, submission.expire)
-        self._queue.append(submission)
-        self._wake()
+        self.sharing.add(submission, rest)
         return lambda: submission.end(errors.OutcomeUnknownError("the caller has left"))
+
+    def _enqueue(self, submissions: Sequence[Submission]) -> None:
+        self._queue += submissions
+        self._wake()
 
     def _wake(self) -> None:
         """Sends what is queued, as soon as the log has room."""
@@ -265,6 +255,7 @@ class Publisher:
 
     async def close(self) -> None:
         """Waits for all commands; each has a deadline."""
+        self.sharing.wake()
         while busy := [
             each for each in (self._gathering, *self._commands) if each and not each.done()
         ]:

@@ -1,127 +1,148 @@
-"""Lets calls of metrics that nobody waits for (`may_wait`) rest, and then go on together.
+"""Lets batches that nobody waits for (`may_wait`) rest, and then go on together.
 
 Devices that send one after the other would pay for a round of the log each. And code that runs once
 after each sleep takes several times as long as in a row. So such calls rest until `SHARE_S` after
-the last ones went, and are then checked, packed and proposed together. They were admitted before:
-each has its own caller and deadline, and a peer that stops waits for them.
+the last ones went. They were checked before, and count at the gate.
 
-Any other call goes at once, and takes along only those of its own sender, which it must not pass.
-One portion is under way at a time. So when the peers fall behind, the backlog grows here and not in
-the log, where a request for help would wait behind it.
+Any other call goes at once. It takes along only those of its students and sources, which it must
+not pass. One portion is under way at a time. So when the peers fall behind, the backlog grows here
+and not in the log, where a request for help would wait behind it.
 """
 
 from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Callable, Sequence
-from contextvars import Context, copy_context
+from collections.abc import Callable, Iterable, Sequence
 from functools import partial
+from itertools import count, islice
+from typing import Generic, NamedTuple, Protocol, TypeVar
+
+from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.common.expiries import Expiries
-from gaia_grpc.errors import OverloadedError
-from gaia_grpc.services.metrics.time_slices import TimeSlices
-from gaia_grpc.services.open_call import OpenCall
-from gaia_grpc.services.port.deadlines import LEAST_TIMEOUT_S
 
 SHARE_S = 0.1
+FORWARDED_S = 0.05
+"""The longest rest for a browser, which can't end it when its student asks for help."""
+LEAST_TIME_S = 0.5
+"""A call with less time does not rest."""
 PORTION = 100
 """So many calls are worth a round of their own."""
+STRAGGLERS = 5
+"""So many slow calls hold up no further portion."""
 LOOK_S = 0.01
 """Between looks whether the last portion is done."""
-LEAST_TIME_S = 0.5
-MAX_BYTES = 8 << 10
-"""A call with less time, or a larger one, does not rest. Resting calls don't count at the gate."""
-RETRY_MS = 1_000
-
-Sender = tuple[str, str]
-"""A connection, and the `sender_id` of a program that forwards the batches of others."""
-Held = tuple[OpenCall, float, Context]
-"""A call, the end of its time, and the variables that name its caller."""
 
 
-class Sharing:
+class Batches(Protocol):
+    batches: Sequence[metrics_pb2.MetricBatch]
+    is_done: bool
+
+
+Call = TypeVar("Call", bound=Batches)
+
+
+class Rest(NamedTuple):
+    """The connection that may end a call's rest, and its longest time."""
+
+    connection: str
+    most_s: float
+
+
+def rest_of(
+    request: metrics_pb2.PublishMetricsRequest, connection: str, timeout_s: float
+) -> Rest | None:
+    """Returns None for a call that must go at once."""
+    if not request.may_wait or timeout_s < LEAST_TIME_S:
+        return None
+    if request.sender_id:  # all end at the same moments, and so still share a round
+        return Rest(connection, FORWARDED_S - asyncio.get_running_loop().time() % FORWARDED_S)
+    return Rest(connection, timeout_s / 2)
+
+
+def _subjects_of(call: Batches) -> set[str]:
+    """Returns the ids within which order matters. Equal ones of two kinds only end a rest early."""
+    found: set[str] = set()
+    for batch in call.batches:
+        found.update((batch.student_id, batch.source_id, batch.timeline_id))
+    found.discard("")
+    return found
+
+
+class Sharing(Generic[Call]):
     """The resting calls of one peer."""
 
-    def __init__(
-        self, submit: Callable[[OpenCall, float], None], slices: TimeSlices, max_resting: int
-    ) -> None:
-        """`submit` gets each call with the seconds that it has left."""
-        self.resting = 0
-        self._submit = submit
-        self._slices = slices
-        self._max_resting = max_resting
-        self._held: dict[Sender, list[Held]] = {}
-        self._portion: list[Held] = []
+    def __init__(self, send: Callable[[Sequence[Call]], None]) -> None:
+        self._send = send
+        self._resting: dict[Call, tuple[int, str, set[str]]] = {}
+        """The oldest first, each with its number, connection and subjects."""
+        self._by_subject: dict[str, set[Call]] = {}
+        self._numbers = count()
+        self._portion: list[Call] = []
         self._expiries = Expiries()
         self._until_s = 0.0
         self._timer: asyncio.TimerHandle | None = None
 
-    def add(self, calls: Sequence[OpenCall], connection: str, timeout_s: float) -> None:
-        """Takes the calls of the running caller. None rests for more than half of its time."""
-        ends_s, variables = time.monotonic() + timeout_s, copy_context()
-        going: list[Held] = []
-        for call in calls:
-            request = call.request
-            sender = connection, request.sender_id
-            if not request.may_wait or timeout_s < LEAST_TIME_S or request.ByteSize() > MAX_BYTES:
-                if sender in self._held:
-                    going += self._take(sender)
-                going.append((call, ends_s, variables))
-            elif self.resting >= self._max_resting:
-                text = f"{self.resting} calls with metrics are waiting at this peer"
-                call.end(OverloadedError(text, retry_after_ms=RETRY_MS))
-            else:
-                self._held.setdefault(sender, []).append((call, ends_s, variables))
-                self._expiries.add(call, timeout_s / 2, partial(self._wake_sender, sender))
-                self.resting += 1
-        self._go(going)
-        if self.resting and (self._timer is None or self.resting >= PORTION):
+    def __len__(self) -> int:
+        return len(self._resting)
+
+    def add(self, call: Call, rest: Rest | None) -> None:
+        if rest is None:
+            if self._resting:
+                self._wake_about(_subjects_of(call))
+            self._send((call,))
+            return
+        subjects = _subjects_of(call)
+        self._resting[call] = next(self._numbers), rest.connection, subjects
+        for subject in subjects:
+            self._by_subject.setdefault(subject, set()).add(call)
+        self._expiries.add(call, rest.most_s, partial(self._wake_about, subjects))
+        if self._timer is None or len(self._resting) == PORTION:
             self._look()
 
-    def wake(self, connection: str) -> None:
-        """Ends the rest of the calls of a connection."""
-        for sender in [each for each in self._held if each[0] == connection]:
-            self._wake_sender(sender)
+    def discard(self, call: Call) -> None:
+        """Forgets a call, if it rests."""
+        if call in self._resting:
+            self._expiries.remove(call)
+            for subject in self._resting.pop(call)[2]:
+                (others := self._by_subject[subject]).remove(call)
+                if not others:
+                    del self._by_subject[subject]
 
-    def _wake_sender(self, sender: Sender) -> None:
-        self._go(self._take(sender))
+    def wake(self, connection: str | None = None) -> None:
+        """Ends the rest of the calls of a connection, or of all."""
+        own = [ids for _, at, ids in self._resting.values() if connection in (at, None)]
+        self._wake_about(set[str]().union(*own))
+
+    def _wake_about(self, subjects: Iterable[str]) -> None:
+        """Sends the calls with these subjects, and those that they must not pass in turn."""
+        left, found = list(subjects), []
+        while left:
+            for call in list(self._by_subject.get(left.pop(), ())):
+                number, _, own = self._resting[call]
+                found.append((number, call))
+                left += own
+                self.discard(call)
+        if found:
+            self._send([call for _, call in sorted(found)])
 
     def _look(self) -> None:
         """Lets the oldest calls go if their time has come, and plans the next look."""
-        while self._portion and self._portion[-1][0].has_ended:
-            self._portion.pop()
+        self._portion = [each for each in self._portion if not each.is_done]
         now_s = time.monotonic()
-        is_due = self.resting >= PORTION or now_s + LOOK_S / 2 >= self._until_s
-        if self.resting and is_due and not self._portion:
-            while self._held and len(self._portion) < PORTION:
-                self._portion += self._take(next(iter(self._held)))
-            self._until_s = now_s if self.resting else now_s + SHARE_S
-            self._go(self._portion[:])
-        if self.resting and self._timer is None:
+        is_due = len(self._resting) >= PORTION or now_s + LOOK_S / 2 >= self._until_s
+        if self._resting and is_due and len(self._portion) <= STRAGGLERS:
+            oldest = list(islice(self._resting, PORTION))
+            for call in oldest:
+                self.discard(call)
+            self._portion += oldest
+            self._until_s = now_s if self._resting else now_s + SHARE_S
+            self._send(oldest)
+        if (self._resting or self._portion) and self._timer is None:
             wait_s = max(self._until_s - now_s, LOOK_S)
             self._timer = asyncio.get_running_loop().call_later(wait_s, self._on_timer)
 
     def _on_timer(self) -> None:
         self._timer = None
         self._look()
-
-    def _take(self, sender: Sender) -> list[Held]:
-        calls = self._held.pop(sender)
-        self.resting -= len(calls)
-        for call, _, _ in calls:
-            self._expiries.remove(call)
-        return calls
-
-    def _go(self, calls: Sequence[Held]) -> None:
-        if calls:
-            self._slices.run(partial(self._submit_all, calls))
-
-    def _submit_all(self, calls: Sequence[Held]) -> None:
-        now_s = time.monotonic()
-        for call, ends_s, variables in calls:
-            try:
-                if not call.has_ended:
-                    variables.run(self._submit, call, max(ends_s - now_s, LEAST_TIMEOUT_S))
-            except Exception as error:
-                call.end(error)

@@ -31,9 +31,10 @@ class TimeSlices:
         if (turn := self._take_turn()) is not None:
             await turn
 
-    def run(self, step: Callable[[], object]) -> None:
-        """The same for a caller without a task."""
-        if (turn := self._take_turn()) is None:
+    def run(self, step: Callable[[], object], *, is_small: bool) -> None:
+        """The same for a caller without a task. A small step waits only to keep the order."""
+        is_free = not self._waiting and self._slice_end_ns != 0
+        if (is_small and is_free) or (turn := self._take_turn()) is None:
             step()
         else:
             turn.add_done_callback(lambda _: step())

@@ -55,7 +55,7 @@ def rounds(peer: ServedPeer) -> list[list[str]]:
 
 
 def sharing_of(peer: ServedPeer) -> sharing.Sharing:
-    return peer.port.services._metrics.sharing
+    return peer.port.services._publisher.sharing
 
 
 def begin_a_round(peer: ServedPeer) -> None:
@@ -64,7 +64,7 @@ def begin_a_round(peer: ServedPeer) -> None:
 
 
 async def waiting(peer: ServedPeer, count: int) -> None:
-    await eventually(lambda: sharing_of(peer).resting == count)
+    await eventually(lambda: len(sharing_of(peer)) == count)
 
 
 async def test_an_urgent_metric_passes_the_batches_of_others_which_share_a_round(served):
@@ -74,6 +74,7 @@ async def test_an_urgent_metric_passes_the_batches_of_others_which_share_a_round
         await waiting(served, 1)
         Device(two, "ben").send_by_timer()
         await waiting(served, 2)
+        assert served.port.services.metric_gate.metrics == 2
         Device(three, "cem").buffer.record("help", 1)
         await eventually(lambda: rounds(served) == [["cem"]])
         sharing_of(served)._until_s = 0.0

@@ -240,9 +240,9 @@ class PublishMetricsRequest(_message.Message):
     MAY_WAIT_FIELD_NUMBER: _builtins.int
     SENDER_ID_FIELD_NUMBER: _builtins.int
     may_wait: _builtins.bool
-    """Nobody is waiting for these metrics. A busy peer may then hold them for 100 ms, so that many
-    devices share one write to the log; an overloaded one for up to half of the call's time. Leave it
-    unset for errors and requests for help, which pass those of other senders.
+    """Nobody is waiting for these metrics. A peer then holds them until 100 ms after the last such ones,
+    so that many devices share one write to the log; an overloaded peer for up to half of the call's
+    time. Leave it unset for errors and requests for help, which pass those of other students.
     """
     sender_id: _builtins.str
     """For a program that forwards the batches of others, as `gaia web` does: whose they are. The
