@@ -99,7 +99,13 @@ class Renewals:
         command = registration(found.get_session.session)
         with suppress(AlreadyExistsError):  # a copy of this call was faster
             # Without an id, the session would be removed if the caller left now.
-            await self._ingress.submit(context, command, str(uuid.uuid4()))
+            outcome = await self._ingress.submit(context, command, str(uuid.uuid4()))
+            made = outcome.result.session.session
+            if made.session_id != session_id:  # it was removed since the read, and must stay so
+                undo = command_pb2.DeregisterSession(
+                    session_id=made.session_id, incarnation=made.incarnation
+                )
+                await self._ingress.submit(context, command_pb2.Command(deregister_session=undo))
 
     async def _extend_due(
         self, session: session_pb2.Session, tokens: Collection[int], context: Context

@@ -3,6 +3,7 @@
 import asyncio
 
 import pytest
+from gaia.command.v1 import command_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
@@ -52,6 +53,29 @@ async def test_a_late_heartbeat_brings_back_no_removed_session(peer):
     session = await peer.register()
     await call(peer, "DeregisterSession", session_id=session.session_id)
     assert (await failure_of(beat(peer, session, register_again=True))).code.name == "NOT_FOUND"
+
+
+async def test_a_session_that_is_removed_while_it_registers_again_stays_removed(peer, monkeypatch):
+    session, propose = await peer.register(), peer.node._propose
+
+    async def remove_first(command, timeout_s):
+        if command_pb2.Command.FromString(command).HasField("register_session"):
+            await call(peer, "DeregisterSession", session_id=session.session_id)
+        return await propose(command, timeout_s)
+
+    await peer.node.let_pass(31_000)
+    monkeypatch.setattr(peer.node, "_propose", remove_first)
+    assert (await failure_of(beat(peer, session, register_again=True))).code.name == "NOT_FOUND"
+    assert not (await call(peer, "ListSessions")).sessions
+
+
+async def test_a_taken_name_needs_a_new_request_id_after_the_wait(peer):
+    await peer.register("w")
+    for _ in range(2):
+        refusal = await failure_of(call(peer, "RegisterSession", name="w", request_id="a"))
+        assert refusal.reason == "NAME_TAKEN"
+        await peer.node.let_pass(refusal.retry_after_ms)
+    assert (await call(peer, "RegisterSession", name="w", request_id="b")).session.incarnation == 2
 
 
 async def test_only_named_claims_of_the_session_are_extended_and_only_when_due(serve):
