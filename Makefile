@@ -129,7 +129,7 @@ check: setup js-tools ## check format, types, imports between folders, protos, t
 	@$(MAKE) proto-check
 	$(PY) -m tests.reference --check
 	$(NO_JS_TOOLS) || $(NPM_RUN) check
-	{ ! command -v protoc-gen-go-grpc >/dev/null && [ -z "$${CI:-}" ]; } || examples/run go lint
+	{ ! hash go protoc protoc-gen-go protoc-gen-go-grpc 2>/dev/null && [ -z "$${CI:-}" ]; } || examples/run go lint
 
 format: setup js-tools ## format code and protos
 	$(PY) -m ruff format .

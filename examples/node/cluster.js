@@ -57,7 +57,8 @@ let client = connect();
 async function recover(error, used, pauseMs = 200) {
   const [waitMs] = error.metadata?.get("gaia-retry-after-ms") ?? [];
   const code = grpc.status[error.code] ?? "";
-  if (!waitMs && !NO_ANSWER.includes(code)) throw error;
+  const isBusy = waitMs && code === "RESOURCE_EXHAUSTED";
+  if (!isBusy && !NO_ANSWER.includes(code)) throw error;
   console.error(`trying again: ${error.message}`);
   // A frozen peer would get its turn until keepalive notices. It never joins a new channel.
   if (["DEADLINE_EXCEEDED", "CANCELLED"].includes(code) && used === client) {

@@ -57,7 +57,8 @@ def recover(error: Any, used: Connection) -> None:
     """Raises a refusal. After any other error, prepares the next attempt."""
     global connection
     wait_ms = dict(error.trailing_metadata() or ()).get("gaia-retry-after-ms")
-    if not wait_ms and error.code().name not in NO_ANSWER:
+    is_busy = wait_ms and error.code().name == "RESOURCE_EXHAUSTED"
+    if not is_busy and error.code().name not in NO_ANSWER:
         raise error
     logging.getLogger("gaia").warning("trying again: %s", error.details())
     with lock:

@@ -152,6 +152,34 @@ def test_the_example_in_java(cluster3: Cluster, tmp_path: Path) -> None:
     assert run_java(code, tmp_path) == shown != ""
 
 
+REGISTER_TWICE = {
+    "node": """
+import { call } from "./cluster.js";
+await call("RegisterSession", { name: "node", requestId: "node-1" });
+await call("RegisterSession", { name: "node", requestId: "node-2" }).catch(console.log);
+""",
+    "python": """
+from cluster import call
+from gaia.session.v1.session_pb2 import RegisterSessionRequest
+call("RegisterSession", RegisterSessionRequest(name="python", request_id="python-1"))
+try:
+    call("RegisterSession", RegisterSessionRequest(name="python", request_id="python-2"))
+except Exception as refusal:
+    print(refusal)
+""",
+}
+
+
+@pytest.mark.usefixtures("node_modules")
+def test_the_examples_do_not_repeat_a_stored_refusal() -> None:
+    """It names a time to wait, but its request_id would get it again for 15 minutes."""
+    commands = {"node": ("node", "--input-type=module", "-e"), "python": (sys.executable, "-c")}
+    with Cluster(1, settings={"session.failed_after": "1h"}) as cluster:
+        for language, code in REGISTER_TWICE.items():
+            place = {"folder": EXAMPLES / language, "GAIA_CLUSTER": cluster.addresses[0]}
+            assert "ALREADY_EXISTS" in run(*commands[language], code, **place)
+
+
 @pytest.fixture(scope="module")
 def credentials(transport: str) -> Iterator[str]:
     """The file of a secure cluster's operator."""

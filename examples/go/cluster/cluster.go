@@ -70,7 +70,7 @@ func (c *Conn) retry(err error, trailer metadata.MD, used *grpc.ClientConn) bool
 		}
 	case codes.Unavailable, codes.Internal, codes.Unknown:
 	default:
-		if len(asked) == 0 {
+		if len(asked) == 0 || status.Code(err) != codes.ResourceExhausted {
 			return false
 		}
 	}

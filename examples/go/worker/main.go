@@ -44,24 +44,25 @@ func run(task *taskv1.Task) {
 	}
 }
 
-func keepAlive(id string, interval time.Duration) (err error) {
-	for ; err == nil; time.Sleep(interval) {
+func keepAlive(stopping context.Context, id string, interval time.Duration) {
+	for ; ; time.Sleep(interval) {
 		beat := &sessionv1.HeartbeatRequest{SessionId: id, RegisterAgain: true}
 		running.Range(func(token, _ any) bool {
 			beat.ClaimTokens = append(beat.ClaimTokens, token.(int64))
 			return true
 		})
-		_, err = sessions.Heartbeat(ctx, beat)
+		if _, err := sessions.Heartbeat(ctx, beat); err != nil && stopping.Err() == nil {
+			log.Fatal(err) // the session was removed
+		}
 	}
-	return err // the session was removed
 }
 
 func main() {
 	me := cluster.Must(sessions.RegisterSession(ctx, &sessionv1.RegisterSessionRequest{
 		Name: "go-" + cluster.NewID(), MaxConcurrentTasks: 4, RequestId: cluster.NewID()}))
 	id := me.Session.SessionId
-	go func() { log.Fatal(keepAlive(id, time.Duration(me.HeartbeatIntervalMs)*time.Millisecond)) }()
 	stopping, reset := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
+	go keepAlive(stopping, id, time.Duration(me.HeartbeatIntervalMs)*time.Millisecond)
 	for stopping.Err() == nil {
 		// The cluster grants only as many tasks as the session has room for.
 		claimed, err := tasks.ClaimTasks(stopping, &taskv1.ClaimTasksRequest{SessionId: id,
