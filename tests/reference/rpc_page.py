@@ -79,7 +79,11 @@ A frozen peer closes no connection, so also set keepalive on the channel:
 {OPTION_ROWS}
 
 Only libraries on gRPC's C core, such as Python's, need the last two. A peer allows one ping in
-{LEAST_CLIENT_PING_INTERVAL_MS // 1000} s, and disconnects a client that keeps sending more.\
+{LEAST_CLIENT_PING_INTERVAL_MS // 1000} s, and disconnects a client that keeps sending more.
+
+In Node and on the C core, the option `grpc.service_config` takes the file's text. Also set
+`grpc.max_reconnect_backoff_ms` to 1000, and `grpc.use_local_subchannel_pool` to 1. Without the
+latter, a new channel shares the old one's connection to a frozen peer.\
 """
 PEER_HEAD = """\
 # RaftService reference

@@ -336,7 +336,9 @@ class HeartbeatRequest(_message.Message):
     register_again: _builtins.bool
     """If the session has failed, registers it again as it was, under the same session_id. Its claims
     stay lost. Send no incarnation, here or in other calls, and give each process a name of its own.
-    A removed session is still NOT_FOUND. Peers before 0.5.0 ignore this field and the next.
+    A removed session is still NOT_FOUND. As with RegisterSession, an operator who does this for
+    another principal's session becomes its owner. Peers before 0.5.0 ignore this field and the
+    next.
     """
     @_builtins.property
     def claim_tokens(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
