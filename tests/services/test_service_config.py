@@ -135,7 +135,6 @@ def test_no_deadline_cuts_a_stream_or_a_wait_short():
             assert int(timeout.removesuffix("s")) * 1000 > MAX_WAIT_MS, name
 
 
-@pytest.mark.slow
 async def test_a_retried_read_stores_nothing(caller):
     known = await caller.prepare(grading=True)
     known |= {"school_id": "oak", "hold_key": "k" * 16, "from_now": True}
@@ -152,7 +151,6 @@ async def test_a_retried_read_stores_nothing(caller):
         assert (caller.state(), len(caller.peer.node.commands)) == before, name
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", WRITES)
 async def test_a_retried_write_has_one_effect_whichever_field_is_left_out(caller, name):
     assert "request_id" not in METHODS[PATHS[name]].descriptor.input_type.fields_by_name
@@ -176,7 +174,6 @@ async def test_a_retried_write_has_one_effect_whichever_field_is_left_out(caller
             await caller.check_repeats(name, request, known)
 
 
-@pytest.mark.slow
 async def test_the_check_finds_a_call_that_is_not_safe(caller):
     known = await caller.prepare()
     with pytest.raises(AssertionError, match="a second effect"):
@@ -201,7 +198,6 @@ class Flaky(FakeNode):
         return self._unless_failing(await super()._read(*arguments))
 
 
-@pytest.mark.slow
 async def test_grpc_retries_by_the_file_and_adds_no_task_twice():
     async with serve_peer(node := Flaky(), PATIENT) as peer:
         caller = Caller(peer)
@@ -218,7 +214,6 @@ async def test_grpc_retries_by_the_file_and_adds_no_task_twice():
         assert response.task.state == task_pb2.TASK_STATE_COMPLETED
 
 
-@pytest.mark.slow
 async def test_a_channel_uses_all_healthy_peers_and_no_other():
     async with serve_peer() as a, serve_peer() as b, serve_peer() as sick:
         sick.port.health.drain()

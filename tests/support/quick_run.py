@@ -24,6 +24,7 @@ SLOW = frozenset(
         "contract/test_environment.py", "contract/test_pages.py", "contract/test_reference.py",
         "contract/test_scenarios.py", "services/test_calls_without_grpc.py",
         "services/test_audit_of_answers.py", "state/lessons/test_random_weeks.py",
+        "services/test_service_config.py",
     )
 )  # fmt: skip
 """All tests in these folders and files are slow, without a marker of their own."""
