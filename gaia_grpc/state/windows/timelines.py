@@ -264,8 +264,9 @@ class Timelines:
         self._copies.changing(window)
 
     def may_have_idle(self, now_ms: int) -> bool:
-        """Whether a window may be idle, or there is a timeline that could be."""
-        return bool(self._due) or self.live.may_have_idle(now_ms)
+        """Whether a window may be idle, or there is a timeline that could be, or a new gap."""
+        has_new_gaps = self._gaps != self._context.calendar.gaps
+        return bool(self._due) or has_new_gaps or self.live.may_have_idle(now_ms)
 
     def evict_idle_windows(self, now_ms: int, evicting: Evicting) -> list[Key]:
         """Drops idle live windows; returns their keys."""
