@@ -9,8 +9,8 @@ import errno
 from gaia_grpc.common.addresses import find_hosts, split_address
 
 _WAIT_S = 0.1
-_TRIES = 5
-_PAUSE_S = 0.005
+_PAUSES_S = (0.0, 0.001, 0.002, 0.005, 0.012, 0.0)
+"""After each try. A follower that notices the loss late refuses the other's first pre-vote."""
 
 
 async def refuses_connections(address: str) -> bool:
@@ -36,7 +36,7 @@ async def _refuses(host: str, port: int) -> bool | None:
     stays silent: it is alive. A host that does not answer at all also counts as alive, as there is
     no proof.
     """
-    for _ in range(_TRIES):
+    for pause_s in _PAUSES_S:
         try:
             async with asyncio.timeout(_WAIT_S):
                 reader, writer = await asyncio.open_connection(host, port)
@@ -55,5 +55,5 @@ async def _refuses(host: str, port: int) -> bool | None:
             # Reset, or no route: only a refusal proves that the process is gone.
             if error.errno == errno.EADDRNOTAVAIL:
                 return None
-        await asyncio.sleep(_PAUSE_S)
+        await asyncio.sleep(pause_s)
     return False
