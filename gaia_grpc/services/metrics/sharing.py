@@ -22,13 +22,11 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.common.expiries import Expiries
 
-SHARE_S = 0.1
-FORWARDED_S = 0.05
-"""The longest rest for a browser, which can't end it when its student asks for help."""
+SHARE_S = 0.05
 LEAST_TIME_S = 0.5
 """A call with less time does not rest."""
-PORTION = 100
-"""So many calls are worth a round of their own."""
+PORTION = 40
+"""More calls at once would cost less, but urgent ones would wait longer while they are applied."""
 STRAGGLERS = 5
 """So many slow calls hold up no further portion."""
 LOOK_S = 0.01
@@ -56,8 +54,10 @@ def rest_of(
     """Returns None for a call that must go at once."""
     if not request.may_wait or timeout_s < LEAST_TIME_S:
         return None
-    if request.sender_id:  # all end at the same moments, and so still share a round
-        return Rest(connection, FORWARDED_S - asyncio.get_running_loop().time() % FORWARDED_S)
+    if request.sender_id:
+        # A browser can't hurry its call when its student asks for help, so it joins no backlog.
+        # All such rests end at the same moments, and still share a round.
+        return Rest(connection, SHARE_S - asyncio.get_running_loop().time() % SHARE_S)
     return Rest(connection, timeout_s / 2)
 
 

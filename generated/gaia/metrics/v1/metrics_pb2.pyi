@@ -240,7 +240,7 @@ class PublishMetricsRequest(_message.Message):
     MAY_WAIT_FIELD_NUMBER: _builtins.int
     SENDER_ID_FIELD_NUMBER: _builtins.int
     may_wait: _builtins.bool
-    """Nobody is waiting for these metrics. A peer then holds them until 100 ms after the last such ones,
+    """Nobody is waiting for these metrics. A peer then holds them until 50 ms after the last such ones,
     so that many devices share one write to the log; an overloaded peer for up to half of the call's
     time. Leave it unset for errors and requests for help, which pass those of other students.
     """
