@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from functools import partial
 from itertools import count, islice
 from typing import Generic, NamedTuple, Protocol, TypeVar
@@ -33,7 +33,7 @@ LOOK_S = 0.01
 """Between looks whether the last portion is done."""
 
 
-class Batches(Protocol):
+class Batches(Hashable, Protocol):
     batches: Sequence[metrics_pb2.MetricBatch]
     is_done: bool
 
