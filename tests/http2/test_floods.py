@@ -43,6 +43,8 @@ SLOW_ELECTIONS = {
 }
 """A garbage collection over all open calls takes 0.1 s of CPU, and longer on a busy machine."""
 IDLE_CONNECTIONS = 1_000 if LONG else 200
+HANDSHAKES = 1_000 if LONG else 300
+"""On a busy machine 1,000 take longer than the 20 s that a peer allows for one."""
 FLOOD_S = 60
 ROUND_TRIP = f.frame(f.SETTINGS)
 """A flood waits for the response to it, and so stays within its window."""
@@ -77,12 +79,12 @@ async def term_of(cluster):
         return (await client.cluster.status()).term
 
 
-async def test_1_000_handshakes_at_once_cost_no_leadership_and_under_100_kb_each(secure_cluster):
+async def test_many_handshakes_at_once_cost_no_leadership_and_under_100_kb_each(secure_cluster):
     cluster, loop = secure_cluster, asyncio.get_running_loop()
     term, leader = await term_of(cluster), await cluster.aio.leader()
     address, ca = cluster.address(leader), read_credentials(Path(cluster.credentials)).ca
     # All first messages are ready, so they reach the peer faster than real devices could send them.
-    sessions = [TlsSession(client_context(ca, None), CLUSTER) for _ in range(1_000)]
+    sessions = [TlsSession(client_context(ca, None), CLUSTER) for _ in range(HANDSHAKES)]
     for session in sessions:
         session.shake_hands(b"")
 
@@ -102,8 +104,8 @@ async def test_1_000_handshakes_at_once_cost_no_leadership_and_under_100_kb_each
         for session, wire in zip(sessions, wires, strict=True):
             wire.send(session.output())
         await asyncio.gather(*map(finish, sessions, wires))
-        took_s, each = loop.time() - began_s, (memory(cluster, leader) - before) / 1_000
-    report(f"1,000 handshakes took {took_s:.1f} s, and {each / 1_000:.0f} kB each")
+        took_s, each = loop.time() - began_s, (memory(cluster, leader) - before) / HANDSHAKES
+    report(f"{HANDSHAKES:,} handshakes took {took_s:.1f} s, and {each / 1_000:.0f} kB each")
     assert each < 100_000
     assert await term_of(cluster) == term
 
