@@ -1,4 +1,4 @@
-"""What a heartbeat does for a worker on request: it registers again, and extends claims.
+"""Registers a worker again and extends its claims, if its heartbeat asks for that.
 
 These are the commands that the worker could send itself, with its own rights.
 """

@@ -53,7 +53,7 @@ Counts: TypeAlias = tuple[int, int, int, int]
 
 @dataclass(slots=True)
 class Target:
-    """Where a batch goes. It is looked up once, for all steps of that batch."""
+    """The destination of a batch. It is looked up once, for all steps of that batch."""
 
     timeline_id: str
     key: Key

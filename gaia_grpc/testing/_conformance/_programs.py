@@ -48,7 +48,7 @@ class Program:
         self.pauses_s: dict[str, float] = {}
         self.rates: dict[str, float] = {}
         self.broken: dict[str, str] = {}
-        """What showed first that a rule is broken, by rule."""
+        """The first evidence for each broken rule."""
         self._output, self._errors = folder / f"{name}.out", folder / f"{name}.err"
 
     def start(self, variables: Mapping[str, str]) -> None:
