@@ -229,6 +229,7 @@ async def _hold_lesson(
         took_s = time.perf_counter() - begin_s
         stored = sum(each.acknowledged for each in simulated) - before
         await _wait_for_responses(simulated)
+        snapshots = await _count_snapshots(bed, first_index, bed.seconds(WAIT_S) if is_late else 0)
         peers_s += sum(map(cpu_seconds, bed.pids))
         client_s += time.process_time()
         # Peers that fall behind must not look cheap.
@@ -236,13 +237,12 @@ async def _hold_lesson(
         await delays
         await _wait_for_responses(simulated)
     missing = sum(each.sent - each.acknowledged for each in simulated)
-    peers = [await bed.client.cluster.status(address=each) for each in bed.cluster.addresses]
+    term = (await bed.client.cluster.status()).term
     named = f"{len(simulated):,} devices with {len(WORK)} metrics a second each"
     how = (
         f"{SIMULATED}; {'secure' if bed.cluster.credentials else 'open'}, {len(APPS)} apps, "
         f"{len(set(WORK))} types in a batch, {len(set(RIGHT))} with an answer; "
-        f"for {seconds} s, up to term {peers[0].term}; "
-        f"{sum(each.snapshot_index > first_index for each in peers)} peers took snapshots; "
+        f"for {seconds} s, up to term {term}; {snapshots} peers took snapshots; "
         f"{missing:,} metrics were not stored"
     )
     return [
@@ -271,6 +271,17 @@ async def _wait_for_responses(simulated: Sequence[Device]) -> None:
         if not any(each.is_calling for each in simulated):
             return
         await asyncio.sleep(0.1)
+
+
+async def _count_snapshots(bed: Bed, first_index: int, wait_s: float) -> int:
+    """Counts the peers with a later snapshot. Busy peers put theirs off, which saves no CPU."""
+    end_s = time.perf_counter() + wait_s
+    while True:
+        peers = [await bed.client.cluster.status(address=each) for each in bed.cluster.addresses]
+        count = sum(each.snapshot_index > first_index for each in peers)
+        if count == len(peers) or time.perf_counter() >= end_s:
+            return count
+        await asyncio.sleep(0.2)
 
 
 async def _get_stuck(bed: Bed, stuck: Sequence[Device], seconds: float) -> list[float]:
