@@ -68,6 +68,17 @@ def outcome(sent):
     return sent.status, sent.headers["Gaia-Outcome"]
 
 
+def stored(sent):
+    """Returns how many statements are stored, and allows no other outcome.
+
+    The door repeats a call that a busy peer leaves unanswered, and then finds its own statements.
+    """
+    status, text = outcome(sent)
+    found = dict(each.split("=") for each in text.split(", "))
+    assert (status, found.keys() - {"counted", "duplicate"}) == (200, set())
+    return sum(map(int, found.values()))
+
+
 async def counts(doors, student, app="math"):
     found = (await doors.client.metrics.aggregate(student, app)).aggregate
     return {each.metric_type: each.count for each in found.metrics}
@@ -173,7 +184,7 @@ async def test_a_class_ends_a_moodle_quiz_together_and_only_who_failed_gets_an_a
         for number in range(35)
     ]
     sent = await send(doors.web, batch, token, "/xapi/lms/oak/statements", app="moodle")
-    assert outcome(sent) == (200, "counted=1050")
+    assert stored(sent) == 1_050
     alerts = doors.client.alerts.list(classroom_id="oak:3")
     assert [each.student_id async for each in alerts] == ["oak:129"]
     [lesson] = (await doors.client.lessons.latest("oak:3")).lessons
@@ -330,11 +341,7 @@ async def test_after_many_statements_a_new_app_can_still_send(doors):
     token = await doors.add_class("6a", *students)
     for _ in range(MANY // 1_000):
         batch = [answer(student, True) for student in students * 2]
-        # If the first attempt outlasts its time on a busy machine, its repetition finds them.
-        assert outcome(await send(doors.web, batch, token)) in (
-            (200, "counted=1000"),
-            (200, "duplicate=1000"),
-        )
+        assert stored(await send(doors.web, batch, token)) == 1_000
     found = await doors.get_pass(await doors.add_class("6b", "lou"), "lou", "6b", "new")
     first = {"sourceId": "page", "sourceEpoch": 1, "sequence": 1, "metrics": [{"metricType": "a"}]}
     sent = await fetch(doors.web, PUBLISH, {"batches": [first]}, found)
