@@ -2,7 +2,7 @@
 
 It sends what the SDK does: its batches on one StreamCalls of its own connection, with `may_wait`
 unless they have errors. It has one call open at a time, which errors hurry. Its metrics are
-encoded beforehand, and it repeats nothing.
+encoded beforehand. It repeats a call that fails, after the time that the peer names.
 """
 
 from __future__ import annotations
@@ -18,6 +18,8 @@ from gaia.batch.v1 import batch_pb2, batch_pb2_grpc
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client.peer import CHANNEL_OPTIONS
+from gaia_grpc.client.publisher import RETRY_PAUSE_S
+from gaia_grpc.client.rpc_errors import DETAILS_KEY, to_gaia_error
 from gaia_grpc.common.credentials import HEADER, Credentials
 from gaia_grpc.errors import ConfigError, UnavailableError
 from gaia_grpc.http2.choice import GRPCIO, NGHTTP2, choose_transport, open_channel
@@ -83,6 +85,7 @@ class Device:
         ).SerializeToString()
         self._sequence = 0
         self._next = metrics_pb2.PublishMetricsRequest(may_wait=True)
+        self._open = metrics_pb2.PublishMetricsRequest()
         self._writing = asyncio.Lock()
 
     async def connect(self) -> None:
@@ -116,16 +119,25 @@ class Device:
             await self._write(batch_pb2.StreamCallsRequest(hurry=True))
 
     async def _call(self) -> None:
-        request, self._next = self._next, metrics_pb2.PublishMetricsRequest(may_wait=True)
+        self._open, self._next = self._next, metrics_pb2.PublishMetricsRequest(may_wait=True)
         self.is_calling = True
         message = batch_pb2.StreamCallsRequest(
             call_ids=(self._sequence,),
             methods=PUBLISH,
-            requests=(request.SerializeToString(),),
+            requests=(self._open.SerializeToString(),),
             timeouts_ms=(TIMEOUT_MS,),
             numbers=(0,),
         )
         await self._write(message)
+
+    async def _take_back(self, failure: batch_pb2.BatchedResult) -> None:
+        """Pauses, and puts the batches of a failed call before those of the next one."""
+        trailers = grpc.aio.Metadata((DETAILS_KEY, failure.status_details))
+        error = grpc.aio.AioRpcError(grpc.StatusCode.UNAVAILABLE, grpc.aio.Metadata(), trailers)
+        await asyncio.sleep(max(RETRY_PAUSE_S, (to_gaia_error(error).retry_after_ms or 0) / 1000))
+        self._open.batches.extend(self._next.batches)
+        self._open.may_wait &= self._next.may_wait
+        self._next = self._open
 
     async def _write(self, message: batch_pb2.StreamCallsRequest) -> None:
         async with self._writing:
@@ -149,6 +161,8 @@ class Device:
                         response = metrics_pb2.PublishMetricsResponse.FromString(data)
                         for result in response.results[:]:
                             self.acknowledged += result.accepted_count
+                    if message.failures:
+                        await self._take_back(message.failures[0])
                     self.is_calling = False
                     if self._next.batches:
                         await self._call()

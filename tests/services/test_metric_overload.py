@@ -13,6 +13,7 @@ from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
+from gaia_grpc.benchmarks.simulated import Device
 from gaia_grpc.config import LimitsConfig
 from gaia_grpc.services.metrics.gate import (
     LONGEST_RETRY_MS,
@@ -429,3 +430,18 @@ async def test_without_the_setting_nothing_is_sampled(serve: Serve) -> None:
             peer.port.metric_gate.admit(f"other-{number}", 100, 10)
         result = (await publish(peer, make_batch(values=(1.0,) * 50))).results[0]
         assert (result.accepted_count, result.sampled_count) == (50, 0)
+
+
+async def test_metrics_that_may_wait_leave_room_for_urgent_ones(serve: Serve) -> None:
+    async with serve(max_metrics_in_flight=400) as peer:
+        gate, device = peer.port.metric_gate, Device(peer.address, "ada", "room-1", None)
+        for number in range(7):
+            gate.admit(f"other-{number}", 50, 10, may_wait=True)
+        await device.connect()
+        try:
+            await device.send(["keypress"])
+            await eventually(lambda: gate.stats.refused_calls)
+            await device.send(["error"])
+            await eventually(lambda: device.acknowledged == 2)
+        finally:
+            await device.close()

@@ -23,6 +23,8 @@ SHARE_OF_A_SOURCE = 4
 """A source may use a quarter of the room, so that it can't block the others."""
 SHARE_OF_STREAMS = 2
 """All streams together may use half of the room, since streams wait for room and calls don't."""
+URGENT_SHARE = 0.125
+"""Calls that may wait leave this share of the room, or their backlog would keep urgent ones out."""
 PRESSURE_BEGINS = 0.5
 PRESSURE_ENDS = 0.25
 """Used shares of the room. Between the two the pressure stays as it was."""
@@ -131,10 +133,12 @@ class MetricGate:
         self._pressure = filled >= (PRESSURE_ENDS if self._pressure else PRESSURE_BEGINS)
         return self._pressure
 
-    def admit(self, source_id: str, metrics: int, size_bytes: int) -> Hold:
+    def admit(
+        self, source_id: str, metrics: int, size_bytes: int, *, may_wait: bool = False
+    ) -> Hold:
         """Reserves room for a call; raises `OverloadedError` if there is none."""
         hold = self._hold(source_id, metrics, size_bytes, streamed=False)
-        missing = self._missing(hold)
+        missing = self._missing(hold, URGENT_SHARE * self.max_metrics if may_wait else 0)
         if missing > 0:
             self.stats.refused += metrics
             self.stats.refused_calls += 1
@@ -194,12 +198,12 @@ class MetricGate:
             streamed,
         )
 
-    def _missing(self, hold: Hold) -> float:
+    def _missing(self, hold: Hold, spare: float = 0) -> float:
         """Returns how many metrics must leave first; 0 or less if there is room."""
         metrics_per_byte = self.max_metrics / self.max_size_bytes
         missing = max(
-            self.metrics + hold.metrics - self.max_metrics,
-            (self.size_bytes + hold.size_bytes - self.max_size_bytes) * metrics_per_byte,
+            self.metrics + hold.metrics - self.max_metrics + spare,
+            (self.size_bytes + hold.size_bytes - self.max_size_bytes) * metrics_per_byte + spare,
             self._of_source[hold.source_id]
             + hold.metrics
             - -(-self.max_metrics // SHARE_OF_A_SOURCE),

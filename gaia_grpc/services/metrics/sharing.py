@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Callable, Hashable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import count, islice
 from typing import Generic, NamedTuple, Protocol, TypeVar
@@ -27,6 +27,8 @@ LEAST_TIME_S = 0.5
 """A call with less time does not rest."""
 PORTION = 40
 """More calls at once would cost less, but urgent ones would wait longer while they are applied."""
+PORTION_BATCHES = 80
+"""A portion also ends here: devices that had to wait send many batches in a call."""
 STRAGGLERS = 5
 """So many slow calls hold up no further portion."""
 LOOK_S = 0.01
@@ -68,6 +70,15 @@ def _subjects_of(call: Batches) -> set[str]:
         found.update((batch.student_id, batch.source_id, batch.timeline_id))
     found.discard("")
     return found
+
+
+def _first_portion(calls: Iterable[Call]) -> Iterator[Call]:
+    batches = 0
+    for call in islice(calls, PORTION):
+        yield call
+        batches += len(call.batches)
+        if batches >= PORTION_BATCHES:
+            return
 
 
 class Sharing(Generic[Call]):
@@ -133,7 +144,7 @@ class Sharing(Generic[Call]):
         now_s = time.monotonic()
         is_due = len(self._resting) >= PORTION or now_s + LOOK_S / 2 >= self._until_s
         if self._resting and is_due and len(self._portion) <= STRAGGLERS:
-            oldest = list(islice(self._resting, PORTION))
+            oldest = list(_first_portion(self._resting))
             for call in oldest:
                 self.discard(call)
             self._portion += oldest

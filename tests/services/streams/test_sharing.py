@@ -54,6 +54,15 @@ async def test_a_backlog_goes_one_portion_at_a_time_and_help_passes_it(peer):
     assert not any((peer.sharing, peer.sharing._by_subject, peer.sharing._expiries))
 
 
+async def test_a_portion_of_large_calls_has_fewer_of_them(peer):
+    for name in "abc":
+        peer.send(name)
+        peer.calls[name].batches = [*peer.calls[name].batches] * (sharing.PORTION_BATCHES // 2)
+    peer.calls["first"].is_done = True
+    await eventually(lambda: peer.went)
+    assert peer.went == ["a", "b"]
+
+
 async def test_a_slow_call_holds_up_nobody(peer, monkeypatch):
     monkeypatch.setattr(sharing, "STRAGGLERS", 1)
     peer.send("a")
