@@ -22,6 +22,7 @@
     xapi.py         what an xAPI statement means, in an export or in a request
     reported_together.py  gives the answers of a quiz that come at once times of their own
     spreadsheets.py writes CSV in which text stays text, and reads such a cell back
+    answer_tables.py  the answers to a set as rows of a table
     lesson_tables.py  the rows of lessons, for such a file
     questions/      sets of questions
     cells.py        reads the file with the addresses of all cells

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime, tzinfo
+from math import inf
 from typing import Final
 
 from gaia.lesson.v1.lesson_pb2 import Lesson, LessonState, StudentLesson
@@ -39,20 +40,25 @@ def student_table(
     zone: tzinfo | None = None,
     *,
     with_lone_work: bool = False,
+    places: Mapping[str, int] | None = None,
+    title: str = "",
 ) -> Table:
     """Returns the columns, and one row for each student in each lesson.
 
-    With `zone` they begin with `start_local`, and with `names` with the student's `name`.
+    With `zone` they begin with `start_local`, and with `names` with the student's `name`. With a
+    `title` they end with `class`. Students with `places` come first in a lesson, in that order.
     """
+    order, titled = places or {}, [title] * bool(title)
     rows: list[Cells] = []
     for lesson in lessons:
         local = [_start(lesson, zone)] if zone else []
         lone = [_yes(lesson.lone_work)] * with_lone_work
-        for each in lesson.students:
+        for each in sorted(lesson.students, key=lambda at: order.get(at.student_id, inf)):
             name = [names.get(each.student_id)] if names else []
-            rows.append((*name, *local, *student_row(lesson, each), *lone))
+            rows.append((*name, *local, *student_row(lesson, each), *lone, *titled))
     first = ["name"] * bool(names) + ["start_local"] * bool(zone)
-    return [*first, *STUDENT_COLUMNS, *["lone_work"] * with_lone_work], rows
+    last = ["lone_work"] * with_lone_work + ["class"] * bool(title)
+    return [*first, *STUDENT_COLUMNS, *last], rows
 
 
 def in_words(columns: Sequence[str], rows: list[Cells], words: Mapping[str, str]) -> Table:

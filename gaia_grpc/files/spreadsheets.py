@@ -56,7 +56,7 @@ def csv_text(
     text = io.StringIO()
     separator = ";" if decimal_comma or semicolons else ","
     writer = csv.writer(text, delimiter=separator)
-    writer.writerow(columns)
+    writer.writerow([_cell(each, decimal_comma, separator) for each in columns])
     writer.writerows([_cell(each, decimal_comma, separator) for each in row] for row in rows)
     return BYTE_ORDER_MARK + text.getvalue()
 

@@ -15,12 +15,14 @@ PAIRS = {
             ("ink", "ground"), ("ink", "surface"), ("soft", "ground"), ("soft", "surface"),
             ("act", "ground"), ("act", "surface"), ("bad", "ground"), ("bad", "surface"),
             ("on-act", "act"), ("on-mark", "mark"), ("ground", "ink"),
+            ("ink", "cell-right"), ("ink", "cell-wrong"),
         ),
         TEXT,
     ),
     **dict.fromkeys(
         (("edge", "ground"), ("edge", "surface"), ("right", "surface"), ("wrong", "surface")), SHAPE
     ),
+    ("cell-right", "cell-wrong"): 1.5,  # in grey too; each cell also has a sign
 }  # fmt: skip
 """(foreground, background) -> least contrast."""
 

@@ -34,6 +34,8 @@ class NoCluster:
         ("write_set put_set", "questions", [{"text": "'" + "1" * 32_000 + "x"}]),
         ("write_set put_set", "questions", [{"references": [""] * 200}] * 50),
         ("export_set export_lessons read_set", "words", MANY_WORDS),
+        ("export_set export_lessons", "order", MANY),
+        ("read_names", "others", MANY),
         ("put_seats free_names", "student_ids", MANY),
         ("put_own_class", "add_names", MANY),
         ("put_own_class", "names", MANY_WORDS),

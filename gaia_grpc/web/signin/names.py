@@ -12,6 +12,7 @@ import unicodedata
 from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import takewhile
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -27,6 +28,8 @@ LOOK_INTERVAL_S: Final = 2.0
 LMS_LIFETIME_S: Final = 12 * 3_600
 MAX_LMS_NAMES: Final = 200_000
 MAX_CHARACTERS: Final = 100
+MAX_INITIALS: Final = 2
+"""Letters of a shortened family name. A child takes `Schm.` for `Schn.`."""
 _SUFFIX: Final = re.compile(r"(?i:jr|sr|jun|sen)\.|(?i:jr|sr|ii|iii|iv)")
 _NO_NAME: Final = re.compile(r"[\W_]*|NULL|[FL]NU|(?i:n/a)")
 """What systems that require two names hold for a person who has one."""
@@ -74,6 +77,11 @@ def make_name(given: str, family: str, whole: str = "") -> Name | None:
     return Name(given, family) if given else None
 
 
+def typed_name(text: str) -> Name:
+    """Returns the name that a teacher has typed. Any text is one."""
+    return make_name("", "", text) or Name(text, "")
+
+
 def _cleaned(text: str) -> str:
     text = " ".join(unicodedata.normalize("NFC", text[:MAX_CHARACTERS]).translate(_COMMAS).split())
     return "" if _NO_NAME.fullmatch(text) else text
@@ -101,6 +109,11 @@ def _split(whole: str) -> tuple[str, str]:
     words = [each for each in first.split() if _cleaned(each)] or [""]
     if len(words) == 2 and _FAMILY_FIRST.fullmatch("".join(words)):
         words.reverse()
+    # Lists in France and elsewhere have `DUPONT Chloé`. `AJ` and `J.D.` are given names.
+    capitals = list(takewhile(lambda each: each.isupper() and "." not in each, words))
+    rest = " ".join(words[len(capitals) :])
+    if len("".join(capitals)) > 2 and rest.istitle() and rest[-1].islower():
+        return rest, ", ".join([" ".join(capitals), *suffixes])
     if words[0] in _HALVES:
         words[:2] = [" ".join(words[:2])]
     return words[0], ", ".join(filter(None, [" ".join(words[1:]), *suffixes]))
@@ -120,11 +133,12 @@ def short_names(names: Mapping[str, Name]) -> dict[str, str]:
             name, own = names[person_id], families[place]
             near = [*families[max(place - 1, 0) : place], *families[place + 1 : place + 2]]
             length = max((_shared_letters(own, each) + 1 for each in near), default=0)
+            is_short = length <= MAX_INITIALS and length + 1 < len(name.family)
             if not near:
                 found[person_id] = name.called
             elif own in near:
                 found[person_id] = f"{name.full} {place - families.index(own) + 1}"
-            elif length + 1 < len(name.family) and name.family[length - 1].isalpha():
+            elif is_short and name.family[length - 1].isalpha():
                 found[person_id] = f"{name.given} {name.family[:length]}."
             else:
                 found[person_id] = name.full
@@ -259,7 +273,7 @@ class Names:
         teachers = self._find(teacher_ids, people.teachers)
         students = self._find(student_ids, people.students)
         for student_id, text in (typed or {}).items():
-            students[student_id] = make_name("", "", text) or Name(text, "")
+            students[student_id] = typed_name(text)
         short = short_names(students)
         return {
             person_id: {"name": name.full, "short": short.get(person_id, name.full)}

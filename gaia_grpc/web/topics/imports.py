@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import base64
+from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict
@@ -18,11 +19,13 @@ from gaia_grpc.files.class_lists import read_class_list
 from gaia_grpc.files.questions import sets as question_sets
 from gaia_grpc.files.questions.tables import Reading
 from gaia_grpc.web.messages import MAX_JOINED, MAX_TEXT, Request, plain_all
-from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.signin.names import Names, short_names, typed_name
 
 Result = TypeVar("Result")
 MAX_READINGS = 8
 """At once, each in a process. A teacher has one of them."""
+MAX_PREVIEWED = 100
+"""More names than an own class may have."""
 _THREADS = ThreadPoolExecutor(MAX_READINGS, "import")
 _TURNS: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
 
@@ -47,7 +50,17 @@ async def read_set(client: Client, request: Request, names: Names) -> dict[str, 
 
 
 async def read_names(client: Client, request: Request, names: Names) -> dict[str, Any]:
-    return asdict(await _read(request, read_class_list))
+    """Returns the names of a file, and how students would see them among the `others`."""
+    others = request.texts("others")[:MAX_PREVIEWED]
+    found = await _read(request, read_class_list)
+    new = found.names[:MAX_PREVIEWED]
+    whole = {f"{at:03}": typed_name(text) for at, text in enumerate([*others, *new])}
+    short, counts = short_names(whole), Counter(each.full.casefold() for each in whole.values())
+    spellings = {each.full.casefold(): each.full for each in whole.values()}
+    return asdict(found) | {
+        "short": [short[each] for each in whole][len(others) :],
+        "equal": [name for key, name in spellings.items() if name and counts[key] > 1],
+    }
 
 
 async def _read(request: Request, reader: Callable[[str, bytes], Result]) -> Result:

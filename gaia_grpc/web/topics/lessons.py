@@ -266,6 +266,8 @@ async def export_lessons(client: Client, request: Request, names: Names) -> dict
     zone = await asyncio.to_thread(find_zone, zone_name) if zone_name else None
     decimal_comma, semicolons = request.flag("decimal_comma"), request.flag("semicolons")
     with_lone_work, words = request.flag("with_lone_work"), request.texts_by_key("words")
+    with_title = request.flag("with_title")
+    places = {student_id: at for at, student_id in enumerate(request.texts("order"))}
     lessons, page = await _read_all(
         client,
         classroom_id=classroom_id,
@@ -275,11 +277,14 @@ async def export_lessons(client: Client, request: Request, names: Names) -> dict
         with_lone_work=with_lone_work,
         consistency=LINEARIZABLE,
     )
-    _, known = await _read_roster(client, classroom_id, names)
+    roster, known = await _read_roster(client, classroom_id, names)
+    title = roster.get("name", "") if roster and with_title else ""
 
     def write() -> str:
         full = {student_id: each["name"] for student_id, each in known.items()}
-        table = student_table(lessons, full, zone, with_lone_work=with_lone_work)
+        table = student_table(
+            lessons, full, zone, with_lone_work=with_lone_work, places=places, title=title
+        )
         return csv_text(
             *in_words(*table, words), decimal_comma=decimal_comma, semicolons=semicolons
         )

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from fractions import Fraction
 from ipaddress import ip_address
 from typing import Any, ClassVar, NamedTuple
 from urllib.parse import urlsplit
@@ -13,15 +15,17 @@ from gaia.answer.v1 import answer_pb2
 from gaia.join.v1 import join_pb2
 
 from gaia_grpc.client import Client, SetView
+from gaia_grpc.common.written_numbers import read_number
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
+from gaia_grpc.files.answer_tables import counted_try, outcome_of
 from gaia_grpc.web.config import WebConfig, parse_base
 from gaia_grpc.web.feeds import Shape
 from gaia_grpc.web.join.codes import scan_path
 from gaia_grpc.web.messages import Request
-from gaia_grpc.web.topics.set_tables import outcome_of
 from gaia_grpc.web.topics.sets import SetWatch, Students
 
 MAX_ADDRESS = 500
+MAX_WRONG_NUMBERS = 3
 
 
 class Screen(NamedTuple):
@@ -93,15 +97,19 @@ class ProjectorFeed(SetWatch):
         by_id = {each.question_id: each for each in view.questions}
         # A watch reads sets and questions one after the other, so one may be gone already.
         ids = [each for each in found.question_ids if each in by_id]
-        questions = [self._count(by_id[each], answers[each]) for each in ids]
+        questions = [self._count(by_id[each], answers[each], found.decimal_comma) for each in ids]
         self.put("set", {"": {"title": found.title, "questions": questions}})
 
     def _count(
-        self, question: answer_pb2.Question, answers: Sequence[answer_pb2.Answer]
+        self,
+        question: answer_pb2.Question,
+        answers: Sequence[answer_pb2.Answer],
+        decimal_comma: bool,
     ) -> dict[str, Any]:
-        # A right try counts, or else the last.
-        ranked = sorted(answers, key=lambda each: outcome_of(each) == "correct")
-        last = {each.student_id: each for each in ranked}.values()
+        tries = defaultdict(list)
+        for each in answers:
+            tries[each.student_id].append(each)
+        last = list(map(counted_try, tries.values()))
         texts = Counter(each.text for each in last)
         right, unit = next(iter(question.references), ""), question.number.unit
         return {
@@ -112,9 +120,29 @@ class ProjectorFeed(SetWatch):
             "answered": len(last),
             "choices": [[each, texts[each]] for each in question.choices],
             "outcomes": Counter(map(outcome_of, last)),
+            "wrong_numbers": _wrong_numbers(question, answers, decimal_comma),
             # In the order of the hand-ins they would tell who was quick.
             "texts": sorted({e.text for e in answers if e.answer_id in self._screen.answer_ids}),
         }
+
+
+def _wrong_numbers(
+    question: answer_pb2.Question, answers: Sequence[answer_pb2.Answer], decimal_comma: bool
+) -> list[tuple[str, int]]:
+    """Returns the wrong values that most students tried. That of one alone would point at her."""
+    if question.kind != answer_pb2.QUESTION_KIND_NUMBER:
+        return []
+    writers: defaultdict[str, set[str]] = defaultdict(set)
+    for each in answers:
+        if outcome_of(each) == "wrong":
+            writers[each.text.strip()].add(each.student_id)
+    values: dict[Fraction, tuple[str, set[str]]] = {}
+    for text in sorted(writers, key=lambda each: (-len(writers[each]), len(each), each)):
+        with suppress(InvalidArgumentError):  # the unit may have changed since
+            number = read_number(text, unit=question.number.unit, decimal_comma=decimal_comma)
+            values.setdefault(number.value, (text, set()))[1].update(writers[text])
+    shared = Counter({text: len(ids) for text, ids in values.values() if len(ids) > 1})
+    return shared.most_common(MAX_WRONG_NUMBERS)
 
 
 def _is_local(address: str) -> bool:

@@ -9,6 +9,8 @@ from typing import Any
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.client import Client
+from gaia_grpc.errors import NotFoundError
+from gaia_grpc.files.answer_tables import AnswerTables
 from gaia_grpc.files.questions import sets as question_sets
 from gaia_grpc.files.spreadsheets import csv_text
 from gaia_grpc.web.messages import MAX_TEXT, Request
@@ -16,18 +18,9 @@ from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.own_classes import read_join
 from gaia_grpc.web.topics.sets import subject_of
 
-COLUMNS = ("name", "student_id", "number", "question", "try", "answer", "mark")
 _PART_CHARACTERS = 2_000
 _PAGE_SIZE = 200
 """A page of answers is parsed on the loop that serves everybody."""
-_VERDICTS = {answer_pb2.VERDICT_CORRECT: "correct", answer_pb2.VERDICT_WRONG: "wrong"}
-
-
-def outcome_of(answer: answer_pb2.Answer) -> str:
-    """Returns correct, wrong, received or open."""
-    if answer.mark.state == answer_pb2.ANSWER_STATE_RECEIVED:
-        return "received"
-    return _VERDICTS.get(answer.mark.verdict, "open")
 
 
 async def write_set(client: Client, request: Request, names: Names) -> dict[str, Any]:
@@ -41,9 +34,34 @@ async def write_set(client: Client, request: Request, names: Names) -> dict[str,
 
 
 async def export_set(client: Client, request: Request, names: Names) -> dict[str, Any]:
-    """Returns `csv` or its `parts`: a row for each try, and for each question without one."""
+    """Returns `csv` or its `parts`: the answers by try, or `by_student`."""
+    by_student, decimal_comma = request.flag("by_student"), request.flag("decimal_comma")
+    write = partial(csv_text, decimal_comma=decimal_comma, semicolons=request.flag("semicolons"))
+    tables = await _read_answers(client, request, names)
+    if by_student:
+        columns, rows = tables.by_student(await _title_of(client, tables.found.set.classroom_id))
+    else:
+        columns, rows = tables.by_try("," if decimal_comma else ".")
+    # Row by row on the loop: a busy thread would make it wait after each of its system calls.
+    parts, start = [write(columns, [])], write([], [])
+    for row in rows:
+        if len(parts[-1]) >= _PART_CHARACTERS:
+            parts.append("")
+            await asyncio.sleep(0)
+        parts[-1] += write([], [row]).removeprefix(start)
+    return {"parts": parts} if request.flag("in_parts") else {"csv": "".join(parts)}
+
+
+async def _title_of(client: Client, classroom_id: str) -> str:
+    try:
+        return (await client.classrooms.get(classroom_id)).classroom.name or classroom_id
+    except NotFoundError:
+        return classroom_id
+
+
+async def _read_answers(client: Client, request: Request, names: Names) -> AnswerTables:
     classroom_id, set_id = subject_of(request)
-    words = request.texts_by_key("words")
+    words, order = request.texts_by_key("words"), request.texts("order")
     found = await client.sets.get(classroom_id, set_id)
     tries: dict[tuple[str, str], list[answer_pb2.Answer]] = {}
     for question_id in found.set.question_ids:
@@ -55,26 +73,6 @@ async def export_set(client: Client, request: Request, names: Names) -> dict[str
     members = [each.student_id for each in join.members] if join else []
     known = {key: each["name"] for key, each in (await names.of((), members)).items()}
     students = {*members, *(student_id for student_id, _ in tries)}
-    missing = words.get("deleted", "deleted") if found.set.answers_expired else None
-    rows: list[tuple[str | int | None, ...]] = []
-    for student_id in sorted(students, key=lambda each: (known.get(each, "").casefold(), each)):
-        for number, question in enumerate(found.questions, 1):
-            start = known.get(student_id), student_id, number, question.text
-            rows += [
-                (*start, place, each.text, words.get(outcome_of(each), outcome_of(each)))
-                for place, each in enumerate(tries.get((student_id, question.question_id), ()), 1)
-            ] or [(*start, None, None, missing)]
-    write = partial(
-        csv_text,
-        [words.get(each, each) for each in COLUMNS],
-        decimal_comma=request.flag("decimal_comma"),
-        semicolons=request.flag("semicolons"),
-    )
-    # Row by row on the loop: a busy thread would make it wait after each of its system calls.
-    parts = [head := write([])]
-    for row in rows:
-        if len(parts[-1]) >= _PART_CHARACTERS:
-            parts.append("")
-            await asyncio.sleep(0)
-        parts[-1] += write([row]).removeprefix(head)
-    return {"parts": parts} if request.flag("in_parts") else {"csv": "".join(parts)}
+    by_name = sorted(students, key=lambda each: (known.get(each, "").casefold(), each))
+    named = {each: known.get(each) for each in (*order, *by_name) if each in students}
+    return AnswerTables(found, named, tries, words)

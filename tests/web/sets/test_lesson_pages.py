@@ -39,6 +39,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
 
 WICKED = "<img src=x onerror=alert(1)>"
 PHONE = {"viewport": {"width": 360, "height": 700}}
+ANSWERS = "td:not(.score)"
 FOLLOWS_MS = 2_000
 # Without a reload, so that axe stays. The old heading is marked.
 GO = """(address) => {
@@ -77,7 +78,7 @@ def press(page, name):
 
 
 def cells(page, name):
-    return page.locator("tbody tr", has=page.get_by_role("link", name=name)).locator("td")
+    return page.locator("tbody tr", has=page.get_by_role("link", name=name)).locator(ANSWERS)
 
 
 async def download(page, button):
@@ -141,7 +142,7 @@ async def test_grid_record_and_student_follow_a_new_right_answer_and_own_marks_s
         await press(page, "1. 7 times 8?")
         await press(page.locator(".exact .answer", has_text="Dua"), "Right")
         await press(page, "Ice and water")
-        marks = page.locator("tbody td")
+        marks = page.locator(ANSWERS)
         await expect(marks).to_have_text(["right: 54", "wrong: 56", "wrong: 56", "right: 54.0"])
         await record.goto(f"{school.web.origin}/lesson/{room.classroom_id}/{10**14}")
         figures = record.locator("tbody tr", has_text="Cem").locator("td")
@@ -196,6 +197,61 @@ async def test_a_hard_question_is_one_entry_and_the_projector_gets_no_student(sc
     private = [*ice.ids.values(), *(part for name in NAMES for part in name.split())]
     assert "Dividing" in sent
     assert [each for each in private if each in sent] == []
+
+
+async def test_grid_board_projector_and_table_agree_on_how_the_class_did(school):
+    names = ["Ana", "Emma Schmidt", "Emma Schneider", "Łukasz", "Mia", "Zoë"]
+    room = await make_room(school.client, "totals", names, QUESTIONS[1:])
+    for name, number in zip(names, ("9.2", "9,20", "92", "92 g/cm³", "92"), strict=False):
+        await room.hand_in(name, 1, "It sinks")
+        await room.hand_in(name, 2, number)
+    for number, text in ((2, "46/5"), (2, "7"), (2, "0.92"), (3, "It is cold"), (4, "Nothing")):
+        await room.hand_in("Ana", number, text)
+    await room.join("Ana")
+    both, laptop = f"{room.classroom_id}/{room.set_id}", {"width": 1366, "height": 768}
+    async with school.teach(f"/sets/{both}", "totals", viewport=laptop) as kim:
+        page = kim.page
+        await expect(page.get_by_role("status")).to_have_text("Open · 1 of 6 is in")
+        await expect(page.locator("tr", has_text="not in")).to_have_count(5)
+        await expect(page.locator("td.score")).to_have_text(["1/3", *["0/3"] * 4, ""])
+        await expect(page.locator(".share")).to_have_text(["0% right", "20% right"])
+        hard = [f"Question {number}: 5 of 5 wrong" for number in (1, 2)]
+        await expect(page.locator(".hard :is(h2, li)")).to_have_text(hard)
+        table = (await download(page, "CSV")).read_text("utf-8-sig")
+        assert [",".join([row[0], *row[2:]]) for row in csv.reader(io.StringIO(table))][1:] == [
+            "Ana,6a Science,1,3,1,0,1,to mark,handed in",
+            *(f"{name},6a Science,0,3,0,0,0,," for name in names[1:5]),
+            "Zoë,6a Science,,,,,,,",
+            "Right in %,,,,,0,20,,",
+        ]
+
+        await press(page, "Projector")
+        await expect(page.locator(".count")).to_have_text("1 of 6 is in")
+        for button in ("Question 1", "Question 2", "Show the answers"):
+            await press(page, button)
+        await expect(page.locator(".usual li")).to_have_text(
+            ["92 (3 students)", "9.2 (2 students)"]
+        )
+
+        await page.evaluate(GO, f"/class/{room.classroom_id}")
+        await expect(page.locator(".next .hard")).to_contain_text("Also hard: Question 2.")
+        await expect(page.locator(".seat a")).to_contain_text(names)
+        await page.set_viewport_size(PHONE["viewport"])
+        cut = "(all) => all.filter((each) => each.scrollWidth > each.clientWidth).length"
+        assert await page.locator(".seat a").evaluate_all(cut) == 0
+
+        await page.evaluate(GO, f"/term/{room.classroom_id}")
+        await expect(page.locator(".students tbody th")).to_contain_text(names[:5])
+        table = (await download(page, "Export CSV")).read_text("utf-8-sig")
+        rows = [(row["name"], row["class"]) for row in csv.DictReader(io.StringIO(table))]
+        assert rows == [(name, "6a Science") for name in names[:5]]
+
+        await page.evaluate(GO, f"/names/{room.classroom_id}")
+        await page.get_by_label("Add students").fill("DUPONT Chloé\nNguyen, Linh\nEmma Ott\nMia")
+        await expect(page.locator(".seen bdi")).to_have_text(["Chloé", "Linh", "Emma O.", "Mia 2"])
+        await expect(page.get_by_role("alert")).to_contain_text("one student is called Mia.")
+        await page.get_by_label("Name of Mia").fill("Mia B.")
+        await expect(page.locator(".seen bdi").last).to_have_text("Mia")
 
 
 async def test_the_editor_loses_no_text_to_a_refusal_a_reload_or_another_teacher(school):
@@ -315,7 +371,7 @@ async def test_a_class_and_a_table_with_two_readings_reach_the_student_as_meant(
         page = kim.page
         await page.get_by_label("Name of the class").fill("7c")
         await page.get_by_label("Students").fill("Vorname;Nachname\nAna;Berg\nBen;Okafor")
-        await page.get_by_text("Ana Berg · Ben Okafor").wait_for()
+        await page.get_by_text("Students will see: Ana · Ben").wait_for()
         file = {"name": "a.csv", "mimeType": "text/csv", "buffer": b"Last,First\nBerg,Ana"}
         await page.locator("[type=file]").set_input_files(file)
         await page.get_by_text("1 name", exact=True).wait_for()
@@ -357,11 +413,11 @@ async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her
         await press(page, "Ana")
         await press(page, "Wrong")
         await expect(cells(page, "Ana").nth(1)).to_have_text(f"wrong: {WICKED}")
-        table = (await download(page, "CSV")).read_text("utf-8-sig")
+        table = (await download(page, "All tries")).read_text("utf-8-sig")
         rows = [(row[0], row[2], *row[4:]) for row in csv.reader(io.StringIO(table))]
         assert rows[1:6] == [
             ("Ana", "1", "1", "9", "wrong"),
-            ("Ana", "1", "2", "'0,92", "right"),
+            ("Ana", "1", "2", "0.92", "right"),
             ("Ana", "2", "1", WICKED, "wrong"),
             ("Ana", "3", "1", "'=1+1", "handed in"),
             ("Ben", "1", "", "", ""),
@@ -372,7 +428,7 @@ async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her
         await page.go_back()
         await press(page, "Start again")
         await press(page, "Free the name")
-        await expect(page.locator("tbody td:first-of-type")).to_have_text(
+        await expect(page.locator("td.score + td")).to_have_text(
             ["not in", re.compile("no answer"), "not in"]
         )
         await press(page, "Sign all out")

@@ -59,7 +59,7 @@ def test_equal_given_names_get_as_much_more_as_tells_them_apart():
     expected = {
         "Ben Ott": "Ben",
         "Ana Berg": "Ana Berg",
-        "Ana Bergmann": "Ana Bergm.",
+        "Ana Bergmann": "Ana Bergmann",
         "Ana Bauer": "Ana Ba.",
         "Castillo, Ana": "Ana C.",
         "Ana": "Ana",

@@ -29,7 +29,7 @@ export function Next({ socket, students, ended, stillAt, rowOf, hard, onShown })
   const isOver = Boolean(ended || stillAt);
   const alone = ended ? students.filter((each) => worksAfter(each, ended) && isWorking(each, time.value)) : [];
   // One entry stands for all who are at a hard question, unless they asked.
-  const question = ended ? null : hard.find((each) => !settled.value.includes(keyOf(each)));
+  const [question, ...alsoHard] = ended ? [] : hard.filter((each) => !settled.value.includes(keyOf(each)));
   const isAtIt = (each) => NEEDS.includes(each.state) && each.place?.questionId === question.questionId && !each.alerts.some((alert) => asksForHelp(alert, time.value));
   const atQuestion = question ? students.filter(isAtIt) : [];
   const together = !isOver && !question && isTogether(students);
@@ -57,7 +57,7 @@ export function Next({ socket, students, ended, stillAt, rowOf, hard, onShown })
     ${stillAt > 0 && html`<${Still} at=${stillAt} />`}
     ${isOver && rows.length > 0 && html`<p>${words.stillOpen}</p>`}
     ${asOne && html`<${Class} socket=${socket} open=${together} students=${students} onSplit=${() => (memory.isSplit = true)} />`}
-    ${question && html`<${Hard} socket=${socket} question=${question} students=${atQuestion} />`}
+    ${question && html`<${Hard} socket=${socket} question=${question} others=${alsoHard} students=${atQuestion} />`}
     ${rows.length
       ? html`<ol>
           ${rows.map((student, place) =>
@@ -126,11 +126,12 @@ function Class({ socket, open, students, onSplit }) {
   </div>`;
 }
 
-function Hard({ socket, question, students }) {
+function Hard({ socket, question, others, students }) {
   const settle = () => (settled.value = [...settled.value, keyOf(question)].slice(-MOST_SETTLED));
   return html`<div class="first hard">
     <h2 class="said"><a href=${pageAddress("sets", room.value.classroomId, question.setId)}><mark>${sets.hard(question.number, question.wrong, question.all)}</mark></a></h2>
     <p class="why">${sets.hardHelp(question.usual)}</p>
+    ${others.length > 0 && html`<p class="why">${sets.alsoHard(others.map((each) => sets.question(each.number)))}</p>`}
     <p class="do">
       <button class="main" onClick=${() => (tellAll(socket, students), settle())}>${words.tellAll}</button>
       <button onClick=${settle}>${words.oneByOne}</button>

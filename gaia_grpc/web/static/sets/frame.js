@@ -85,6 +85,12 @@ export const Gone = (props) =>
   html`<${Bar} ...${props} here="…" /><${Plain} title=${words.gone} text=${words.goneHelp} />`;
 
 /**
+ * The students of an LMS's course need no code.
+ * @param {string} classroomId
+ */
+export const isCourse = (classroomId) => /^(?!own:).*:/.test(classroomId);
+
+/**
  * Opens the projector with a code. One that is open stays, since students may be typing it.
  * @param {BodyProps & { action: Action, isMain: boolean }} props
  */
@@ -93,8 +99,7 @@ export function LetJoin({ found, classroomId, setId, action, go, isMain }) {
     if (found.join.code || (await action.act("open_join")))
       go(pageAddress("projector", classroomId, setId));
   };
-  // The students of an LMS's course need no code.
-  if (!found.join.joinCodes && /^(?!own:).*:/.test(classroomId)) return null;
+  if (!found.join.joinCodes && isCourse(classroomId)) return null;
   if (!found.join.joinCodes) return html`<p class="soft">${words.refusals.JOIN_CODES_OFF}</p>`;
   return html`<button class=${isMain ? "main" : null} disabled=${action.isBusy} onClick=${start}>${icon("code")} ${words.letJoin}</button>`;
 }

@@ -1,12 +1,11 @@
 // /sets/CLASS/SET and /sets/CLASS/SET/STUDENT: students by questions, live.
 import { useEffect, useState } from "preact/hooks";
-import { shown } from "../answers/piles.js";
 import { withAlerts } from "../board/data.js";
 import { icon } from "../board/draw.js";
 import { nameOf } from "../board/names.js";
 import { asksForHelp } from "../board/students.js";
-import { answersAddress, pageAddress } from "../cell.js";
-import { dialect, saveCsv } from "../csv.js";
+import { pageAddress } from "../cell.js";
+import { dialect, orderOf, saveCsv } from "../csv.js";
 import { html } from "../html.js";
 import { byName, term, sets as words } from "../words.js";
 import { CLOSED, OPEN, questionsOf, useAct } from "./data.js";
@@ -15,6 +14,7 @@ import {
   Frame,
   Gone,
   holdersOf,
+  isCourse,
   LetJoin,
   membersOf,
   Nameless,
@@ -22,9 +22,10 @@ import {
   SignAllOut,
 } from "./frame.js";
 import { hardQuestions, triesOf } from "./progress.js";
-import { outcomeOf, Sign, Student } from "./student.js";
+import { Sheet } from "./sheet.js";
+import { Student } from "./student.js";
 
-/** @import { Answer, BodyProps, PageProps, Socket, Tries } from "./types.js" */
+/** @import { BodyProps, PageProps, Socket } from "./types.js" */
 
 /** @param {PageProps} props */
 export const Page = ({ parts: [classroomId, setId, openId], ...others }) =>
@@ -62,30 +63,31 @@ function Grid(props) {
   const questions = questionsOf(found, set);
   const tries = triesOf(found.answers);
   const writers = new Set([...found.answers.values()].map((each) => each.studentId));
-  // A student from an LMS needs no hold.
-  const present = new Set([...holdersOf(found).map((each) => each.studentId), ...writers]);
+  const present = new Set(holdersOf(found).map((each) => each.studentId));
   const ids = [...new Set([...membersOf(found).map((each) => each.studentId), ...writers])].sort(
     (a, b) => byName(nameOf(a), nameOf(b)),
   );
   const isOpen = set.state === OPEN;
-  const [hard] = hardQuestions(found);
-  const saveGrid = async () => {
+  // Only a code tells who is in.
+  const isByCode = isOpen && found.join.joinCodes && !isCourse(classroomId);
+  const absent = new Set(isByCode ? ids.filter((id) => !present.has(id)) : []);
+  const hasBegun = present.size > 0 || (!isByCode && writers.size > 0);
+  const count = isByCode
+    ? words.areIn(present.size, membersOf(found).length)
+    : words.answered(writers.size, ids.length);
+  const hard = hardQuestions(found);
+  /** @param {boolean} byStudent */
+  const save = async (byStudent) => {
     const done = await action.act("export_set", {
       set_id: setId,
       in_parts: true,
+      by_student: byStudent,
+      order: orderOf(ids),
       ...dialect,
       words: { ...words.outcomes, ...words.columns },
     });
-    if (done) saveCsv(`${className} - ${set.title}`, done.csv);
-  };
-  /** @param {string} id */
-  const cells = (id) => {
-    if (isOpen && !present.has(id) && !set.answersExpired)
-      return html`<td colspan=${questions.length}>${words.notIn}</td>`;
-    return questions.map(
-      ({ questionId }) =>
-        html`<${Cell} key=${questionId} tries=${tries(questionId).get(id)} isExpired=${set.answersExpired} />`,
-    );
+    const name = [className, set.title, ...(byStudent ? [] : [words.allTries])].join(" - ");
+    if (done) saveCsv(name, done.csv);
   };
   return html`<${Bar} ...${props} here=${set.title}>
       <a class="button" href=${pageAddress("edit", classroomId, setId)}>${icon("written")} <span>${words.edit}</span></a>
@@ -95,57 +97,36 @@ function Grid(props) {
       <h1 dir="auto">${className} · ${set.title}</h1>
       <div class="stack side">
         <header class="do">
-          <p role="status"><b>${words.states[set.state]}</b>${isOpen && ` · ${words.areIn(present.size, ids.length)}`}</p>
+          <p role="status"><b>${words.states[set.state]}</b>${isOpen && ` · ${count}`}</p>
           <button class=${isOpen ? null : "main"} onClick=${() => action.act("set_state", { set_id: setId, state: isOpen ? CLOSED : OPEN })}>${isOpen ? words.close : words.open}</button>
         </header>
         <${Refusal} refusal=${action.refusal} />
-        ${isOpen && html`<${LetJoin} ...${props} action=${action} isMain=${!present.size} /><${Nameless} ...${props} />`}
-        ${hard && html`<div class="box stack hard"><h2><mark>${words.hard(hard.number, hard.wrong, hard.all)}</mark></h2><p>${words.hardHelp(hard.usual)}</p></div>`}
+        ${isOpen && html`<${LetJoin} ...${props} action=${action} isMain=${!hasBegun} /><${Nameless} ...${props} />`}
+        ${
+          hard[0] &&
+          html`<div class="box stack hard">
+          <h2><mark>${words.hard(hard[0].number, hard[0].wrong, hard[0].all)}</mark></h2>
+          <p>${words.hardHelp(hard[0].usual)}</p>
+          ${hard.length > 1 && html`<ul>${hard.slice(1).map((each) => html`<li key=${each.questionId}><b>${words.hard(each.number, each.wrong, each.all)}</b></li>`)}</ul>`}
+          <small class="soft">${words.firstTries}</small>
+        </div>`
+        }
         ${
           openId && ids.includes(openId)
             ? html`<${Student} key=${openId} ...${props} id=${openId} questions=${questions} tries=${tries} isAsking=${asking.has(openId)} action=${action} />`
-            : html`<p class="soft">${present.size || !isOpen || !found.join.joinCodes ? words.gridHelp : words.joinHelp}</p>`
+            : html`<p class="soft">${hasBegun || !isOpen || !found.join.joinCodes ? words.gridHelp : words.joinHelp}</p>`
         }
         <p class="do links">
           <button class="bare" onClick=${() => print()}>${icon("print")} ${term.print}</button>
-          <button class="bare" onClick=${saveGrid}>${icon("save")} CSV</button>
+          <button class="bare" onClick=${() => save(true)}>${icon("save")} CSV</button>
+          <button class="bare" onClick=${() => save(false)}>${icon("save")} ${words.allTries}</button>
           <${SignAllOut} found=${found} action=${action} />
         </p>
       </div>
       <div class="stack">
         ${set.answersExpired && html`<p class="box">${words.expired}</p>`}
-        <div class="sheet" role="group" aria-label=${set.title} tabindex="0"><table style=${{ "--columns": questions.length }}>
-          <thead><tr>
-            <th scope="col">${words.columns.name}</th>
-            ${questions.map(
-              ({ questionId, text }, at) => html`<th key=${questionId} scope="col">
-              <a href=${answersAddress(classroomId, questionId)} title=${text} dir="auto">${at + 1}. ${text}</a>
-              ${!set.answersExpired && html`<small>${words.answered(tries(questionId).size, ids.length)}</small>`}
-            </th>`,
-            )}
-          </tr></thead>
-          <tbody>${ids.map(
-            (
-              id,
-            ) => html`<tr key=${id} class=${isOpen && !present.has(id) ? "out" : null} aria-current=${id === openId}>
-            <th scope="row"><div><a href=${pageAddress("sets", classroomId, setId, id === openId ? "" : id)} dir="auto">${nameOf(id)}</a>
-              ${asking.has(id) && html` <mark>${icon("hand")} ${words.help}</mark>`}</div></th>
-            ${cells(id)}
-          </tr>`,
-          )}</tbody>
-        </table></div>
+        <${Sheet} set=${set} questions=${questions} tries=${tries} ids=${ids} hardIds=${hard.map((each) => each.questionId)}
+          absent=${absent} asking=${asking} openId=${openId} />
       </div>
     </main>`;
-}
-
-/** @param {{ tries?: Tries, isExpired?: boolean }} props */
-function Cell({ tries, isExpired }) {
-  if (!tries)
-    return html`<td>${isExpired ? words.outcomes.deleted : html`<span aria-hidden="true">–</span><span class="unseen">${words.noAnswer}</span>`}</td>`;
-  // The teacher may have found an earlier try right.
-  const last =
-    tries.find((each) => outcomeOf(each) === "correct") ?? /** @type {Answer} */ (tries.at(-1));
-  return html`<td class=${outcomeOf(last)} title=${shown(last.text)}><div>
-    <${Sign} answer=${last} /> <span class="wrote" dir="auto">${shown(last.text)}</span>${last !== tries[0] && html` <small>${words.attempt(tries.indexOf(last) + 1)}</small>`}
-  </div></td>`;
 }

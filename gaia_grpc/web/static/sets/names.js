@@ -83,12 +83,17 @@ function Create({ socket, state, go }) {
 function Change(props) {
   const { socket, found, classroomId, className, go } = props;
   const action = useAct(socket, classroomId);
-  const field = useNames(socket);
   const [typed, setTyped] = useState(/** @type {Record<string, string>} */ ({}));
   const [leaving, setLeaving] = useState(/** @type {string[]} */ ([]));
   const isOwn = classroomId.startsWith("own:");
   const members = [...membersOf(found)].sort((a, b) =>
     byName(fullNameOf(a.studentId), fullNameOf(b.studentId)),
+  );
+  const field = useNames(
+    socket,
+    members
+      .filter((each) => !leaving.includes(each.studentId))
+      .map((each) => entryOf(typed, each.studentId) ?? each.name ?? ""),
   );
   /** @param {FormEvent<{ title?: HTMLInputElement }>} event */
   const save = async (event) => {

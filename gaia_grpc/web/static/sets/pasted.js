@@ -7,23 +7,27 @@ import { upload } from "./upload.js";
 
 /** @import { Done, FieldEvent, Refused, Socket } from "./types.js" */
 
-/** @typedef {Partial<Done["read_names"]> & { text: string, refusal?: Refused }} Read */
+/** @typedef {Partial<Done["read_names"]> & { text: string, beside?: string, refusal?: Refused }} Read */
 
 const TYPING_MS = 500;
 
-/** @param {Socket} socket */
-export function useNames(socket) {
+/**
+ * @param {Socket} socket
+ * @param {string[]} others The names that the class has already.
+ */
+export function useNames(socket, others = []) {
   const [text, setText] = useState("");
   const [last, setLast] = useState(/** @type {Read} */ ({ text: "" }));
   const [isBusy, setBusy] = useState(false);
+  const beside = others.join("\n");
   /** @type {(source: File | string) => Promise<Read>} */
   const read = (source) =>
-    upload(socket, "read_names", source).then(
-      (found) => ({ ...found, text }),
-      (refusal) => ({ refusal, text }),
+    upload(socket, "read_names", source, { others }).then(
+      (found) => ({ ...found, text, beside }),
+      (refusal) => ({ refusal, text, beside }),
     );
   useEffect(() => {
-    if (text === last.text) return;
+    if (text === last.text && (!text || beside === last.beside)) return;
     let isWanted = true;
     const timer = setTimeout(
       () => read(text).then((found) => isWanted && setLast(found)),
@@ -33,7 +37,7 @@ export function useNames(socket) {
       isWanted = false;
       clearTimeout(timer);
     };
-  }, [text]);
+  }, [text, beside]);
   /** A file's names go into the field, where they can be changed. @param {FieldEvent} event */
   const pick = async ({ target }) => {
     if (!target.files?.[0]) return;
@@ -57,12 +61,12 @@ export function useNames(socket) {
 
 /** @param {{ title: string, field: ReturnType<typeof useNames>, rows: string, required?: boolean }} props */
 export function Pasted({ title, field: { text, setText, last, pick }, rows, required }) {
-  const { names = [], left_out: leftOut = [], note, refusal } = last;
-  const isPlain = !names.length || names.join("\n") === last.text.trim();
+  const { short = [], equal = [], left_out: leftOut = [], note, refusal } = last;
   return html`<label><b>${title}</b><small>${words.pasteHelp}</small>
     <textarea name="names" rows=${rows} required=${required} spellcheck=${false} dir="auto" value=${text} onInput=${(/** @type {FieldEvent} */ event) => setText(event.target.value)}></textarea></label>
     <label><small>${words.namesFile}</small><input type="file" onChange=${pick} /></label>
-    ${!isPlain && html`<p class="soft" dir="auto">${words.readAs} ${names.join(" · ")}</p>`}
+    ${short.length > 0 && html`<p class="seen"><span class="soft">${words.seenAs}</span> ${short.map((each, at) => html`${at > 0 && " · "}<bdi>${each}</bdi>`)}</p>`}
+    ${equal.length > 0 && html`<p role="alert"><mark>${words.equalNames(equal)}</mark></p>`}
     ${leftOut.length > 0 && html`<p dir="auto">${words.noNamesIn} ${leftOut.join(" · ")}</p>`}
     ${note && html`<p>${words.checkNames(note)}</p>`}
     ${refusal && html`<p role="alert"><strong>${explain(refusal)}</strong></p>`}`;

@@ -1,4 +1,5 @@
 // How far a class is in its sets, from the answers. Nothing here draws or stores.
+import { verdictOf } from "../answers/data.js";
 
 /** @import { Answer, Found, Tries, TriesOf } from "./types.js" */
 
@@ -10,6 +11,30 @@ const isWrong = (answer) => answer.mark.verdict === "VERDICT_WRONG";
 /** @param {Found["answers"]} answers */
 const inOrder = (answers) =>
   [...answers.values()].sort((a, b) => (a.answerId < b.answerId ? -1 : 1));
+
+/**
+ * @param {Answer} answer
+ * @returns {"correct" | "wrong" | "received" | "open"}
+ */
+export const outcomeOf = ({ mark }) =>
+  verdictOf(mark) ?? (mark.state === "ANSWER_STATE_RECEIVED" ? "received" : "open");
+
+/**
+ * Returns the right try, or else the last: the teacher may have found an earlier one right.
+ * @param {Tries} tries
+ */
+export const countedTry = (tries) =>
+  tries.find((each) => outcomeOf(each) === "correct") ?? /** @type {Answer} */ (tries.at(-1));
+
+/**
+ * Counts the outcomes in a row or a column of the grid.
+ * @param {Iterable<Tries | undefined>} cells
+ */
+export function countOutcomes(cells) {
+  const counts = { correct: 0, wrong: 0, received: 0, open: 0 };
+  for (const tries of cells) if (tries) counts[outcomeOf(countedTry(tries))] += 1;
+  return counts;
+}
 
 /**
  * Groups answers by question and student.

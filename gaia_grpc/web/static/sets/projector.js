@@ -111,7 +111,7 @@ function Square({ rows }) {
 
 /** @param {{ question: Tally, number: number, all: number, isRevealed: boolean }} props */
 function Question({ question, number, all, isRevealed }) {
-  const { kind, text, answered, choices, right, outcomes, texts } = question;
+  const { kind, text, answered, choices, right, outcomes, texts, wrong_numbers: usual } = question;
   /** @type {Bar[]} */
   const bars =
     kind === CHOICE
@@ -140,6 +140,7 @@ function Question({ question, number, all, isRevealed }) {
       kind !== CHOICE &&
       html`
       ${right && html`<p class="solution"><mark>${icon("check")} <span dir="auto">${right}</span></mark></p>`}
+      ${usual.length > 0 && html`<ul class="usual">${usual.map(([number, count]) => html`<li key=${number}>${icon("cross")} ${words.triedBy(number, count)}</li>`)}</ul>`}
       <ul>${texts.map((each) => html`<li><q dir="auto">${shown(each)}</q></li>`)}</ul>
       ${!texts.length && html`<p class="soft">${words.projectHelp}</p>`}`
     }

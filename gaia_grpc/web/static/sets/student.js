@@ -1,6 +1,5 @@
 // All tries of one student in a set, beside the grid.
 import { useEffect, useRef } from "preact/hooks";
-import { verdictOf } from "../answers/data.js";
 import { shown } from "../answers/piles.js";
 import { me } from "../board/data.js";
 import { icon } from "../board/draw.js";
@@ -10,18 +9,12 @@ import { html } from "../html.js";
 import { answers, dayOf, sets as words } from "../words.js";
 import { CHOICE, setShown, shownIds } from "./data.js";
 import { membersOf } from "./frame.js";
+import { outcomeOf } from "./progress.js";
 
 /** @import { Action, Answer, BodyProps, Question, QuestionSet, TriesOf } from "./types.js" */
 
 /** @type {Record<string, string>} */
 const SIGNS = { correct: "check", wrong: "cross", received: "written" };
-
-/**
- * @param {Answer} answer
- * @returns {"correct" | "wrong" | "received" | "open"}
- */
-export const outcomeOf = ({ mark }) =>
-  verdictOf(mark) ?? (mark.state === "ANSWER_STATE_RECEIVED" ? "received" : "open");
 
 /** @param {{ answer: Answer }} props */
 export function Sign({ answer }) {

@@ -93,7 +93,7 @@
  * @property {{ set: QuestionSet }} put_set
  * @property {{ set: QuestionSet }} copy_set
  * @property {Table} read_set
- * @property {{ names: string[], left_out: string[], note: string }} read_names
+ * @property {{ names: string[], short: string[], equal: string[], left_out: string[], note: string }} read_names
  * @property {{ csv: string }} write_set
  * @property {{ csv: string }} export_set
  * @property {{ classroom_id: string }} put_own_class
@@ -128,6 +128,7 @@
  * @property {[string, number][]} choices
  * @property {Record<string, number>} outcomes
  * @property {string[]} texts
+ * @property {[string, number][]} wrong_numbers
  */
 
 // What the pages hold and hand on.

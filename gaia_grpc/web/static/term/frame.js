@@ -5,6 +5,7 @@ import { ownerId, room } from "../board/data.js";
 import { icon } from "../board/draw.js";
 import { inRoom, served } from "../board/names.js";
 import { classAddress, termAddress } from "../cell.js";
+import { dialect, orderOf, saveCsv } from "../csv.js";
 import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
 import { pathOf } from "../root.js";
@@ -12,8 +13,6 @@ import { merge } from "../socket.js";
 import { board, common, term as words } from "../words.js";
 import { lessonOf } from "./figures.js";
 import { Legend } from "./plots.js";
-
-const SAVE_MS = 60000; // the browser has read the file by then
 
 // Follows a topic of records. Returns its sections, or { refusal }; null until they have come.
 export function useRecords(socket, request) {
@@ -77,13 +76,9 @@ export function Title({ socket, title, text, selection, file, children }) {
       const { csv, is_cut: isCut, unknown_zone: isUtc } = await socket.act({
         do: "export_lessons", ...selection, words: { ...board.kinds, yes: words.yes, no: words.no },
         time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
-        decimal_comma: (0.5).toLocaleString(navigator.language).includes(","),
-        semicolons: /^(de|fr|it|rm|gsw)-(CH|LI)\b/i.test(navigator.language),
+        ...dialect, order: orderOf(inRoom.value), with_title: true,
       });
-      const href = URL.createObjectURL(new Blob([csv], { type: "text/csv;charset=utf-8" }));
-      const name = [words.lessons, ...file].join(" - ").replace(/\.$/, "");
-      Object.assign(document.createElement("a"), { href, download: `${name}.csv` }).click();
-      setTimeout(() => URL.revokeObjectURL(href), SAVE_MS);
+      saveCsv([words.lessons, ...file].join(" - "), csv);
       setStep({ note: [isCut && words.cut, isUtc && words.onlyUtc].filter(Boolean).join(" ") });
     } catch (error) {
       setStep({ note: words.notExported(error.message) });

@@ -1,0 +1,88 @@
+// The table of the grid: a row for each student with her score, a column for each question with its share.
+import { shown } from "../answers/piles.js";
+import { icon } from "../board/draw.js";
+import { nameOf } from "../board/names.js";
+import { answersAddress, pageAddress } from "../cell.js";
+import { html } from "../html.js";
+import { sets as words } from "../words.js";
+import { CHOICE, FREE, NUMBER } from "./data.js";
+import { countedTry, countOutcomes, outcomeOf } from "./progress.js";
+import { Sign } from "./student.js";
+
+/** @import { Question, QuestionSet, Tries, TriesOf } from "./types.js" */
+
+/**
+ * @typedef {object} SheetProps
+ * @property {QuestionSet} set
+ * @property {Question[]} questions
+ * @property {TriesOf} tries
+ * @property {string[]} ids The students, in order.
+ * @property {string[]} hardIds The hard questions.
+ * @property {Set<string>} absent
+ * @property {Set<string>} asking
+ * @property {string} [openId]
+ */
+
+/** @param {Question} question */
+const widthOf = ({ kind }) => (kind === CHOICE || kind === NUMBER ? "brief" : "long");
+
+/** @param {SheetProps} props */
+export function Sheet(props) {
+  const { set, questions, ids } = props;
+  // Without the deleted answers, a score would be too low.
+  const most = set.answersExpired ? 0 : questions.filter(({ kind }) => kind !== FREE).length;
+  return html`<div class="sheet" role="group" aria-label=${set.title} tabindex="0"><table>
+    <thead><tr>
+      <th scope="col">${words.columns.name}</th>
+      ${most > 0 && html`<th scope="col" class="score">${words.columns.score}</th>`}
+      ${questions.map((each, at) => html`<${Heading} key=${each.questionId} ...${props} question=${each} number=${at + 1} />`)}
+    </tr></thead>
+    <tbody>${ids.map((id) => html`<${Row} key=${id} ...${props} id=${id} most=${most} />`)}</tbody>
+  </table></div>`;
+}
+
+/** @param {SheetProps & { question: Question, number: number }} props */
+function Heading({ set, tries, ids, hardIds, question, number }) {
+  const { questionId, text } = question;
+  const { correct, wrong, open } = countOutcomes(tries(questionId).values());
+  const marked = correct + wrong;
+  return html`<th scope="col" class=${widthOf(question)}>
+    <a href=${answersAddress(set.classroomId, questionId)} title=${text} dir="auto">${number}. ${text}</a>
+    ${
+      !set.answersExpired &&
+      html`<small>${words.answered(tries(questionId).size, ids.length)}</small>
+      ${marked > 0 && html`<span class="share">${words.shareRight(correct / marked)}${open > 0 && html` <small>(${correct}/${marked})</small>`}</span>`}`
+    }
+    ${hardIds.includes(questionId) && html` <mark>${words.isHard}</mark>`}
+  </th>`;
+}
+
+/** @param {SheetProps & { id: string, most: number }} props */
+function Row({ set, questions, tries, absent, asking, openId, id, most }) {
+  const own = questions.map(({ questionId }) => tries(questionId).get(id));
+  const hasCells = own.some(Boolean) || set.answersExpired || !absent.has(id);
+  return html`<tr class=${absent.has(id) ? "out" : null} aria-current=${id === openId}>
+    <th scope="row"><div><a href=${pageAddress("sets", set.classroomId, set.setId, id === openId ? "" : id)} dir="auto">${nameOf(id)}</a>
+      ${asking.has(id) && html` <mark>${icon("hand")} ${words.help}</mark>`}
+      ${hasCells && absent.has(id) && html` <small>${words.notIn}</small>`}</div></th>
+    ${most > 0 && html`<td class="score">${own.some(Boolean) && html`<b>${countOutcomes(own).correct}</b>/${most}`}</td>`}
+    ${
+      hasCells
+        ? questions.map(
+            (each, at) =>
+              html`<${Cell} key=${each.questionId} width=${widthOf(each)} tries=${own[at]} isExpired=${set.answersExpired} />`,
+          )
+        : html`<td colspan=${questions.length}>${words.notIn}</td>`
+    }
+  </tr>`;
+}
+
+/** @param {{ width: string, tries?: Tries, isExpired?: boolean }} props */
+function Cell({ width, tries, isExpired }) {
+  if (!tries)
+    return html`<td>${isExpired ? words.outcomes.deleted : html`<span aria-hidden="true">–</span><span class="unseen">${words.noAnswer}</span>`}</td>`;
+  const counted = countedTry(tries);
+  return html`<td class=${`${width} ${outcomeOf(counted)}`} title=${shown(counted.text)}><div>
+    <${Sign} answer=${counted} /> <span class="wrote" dir="auto">${shown(counted.text)}</span>${counted !== tries[0] && html` <small>${words.attempt(tries.indexOf(counted) + 1)}</small>`}
+  </div></td>`;
+}
