@@ -8,6 +8,7 @@ encoded beforehand. It repeats a call that fails, after the time that the peer n
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import cache
@@ -27,7 +28,7 @@ from gaia_grpc.http2.tls import ClientTls
 
 PUBLISH = ("/gaia.metrics.v1.MetricsService/PublishMetrics",)
 CLOCK_MS = 1_700_000_000_000
-"""A live metric is placed by its age, so the device's clock may stand still."""
+"""A live metric is placed by its age, so each batch may be made at this time."""
 VALUES = {"response_time": 850.0, "accuracy": 93.0, "wpm": 41.0}
 """Usual values of the types that measure something; all others count events."""
 TIMEOUT_MS = 30_000
@@ -86,6 +87,8 @@ class Device:
         self._sequence = 0
         self._next = metrics_pb2.PublishMetricsRequest(may_wait=True)
         self._open = metrics_pb2.PublishMetricsRequest()
+        self._made_s: list[float] = []
+        """The times of the batches in `_open` and `_next`."""
         self._writing = asyncio.Lock()
 
     async def connect(self) -> None:
@@ -110,6 +113,7 @@ class Device:
         """Sends a batch, and does not wait for its answer."""
         self._check()
         self.add_batch(self._next, encode_metrics(tuple(metric_types)))
+        self._made_s.append(time.monotonic())
         self.sent += len(metric_types)
         if is_urgent := "error" in metric_types:
             self._next.may_wait = False
@@ -120,7 +124,10 @@ class Device:
 
     async def _call(self) -> None:
         self._open, self._next = self._next, metrics_pb2.PublishMetricsRequest(may_wait=True)
-        self.is_calling = True
+        self.is_calling, now_s = True, time.monotonic()
+        del self._made_s[: -len(self._open.batches)]
+        for batch, made_s in zip(self._open.batches[:], self._made_s, strict=True):
+            batch.sent_at_ms = CLOCK_MS + int((now_s - made_s) * 1000)
         message = batch_pb2.StreamCallsRequest(
             call_ids=(self._sequence,),
             methods=PUBLISH,

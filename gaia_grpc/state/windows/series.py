@@ -62,32 +62,37 @@ class Series:
             self._insert(ordered, values)
 
     def _insert(self, times: list[int], values: array[int]) -> None:
-        """Puts ascending metrics in their places: between slices of the tail, or by sorting all of
-        it if it is short."""
+        """Puts ascending metrics in their places.
+
+        Batches overlap whenever their delays differ, so a peer that falls behind does this often.
+        The columns never shrink meanwhile, or each would be moved in memory as a whole.
+        """
         self._own()
-        self._ones = 0
         first = bisect_right(self.times, times[0])
-        if len(times) * MERGE_FACTOR <= len(self.times) - first:
-            old_times, old_values, at = self.times[first:], self.values[first:], 0
-            del self.times[first:], self.values[first:]
+        old_times, old_values = self.times[first:], self.values[first:]
+        is_short = len(old_times) < len(times) * MERGE_FACTOR
+        if is_short and old_values + values == ONES[: len(old_values) + len(values)]:
+            self.times[first:] = array("q", sorted([*old_times, *times]))
+            self.values.extend(values)
+            self._ones += len(values)
+            return
+        new_times, new_values, at = array("q"), array("q"), 0
+        if is_short:
+            tail = sorted(zip([*old_times, *times], old_values + values, strict=True))
+            new_times.fromlist([time_ms for time_ms, _ in tail])
+            new_values.fromlist([value for _, value in tail])
+        else:
             for time_ms, value in zip(times, values, strict=True):
                 place = bisect_right(old_times, time_ms, at)
                 if place > at:
-                    self.times += old_times[at:place]
-                    self.values += old_values[at:place]
+                    new_times += old_times[at:place]
+                    new_values += old_values[at:place]
                     at = place
-                self.times.append(time_ms)
-                self.values.append(value)
-            self.times += old_times[at:]
-            self.values += old_values[at:]
-            return
-        tail = list(zip(self.times[first:], self.values[first:], strict=True))
-        tail.extend(zip(times, values, strict=True))
-        tail.sort()
-        del self.times[first:]
-        del self.values[first:]
-        self.times.extend(array("q", [time_ms for time_ms, _ in tail]))
-        self.values.extend(array("q", [value for _, value in tail]))
+                new_times.append(time_ms)
+                new_values.append(value)
+            new_times += old_times[at:]
+            new_values += old_values[at:]
+        self.times[first:], self.values[first:], self._ones = new_times, new_values, 0
 
     def remove_one(self, time_ms: int) -> bool:
         """Removes a metric of this time with the value 1; returns whether there was one."""

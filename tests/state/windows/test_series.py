@@ -31,6 +31,17 @@ def test_a_range_of_ones_is_known_whatever_came_before_it() -> None:
     assert min(seen.values()) > 500
 
 
+def test_batches_that_overlap_keep_each_value_at_its_time():
+    draw, series, sent = random.Random(3), Series(), []
+    for now_ms in range(0, 2_000, 5):
+        times = [now_ms - draw.randrange(draw.choice([9, 9, 9, 200])) for _ in range(3)]
+        values = [now_ms if draw.random() < 0.05 else MICRO for _ in times]
+        series.extend(times, array("q", values))
+        sent += zip(times, values, strict=True)
+    assert list(series.times) == sorted(series.times)
+    assert sorted(zip(series.times, series.values, strict=True)) == sorted(sent)
+
+
 def test_a_copy_shares_the_columns_and_no_change_reaches_it():
     draw, window, copies = random.Random(7), StudentWindow("", ("ana", "math")), []
     series = window.series["key"] = Series()
