@@ -56,7 +56,10 @@ class AnswerTables:
         return headings, self._student_rows(class_title)
 
     def by_try(self, decimal_sign: str) -> tuple[list[str], Iterator[Cells]]:
-        """A row for each try, and for each question without one."""
+        """A row for each try, and for each question without one.
+
+        With a `decimal_sign`, plain numbers are numbers to the spreadsheet, and no texts.
+        """
         return list(map(self._word, TRY_COLUMNS)), self._try_rows(decimal_sign)
 
     def _word(self, key: str) -> str:
@@ -107,6 +110,6 @@ def _percent(right: int, wrong: int) -> int | None:
 def _answer_cell(question: answer_pb2.Question, text: str, decimal_sign: str) -> str:
     """A single sign in a number is its decimal sign, or the hand-in was refused as unclear."""
     is_number = question.kind == answer_pb2.QUESTION_KIND_NUMBER
-    if is_number and (parts := _DECIMAL.fullmatch(text.strip())):
+    if decimal_sign and is_number and (parts := _DECIMAL.fullmatch(text.strip())):
         return Verbatim(decimal_sign.join(filter(None, parts.groups())))
     return text

@@ -28,7 +28,7 @@ LOOK_INTERVAL_S: Final = 2.0
 LMS_LIFETIME_S: Final = 12 * 3_600
 MAX_LMS_NAMES: Final = 200_000
 MAX_CHARACTERS: Final = 100
-MAX_INITIALS: Final = 2
+INITIALS: Final = 2
 """Letters of a shortened family name. A child takes `Schm.` for `Schn.`."""
 _SUFFIX: Final = re.compile(r"(?i:jr|sr|jun|sen)\.|(?i:jr|sr|ii|iii|iv)")
 _NO_NAME: Final = re.compile(r"[\W_]*|NULL|[FL]NU|(?i:n/a)")
@@ -133,7 +133,7 @@ def short_names(names: Mapping[str, Name]) -> dict[str, str]:
             name, own = names[person_id], families[place]
             near = [*families[max(place - 1, 0) : place], *families[place + 1 : place + 2]]
             length = max((_shared_letters(own, each) + 1 for each in near), default=0)
-            is_short = length <= MAX_INITIALS and length + 1 < len(name.family)
+            is_short = length <= INITIALS and length + 1 < len(name.family)
             if not near:
                 found[person_id] = name.called
             elif own in near:

@@ -41,7 +41,8 @@ async def export_set(client: Client, request: Request, names: Names) -> dict[str
     if by_student:
         columns, rows = tables.by_student(await _title_of(client, tables.found.set.classroom_id))
     else:
-        columns, rows = tables.by_try("," if decimal_comma else ".")
+        sign = "," if decimal_comma else "."
+        columns, rows = tables.by_try(sign if request.flag("numbers") else "")
     # Row by row on the loop: a busy thread would make it wait after each of its system calls.
     parts, start = [write(columns, [])], write([], [])
     for row in rows:

@@ -87,6 +87,7 @@ async def hold_lesson(folder, there, printed):
         await press(kim, "New class")
         await kim.get_by_label("Name of the class").fill("6a")
         await kim.get_by_label("Students").fill("\n".join(f"Child{at}" for at in range(25)))
+        await kim.get_by_text("25 names").wait_for()
         await press(kim, "Make the class", "New set", "Paste or import")
         await kim.locator("[name=pasted]").fill("What is 7 times 8? {#56}")
         await press(kim, "Preview", "Add the questions", "Open for students", "Let students join")

@@ -54,3 +54,7 @@ def test_a_question_and_a_title_are_no_formulas():
 def test_only_a_plain_number_becomes_one_of_the_spreadsheet(kind, text, cell):
     table = tables([[RIGHT]], kind=kind, text=text).by_try(",")
     assert csv_text(*table, decimal_comma=True).split(";")[-2] == cell
+
+
+def test_unless_asked_a_number_stays_as_it_was_written():
+    assert ",'0.750," in csv_text(*tables([[RIGHT]], kind=NUMBER, text="0.750").by_try(""))

@@ -105,6 +105,7 @@ async def test_a_first_lesson_needs_only_the_pages(school):
         await press(page, "New class")
         await page.get_by_label("Name of the class").fill("6a")
         await page.get_by_label("Students").fill("\n".join(NAMES))
+        await page.get_by_text("24 names").wait_for()
         for button in ("Make the class", "Open an example set"):
             await press(page, button)
         await page.locator(".sheet").wait_for()
@@ -237,7 +238,8 @@ async def test_grid_board_projector_and_table_agree_on_how_the_class_did(school)
         await expect(page.locator(".next .hard")).to_contain_text("Also hard: Question 2.")
         await expect(page.locator(".seat a")).to_contain_text(names)
         await page.set_viewport_size(PHONE["viewport"])
-        cut = "(all) => all.filter((each) => each.scrollWidth > each.clientWidth).length"
+        cut = """(all) => all.filter((each) => each.scrollWidth > each.clientWidth
+            || each.scrollHeight > each.clientHeight + 5).length"""
         assert await page.locator(".seat a").evaluate_all(cut) == 0
 
         await page.evaluate(GO, f"/term/{room.classroom_id}")
@@ -249,7 +251,7 @@ async def test_grid_board_projector_and_table_agree_on_how_the_class_did(school)
         await page.evaluate(GO, f"/names/{room.classroom_id}")
         await page.get_by_label("Add students").fill("DUPONT Chloé\nNguyen, Linh\nEmma Ott\nMia")
         await expect(page.locator(".seen bdi")).to_have_text(["Chloé", "Linh", "Emma O.", "Mia 2"])
-        await expect(page.get_by_role("alert")).to_contain_text("one student is called Mia.")
+        await expect(page.get_by_role("alert")).to_contain_text("Listed more than once: Mia.")
         await page.get_by_label("Name of Mia").fill("Mia B.")
         await expect(page.locator(".seen bdi").last).to_have_text("Mia")
 

@@ -57,7 +57,7 @@ export function Next({ socket, students, ended, stillAt, rowOf, hard, onShown })
     ${stillAt > 0 && html`<${Still} at=${stillAt} />`}
     ${isOver && rows.length > 0 && html`<p>${words.stillOpen}</p>`}
     ${asOne && html`<${Class} socket=${socket} open=${together} students=${students} onSplit=${() => (memory.isSplit = true)} />`}
-    ${question && html`<${Hard} socket=${socket} question=${question} others=${alsoHard} students=${atQuestion} />`}
+    ${question && html`<${Hard} socket=${socket} question=${question} others=${alsoHard.filter((each) => each.setId === question.setId)} students=${atQuestion} />`}
     ${rows.length
       ? html`<ol>
           ${rows.map((student, place) =>

@@ -69,7 +69,8 @@ function Grid(props) {
   );
   const isOpen = set.state === OPEN;
   // Only a code tells who is in.
-  const isByCode = isOpen && found.join.joinCodes && !isCourse(classroomId);
+  const usesCodes = classroomId.startsWith("own:") || found.join.code || present.size > 0;
+  const isByCode = isOpen && found.join.joinCodes && usesCodes && !isCourse(classroomId);
   const absent = new Set(isByCode ? ids.filter((id) => !present.has(id)) : []);
   const hasBegun = present.size > 0 || (!isByCode && writers.size > 0);
   const count = isByCode
@@ -81,6 +82,7 @@ function Grid(props) {
     const done = await action.act("export_set", {
       set_id: setId,
       in_parts: true,
+      numbers: true,
       by_student: byStudent,
       order: orderOf(ids),
       ...dialect,
@@ -124,7 +126,7 @@ function Grid(props) {
         </p>
       </div>
       <div class="stack">
-        ${set.answersExpired && html`<p class="box">${words.expired}</p>`}
+        ${set.answersExpired && html`<p class="box">${words.expired} ${words.noScores}</p>`}
         <${Sheet} set=${set} questions=${questions} tries=${tries} ids=${ids} hardIds=${hard.map((each) => each.questionId)}
           absent=${absent} asking=${asking} openId=${openId} />
       </div>

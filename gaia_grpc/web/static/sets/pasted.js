@@ -65,7 +65,7 @@ export function Pasted({ title, field: { text, setText, last, pick }, rows, requ
   return html`<label><b>${title}</b><small>${words.pasteHelp}</small>
     <textarea name="names" rows=${rows} required=${required} spellcheck=${false} dir="auto" value=${text} onInput=${(/** @type {FieldEvent} */ event) => setText(event.target.value)}></textarea></label>
     <label><small>${words.namesFile}</small><input type="file" onChange=${pick} /></label>
-    ${short.length > 0 && html`<p class="seen"><span class="soft">${words.seenAs}</span> ${short.map((each, at) => html`${at > 0 && " · "}<bdi>${each}</bdi>`)}</p>`}
+    <p class="seen">${short.length > 0 && html`<span class="soft">${words.seenAs}</span> ${short.map((each, at) => html`${at > 0 && " · "}<bdi>${each}</bdi>`)}`}</p>
     ${equal.length > 0 && html`<p role="alert"><mark>${words.equalNames(equal)}</mark></p>`}
     ${leftOut.length > 0 && html`<p dir="auto">${words.noNamesIn} ${leftOut.join(" · ")}</p>`}
     ${note && html`<p>${words.checkNames(note)}</p>`}

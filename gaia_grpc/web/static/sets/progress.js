@@ -116,5 +116,5 @@ export function hardQuestions(found) {
       at: Math.max(...wrong.map((each) => Number(each.submitMs))),
     };
   });
-  return hard.filter((each) => each !== null).sort((a, b) => b.wrong - a.wrong);
+  return hard.filter((each) => each !== null).sort((a, b) => b.wrong - a.wrong || a.number - b.number);
 }
