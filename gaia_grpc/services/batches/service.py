@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping, Sized
 from contextlib import closing
 
 from gaia.batch.v1 import batch_pb2
@@ -60,7 +60,7 @@ def _check_lists(request: batch_pb2.StreamCallsRequest) -> Iterator[FieldViolati
     if count > MAX_CALLS:
         yield FieldViolation("call_ids", f"has {count} items, at most {MAX_CALLS} are allowed")
     timeouts_ms, numbers = request.timeouts_ms[:], request.numbers[:]
-    lists = request.methods, request.requests, timeouts_ms, numbers
+    lists: tuple[Sized, ...] = request.methods, request.requests, timeouts_ms, numbers
     for name, items in zip(("methods", "requests", "timeouts_ms", "numbers"), lists, strict=True):
         if len(items) != count:
             yield FieldViolation(name, f"must have {count} items, as call_ids has")

@@ -116,5 +116,7 @@ export function hardQuestions(found) {
       at: Math.max(...wrong.map((each) => Number(each.submitMs))),
     };
   });
-  return hard.filter((each) => each !== null).sort((a, b) => b.wrong - a.wrong || a.number - b.number);
+  return hard
+    .filter((each) => each !== null)
+    .sort((a, b) => b.wrong - a.wrong || a.number - b.number);
 }
