@@ -23,7 +23,12 @@ OWN_PREFIX: Final = "own:"
 MAX_OWN_STUDENTS: Final = 60
 MAX_TYPED_NAME_CHARACTERS: Final = 60
 MAX_JOINED: Final = 1_000
-"""Holds, and typed names, of one classroom."""
+"""Holds, typed names, and places of students in one classroom."""
+MAX_REPORTED_PLACES: Final = 200
+"""Places of students in one ReportPlaces."""
+MAX_WRITING: Final = 10
+"""Questions of one such place that have typed text."""
+REPORTER_LEASE_MS: Final = 45_000
 CODE_LETTERS: Final = "BCDFGHJKLMNPQRSTVWXZ"
 """Without vowels a code spells no word."""
 CODE_CHARACTERS: Final = 8

@@ -33,7 +33,7 @@ class ClusterTable:
 
     def __init__(self, context: Context, rates: AppRates, catching_up: CatchingUp) -> None:
         self._catching_up = catching_up
-        self.on_restore: Callable[[], None] = lambda: None
+        self.on_restore: Sequence[Callable[[], None]] = ()
         self._context = context
         self._rates = rates
         self.commands: Mapping[str, CommandHandler] = {
@@ -103,7 +103,8 @@ class ClusterTable:
             self._catching_up.skip(body.behind_ms)
         if body.number_floor != calendar.number_floor:
             calendar.owed = RESTORE
-            self.on_restore()
+            for follow in self.on_restore:
+                follow()
         calendar.number_floor = max(calendar.number_floor, body.number_floor)
         return command_pb2.CommandResult(done=command_pb2.Done())
 

@@ -141,6 +141,10 @@ class Roles:
             yield "AnswerService/MarkAnswers", {"teacher_id": "own-teacher", **mark}
             yield "AnswerService/RemoveAnswers", student | chosen
             yield from self._of_an_alert(student, f"app-{ice['set_id']}")
+        yield "AnswerService/LeadSet", {"paused": True, **chosen}
+        yield "JoinService/ConfirmNames", ROOM
+        places = [{"place": {"student_id": each, "online": True, **ROOM}} for each in STUDENTS]
+        yield "AnswerService/ReportPlaces", {"reporter_id": "web", "places": places}
         yield "AnswerService/DeleteSet", chosen
         question = {"question_id": "why", **ROOM}
         yield "AnswerService/PutQuestion", {"text": "Why?", "references": ["So."], **question}

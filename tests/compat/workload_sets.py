@@ -121,6 +121,7 @@ class Sets:
             ("OTHER_FORM", ice, 1, "23/25"),
         ):
             self._refuse(reason, submit, **hand_in(idle, *answer))
+        self._go_on(ice, third)
         self._ask("AnswerService/RemoveAnswers", set_id=ice["set_id"], student_id=third)
         self._ask("AnswerService/DeleteSet", set_id=gone["set_id"])
         self._refuse("NOT_FOUND", "AnswerService/DeleteSet", set_id=gone["set_id"])
@@ -128,6 +129,23 @@ class Sets:
         self._refuse("QUESTION_HAS_ANSWERS", put, **changed(ice, text="How dense?"))
         self._ask(put, **changed(ice, references=["0.91"]))  # corrects a mark
         self._refuse("SET_CHANGED", put, **changed(ice))
+
+    def _go_on(self, ice: dict[str, Any], student_id: str) -> None:
+        """A student with an answer joins, is confirmed, and joins again, while the set is led."""
+        student, first = {"student_id": student_id}, ice["question_ids"][0]
+        take = {"code": self._ask("JoinService/GetJoin")["code"]["code"], **student}
+        hold = self._ask("JoinService/TakeName", hold_key=OTHER_KEY, **take)["hold"]
+        self._ask("JoinService/ConfirmNames", names=[student | {"hold_start_ms": hold["start_ms"]}])
+        self._ask("JoinService/TakeName", hold_key=HOLD_KEY, earlier_key=OTHER_KEY, **take)
+        place = {"question_id": first, "online": True, **student, **self._room}
+        places = [{"place": place, "hold_key": HOLD_KEY}]
+        self._peer.ask("AnswerService/ReportPlaces", {"reporter_id": "web", "places": places})
+        lead, submit = "AnswerService/LeadSet", "AnswerService/SubmitAnswer"
+        answer = hand_in(student_id, ice, 1, "1")
+        self._ask(lead, set_id=ice["set_id"], paused=True, paced_question_id=first)
+        self._refuse("SET_PAUSED", submit, **answer)
+        self._refuse("NAME_FREED", submit, hold_key=OTHER_KEY, **answer)
+        self._ask(lead, set_id=ice["set_id"], paused=False, reveal_question_id=first)
 
     def make_own_classes(self) -> None:
         put, delete = "JoinService/PutOwnClass", "JoinService/DeleteOwnClass"

@@ -11,8 +11,25 @@ MARKS = "tests/state/answers/test_marks.py::"
 BOARD = "tests/state/answers/test_board.py::"
 PRIVACY = "tests/state/answers/test_privacy.py::"
 SIMULATED = "tests/state/answers/test_simulated.py::"
+NEXT_LESSON = "tests/state/answers/test_next_lesson.py::"
 
 MUTANTS = (
+    Mutant(
+        "written",
+        "any key is that of the remembered device",
+        "gaia_grpc/state/joining/devices.py",
+        "known is None or known.key_sha256 != key_sha256",
+        "known is None",
+        (NEXT_LESSON + "test_another_device_has_her_attempts_and_sees_the_rest_after_one_tap",),
+    ),
+    Mutant(
+        "written",
+        "a closed set keeps the summary of another device",
+        "gaia_grpc/state/joining/work.py",
+        " and known[1] == edges",
+        "",
+        (NEXT_LESSON + "test_a_mark_after_the_bell_arrives",),
+    ),
     Mutant(
         "written",
         "a worker proposes after the teacher's mark",

@@ -1,6 +1,7 @@
 """Sets and joining through the SDK, over each log."""
 
 import asyncio
+from contextlib import aclosing
 
 import pytest
 from gaia.answer.v1 import answer_pb2
@@ -15,6 +16,11 @@ from tests.support.patience import PATIENCE_S
 
 KEY = "0123456789abcdef"
 QUESTIONS = [Question(**NUMBER), Question(**CHOICE)]
+
+
+def report(**fields):
+    place = answer_pb2.Place(classroom_id="5b", student_id="ana", online=True, **fields)
+    return answer_pb2.PlaceReport(place=place, hold_key=KEY)
 
 
 @pytest.fixture
@@ -123,7 +129,65 @@ async def test_input_past_a_limit_is_refused_with_its_field(client):
         ("add_names", client.own_classes.create("6a", [" "], teacher_id="kim")),
         ("hold_key", client.joining.take("BCDFGHJK", "5b", "ana", "short")),
         ("student_ids", client.joining.free("5b")),
+        ("unreveal_question_id", client.sets.lead("5b", "s-1", reveal="q-1", unreveal="q-1")),
+        ("places", client.sets.report_places("web", [report()] * 201)),
+        (
+            "places[0].place.writing_question_ids",
+            client.sets.report_places("web", [report(writing_question_ids=["q-1"] * 11)]),
+        ),
     ):
         with pytest.raises(InvalidArgumentError) as refused:
             await call
         assert [each.field for each in refused.value.violations] == [field]
+
+
+async def test_a_student_goes_on_and_the_teacher_leads(client):
+    made = await client.sets.put("5b", "Fractions", QUESTIONS, state=OPEN)
+    first = made.question_ids[0]
+
+    async def join(key, earlier_key=""):
+        await client.lessons.end("5b")
+        code = (await client.joining.open("5b")).code
+        await client.joining.take(code, "5b", "ana", key, earlier_key=earlier_key)
+        return [each for each in (await client.joining.get("5b")).members if each.waits]
+
+    await join(KEY)
+    await client.answers.submit("5b", "ana", "gaia", first, "1", hold_key=KEY)
+    assert not await join(KEY * 2, KEY)
+    assert await client.joining.confirm("5b", await join(KEY * 3)) == 1
+    await client.sets.lead("5b", made.set_id, paced_question_id=first)
+    for lead, key, reason in (
+        ({}, KEY, "NAME_FREED"),
+        ({"paused": True, "reveal": first}, "", "ANSWERS_SHOWN"),
+        ({"unreveal": first}, KEY * 3, "SET_PAUSED"),
+    ):
+        assert (await client.sets.lead("5b", made.set_id, **lead)).paced_question_id == first
+        with pytest.raises(FailedPreconditionError) as refused:
+            await client.answers.submit("5b", "ana", "gaia", first, "2", hold_key=key)
+        assert refused.value.instance_reason == reason
+    assert await client.sets.lead("5b", made.set_id, paused=False, paced_question_id="") == made
+    await client.sets.set_state("5b", made.set_id, CLOSED)
+    [closed] = (await client.sets.work("5b", "ana", hold_key=KEY * 3, with_closed=True)).closed_sets
+    [read] = (await client.sets.work("5b", "ana", hold_key=KEY * 3, set_id=closed.set_id)).sets
+    assert [each.text for each in read.questions[0].answers] == ["1"]
+
+
+async def test_a_watch_follows_places_beside_the_answers(client):
+    first, second = (await client.sets.put("5b", "Fractions", QUESTIONS, state=OPEN)).question_ids
+    await client.joining.take((await client.joining.open("5b")).code, "5b", "ana", KEY)
+    assert await client.sets.report_places("web", [report(question_id=first)])
+    plain, watch = client.sets.watch("5b"), client.sets.watch("5b", with_places=True)
+
+    async def following():
+        _, questions, answers = view = await anext(watch)
+        return len(questions), len(answers), [each.question_id for each in view.places]
+
+    async with asyncio.timeout(PATIENCE_S), aclosing(plain), aclosing(watch):
+        assert not (await anext(plain)).places
+        assert await following() == (2, 0, [first])
+        assert not await client.sets.report_places("web", [report(question_id=second)])
+        assert await following() == (2, 0, [second])
+        await client.answers.submit("5b", "ana", "gaia", first, "1")
+        await client.joining.leave("5b", "ana", KEY)
+        while await following() != (2, 1, []):
+            pass

@@ -13,7 +13,7 @@ from gaia.access.v1.access_pb2 import ROLE_DOOR
 from gaia.answer.v1 import answer_pb2
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, SETS_LEVEL, SHARES_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LEADING_LEVEL, SETS_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.windows.packing import pack_batch
 from gaia_grpc.state.windows.student_window import SUMMED
 from tests.state.access.school import APP, School, digest
@@ -84,6 +84,8 @@ class World(School):
             if self.machine.feature_level >= SETS_LEVEL:
                 self.do(take_name=self.joining())
                 self.do(submit_answer=self.in_a_set())
+            if self.machine.feature_level >= LEADING_LEVEL:
+                self.do(report_places=self.places())
             self.do(put_school={"school_id": self.name()})
             self.do(put_task_policy={"task_type": self.name()})
             self.do(put_limit={"name": self.name(), "max_running": 1})
@@ -157,6 +159,20 @@ class World(School):
         body = self.joining()
         self.do(take_name=body)
         return {name: body[name] for name in fields or body}
+
+    def places(self):
+        place = {**self.joined("classroom_id", "student_id"), "online": True}
+        return {"reporter_id": "web", "places": [{"place": place, "key_sha256": b"key"}]}
+
+    def waiting(self):
+        """Returns the hold of a student who has an answer from before it."""
+        body = self.joining()
+        room, student = {"classroom_id": body["classroom_id"]}, {"student_id": body["student_id"]}
+        [question_id, _] = self.do(put_set=self.new_set() | room).question_set.question_ids
+        answer = {"app_name": "gaia", "question_id": question_id, "text": "7"}
+        self.do(submit_answer=room | student | answer)
+        start_ms = self.do(take_name=body).hold.start_ms
+        return {**room, "names": [{**student, "hold_start_ms": start_ms}]}
 
     def new_set(self):
         return {**self.own_class(), "title": "Quiz", "state": OPEN, "questions": [NUMBER, CHOICE]}
@@ -297,6 +313,9 @@ BODIES = {
     "free_names": lambda w: {**w.joined("classroom_id"), "everybody": True},
     "take_name": World.joining,
     "leave_name": World.joined,
+    "confirm_names": World.waiting,
+    "lead_set": lambda w: {**w.answered_set(), "paused": True},
+    "report_places": World.places,
     "put_own_class": lambda w: {**w.own_class(), "add_names": ["Cem"]},
 }
 """For each kind of command: prepares a world, and returns a body that is not refused."""

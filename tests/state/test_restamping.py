@@ -14,6 +14,7 @@ from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.spanning.restamping import LOG_TIMES, TIMELINE_TIMES
 from tests.state.access.school import TEACHER, digest
 from tests.state.answers.quiz import CORRECT, WRONG, Quiz
+from tests.state.answers.sets import NUMBER, OPEN
 from tests.state.metrics.lessons import ROOM
 from tests.state.snapshot_checks import busy_log, check_frozen, check_restored, timers
 from tests.state.snapshots import mixed_log
@@ -37,6 +38,7 @@ STAYS = {
     "HistoryTimelineRecord": "window_ms",
     "LockRecord": "lease_ms expire_ms",
     "LockWaitRecord": "lease_ms deadline_ms accept_by_ms",
+    "ReporterRecord": "end_ms",
     "RequestRecord": "expire_ms",
     "RequestSweeps": "client_due_ms ingress_due_ms",
     "SourceRecord": "touched_ms",
@@ -102,6 +104,10 @@ def school_log(seed, steps):
         if draw.random() < 0.3:
             quiz.apply_fields(end_lesson={"classroom_id": ROOM})
         quiz.advance(draw.choice([1_000, MINUTE, 6 * MINUTE, 16 * MINUTE]))
+    room = {"classroom_id": name}
+    made = quiz.do(put_set={**room, "state": OPEN, "questions": [NUMBER]}).question_set
+    quiz.do(lead_set={**room, "set_id": made.set_id, "paused": True})
+    quiz.do(report_places={"places": [{"place": {**room, "student_id": student, "online": True}}]})
     quiz.do(invite_peer={"secret_sha256": digest("join"), "lifetime_ms": HOUR})
     address = {"lms_id": "lms", "secret_sha256": digest("lms")}
     quiz.do(invite_lms={**address, "lifetime_ms": HOUR})

@@ -9,6 +9,7 @@ from typing import Final
 
 from gaia.access.v1.access_pb2 import AuditEvent
 from gaia.alert.v1.alert_pb2 import AlertChange, Severity
+from gaia.answer.v1.answer_pb2 import Place
 from gaia.classroom.v1.student_data_pb2 import StudentData
 from gaia.metrics.v1.metrics_pb2 import Aggregate
 
@@ -110,15 +111,26 @@ def _app(app_name: str, timeline_id: str) -> str:
     return f"{app_name} (replay {timeline_id})" if timeline_id else app_name
 
 
+def _place(place: Place) -> str:
+    parts = (
+        f"{'online' if place.online else 'offline'} since {moment_text(place.since_ms)}",
+        place.question_id and f"at question {place.question_id}",
+        "with text that is not handed in" if place.writing_question_ids else "",
+    )
+    return ", ".join(filter(None, parts))
+
+
 def _about_school(data: StudentData) -> Iterator[str]:
     yield _section(
         "Classes", "Classes whose lists name the student.",
-        "Class, Name, Seat, Name that a teacher typed, A device is signed in, Groups",
+        "Class, Name, Seat, Name that a teacher typed, A device is signed in, Groups, "
+        "A device is remembered, Last seen",
         (
             (
                 each.classroom_id, each.name, each.seat + 1 if each.HasField("seat") else None,
                 each.typed_name or None, "yes" if each.HasField("hold") else "no",
-                ", ".join(each.group_ids) or None,
+                ", ".join(each.group_ids) or None, "yes" if each.remembers_device else "no",
+                _place(each.place) if each.HasField("place") else None,
             )
             for each in data.memberships
         ),

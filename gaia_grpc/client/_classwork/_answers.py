@@ -47,12 +47,14 @@ class AnswersApi:
         *,
         answer_key: str | None = None,
         deadline: Seconds | None = None,
+        hold_key: str = "",
         timeout: Seconds | None = None,
     ) -> HandIn:
         """Hands in a student's answer.
 
         The same `answer_key` is stored once; by default it is a new one. If no worker has proposed
-        a mark within `deadline` (2 minutes), the answer goes to the teacher.
+        a mark within `deadline` (2 minutes), the answer goes to the teacher. With the `hold_key`
+        of a device that has joined, it is refused once that hold has ended (NAME_FREED).
 
         Raises:
             ResourceExhaustedError: the student has no attempt left (TOO_MANY_ATTEMPTS).
@@ -67,6 +69,7 @@ class AnswersApi:
             question_id=question_id,
             text=text,
             deadline=None if deadline is None else duration(deadline),
+            hold_key=hold_key,
         )
         try:
             stored = await self._connection.call(

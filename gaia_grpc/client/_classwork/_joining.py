@@ -93,6 +93,26 @@ class JoiningApi:
         )
         return answer.freed
 
+    async def confirm(
+        self,
+        classroom_id: str,
+        members: Sequence[join_pb2.Member],
+        *,
+        request_id: str = "",
+        timeout: Seconds | None = None,
+    ) -> int:
+        """Lets the devices of these members see all their answers; returns how many waited.
+
+        Pass members as `get` returns them. A device that has joined since is not confirmed.
+        """
+        request = join_pb2.ConfirmNamesRequest(classroom_id=classroom_id, request_id=request_id)
+        for each in members:
+            request.names.add(student_id=each.student_id, hold_start_ms=each.hold.start_ms)
+        answer = await self._connection.call(
+            lambda peer: peer.joining.ConfirmNames, request, timeout=timeout
+        )
+        return answer.confirmed
+
     # --- doors
 
     async def look_up(
@@ -111,11 +131,19 @@ class JoiningApi:
         student_id: str,
         hold_key: str,
         *,
+        earlier_key: str = "",
         timeout: Seconds | None = None,
     ) -> join_pb2.Hold:
-        """Takes a name under a device's secret key. Raises `AlreadyExistsError` (NAME_HELD)."""
+        """Takes a name under a device's secret key. Raises `AlreadyExistsError` (NAME_HELD).
+
+        With the key of its last hold as `earlier_key`, a device sees its answers again.
+        """
         request = join_pb2.TakeNameRequest(
-            code=code, classroom_id=classroom_id, student_id=student_id, hold_key=hold_key
+            code=code,
+            classroom_id=classroom_id,
+            student_id=student_id,
+            hold_key=hold_key,
+            earlier_key=earlier_key,
         )
         taken = await self._connection.call(
             lambda peer: peer.joining.TakeName, request, timeout=timeout

@@ -97,6 +97,36 @@ class SetsApi:
             version=found.set.version,
         )
 
+    async def lead(
+        self,
+        classroom_id: str,
+        set_id: str,
+        *,
+        paused: bool | None = None,
+        paced_question_id: str | None = None,
+        reveal: str = "",
+        unreveal: str = "",
+        request_id: str = "",
+        timeout: Seconds | None = None,
+    ) -> answer_pb2.QuestionSet:
+        """Pauses an open set, or keeps the pages at one question; "" ends that, and None keeps it.
+
+        `reveal` ends the attempts at the question with this id, and `unreveal` gives them back.
+        """
+        request = answer_pb2.LeadSetRequest(
+            classroom_id=classroom_id,
+            set_id=set_id,
+            paused=paused,
+            paced_question_id=paced_question_id,
+            reveal_question_id=reveal,
+            unreveal_question_id=unreveal,
+            request_id=request_id,
+        )
+        stored = await self._connection.call(
+            lambda peer: peer.answers.LeadSet, request, timeout=timeout
+        )
+        return stored.set
+
     async def copy(
         self, classroom_id: str, set_id: str, to_classroom_id: str, *, request_id: str = ""
     ) -> answer_pb2.QuestionSet:
@@ -147,13 +177,15 @@ class SetsApi:
         )
         return removed.removed_answers
 
-    def watch(self, classroom_id: str, set_id: str = "") -> AsyncGenerator[SetView, None]:
+    def watch(
+        self, classroom_id: str, set_id: str = "", *, with_places: bool = False
+    ) -> AsyncGenerator[SetView, None]:
         """Yields all sets, with the questions and answers of one: at once, and after each change.
 
-        Without `set_id` it has those of the sets that are open.
+        Without `set_id` it has those of the sets that are open. `with_places` adds who is where.
         """
         request = answer_pb2.WatchAnswersRequest(
-            classroom_id=classroom_id, set_id=set_id, open_sets=not set_id
+            classroom_id=classroom_id, set_id=set_id, open_sets=not set_id, with_places=with_places
         )
         return watch_sets(self._connection, request)
 
@@ -163,18 +195,23 @@ class SetsApi:
         student_id: str,
         *,
         hold_key: str = "",
+        with_closed: bool = False,
+        set_id: str = "",
         known_version: str = "",
         wait: Seconds = 0.0,
         consistency: Consistency = LINEARIZABLE,
     ) -> answer_pb2.GetWorkResponse:
         """Reads what a student sees; for doors. Hand in with `answers.submit`, as the app `gaia`.
 
+        `with_closed` also lists the closed sets with her answers, and `set_id` reads only one set.
         With `known_version` it waits up to `wait` seconds (at most 60) for a change.
         """
         request = answer_pb2.GetWorkRequest(
             classroom_id=classroom_id,
             student_id=student_id,
             hold_key=hold_key,
+            with_closed=with_closed,
+            set_id=set_id,
             known_version=known_version,
             consistency=consistency,
         )
@@ -182,3 +219,23 @@ class SetsApi:
             self._connection, lambda peer: peer.answers.GetWork, request, wait
         )
         return found
+
+    async def report_places(
+        self,
+        reporter_id: str,
+        reports: Sequence[answer_pb2.PlaceReport],
+        *,
+        request_id: str = "",
+        timeout: Seconds | None = None,
+    ) -> bool:
+        """Reports up to 200 changed places, and keeps the earlier ones online for 45 s; for doors.
+
+        Returns True if the cluster did not know the reporter: then send all places again.
+        """
+        request = answer_pb2.ReportPlacesRequest(
+            reporter_id=reporter_id, places=reports, request_id=request_id
+        )
+        stored = await self._connection.call(
+            lambda peer: peer.answers.ReportPlaces, request, timeout=timeout
+        )
+        return stored.was_unknown

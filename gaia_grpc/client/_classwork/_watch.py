@@ -24,12 +24,19 @@ class AnswerView(NamedTuple):
     answers: Sequence[answer_pb2.Answer]
 
 
-class SetView(NamedTuple):
-    """The sets of a classroom, oldest first, with the watched questions and their answers."""
-
+class _SetItems(NamedTuple):
     sets: Sequence[answer_pb2.QuestionSet]
     questions: Sequence[answer_pb2.Question]
     answers: Sequence[answer_pb2.Answer]
+
+
+class SetView(_SetItems):
+    """The `sets` of a classroom, oldest first, with the watched `questions` and their `answers`.
+
+    It is a tuple of these three. Beside them, `places` says where the students are, sorted by id.
+    """
+
+    places: Sequence[answer_pb2.Place] = ()
 
 
 async def read_waiting(
@@ -65,12 +72,14 @@ async def watch_sets(
     sets: dict[str, answer_pb2.QuestionSet] = {}
     questions: dict[str, answer_pb2.Question] = {}
     answers: dict[str, answer_pb2.Answer] = {}
+    places: dict[str, answer_pb2.Place] = {}
 
     def begin() -> answer_pb2.WatchAnswersRequest:
         # Each call begins with all that there is.
         sets.clear()
         questions.clear()
         answers.clear()
+        places.clear()
         return request
 
     stream = ResumableStream(
@@ -82,12 +91,15 @@ async def watch_sets(
             sets.update({each.set_id: each for each in message.sets})
             questions.update({each.question_id: each for each in message.questions})
             answers.update({each.answer_id: each for each in message.answers})
+            places.update({each.student_id: each for each in message.places})
             for set_id in message.removed_set_ids:
                 del sets[set_id]
             for question_id in message.removed_question_ids:
                 del questions[question_id]
             for answer_id in message.removed_answer_ids:
                 del answers[answer_id]
+            for student_id in message.removed_place_ids:
+                del places[student_id]
             if message.more:
                 continue
             view = SetView(
@@ -95,7 +107,8 @@ async def watch_sets(
                 [questions[key] for key in sorted(questions)],
                 [answers[key] for key in sorted(answers)],
             )
-            if view != last:
+            view.places = [places[key] for key in sorted(places)]
+            if last is None or view != last or view.places != last.places:
                 last = view
                 yield view
     finally:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Iterator
-from hashlib import sha256
 from typing import Any, Final
 
 from gaia.command.v1 import command_pb2, join_record_pb2, query_pb2
@@ -21,11 +20,12 @@ from gaia_grpc.errors import FieldViolation
 from gaia_grpc.services.access.rights import DOOR, TEACHER
 from gaia_grpc.services.answers.waiting import WaitingReads
 from gaia_grpc.services.ingress import Change, Ingress, Outcome
-from gaia_grpc.services.methods import Service, change, read, rpc, write
+from gaia_grpc.services.methods import Service, change, hash_of, read, rpc, write
 from gaia_grpc.services.port.deadlines import Context
 from gaia_grpc.services.port.validation import (
     MAX_WAIT_MS,
     NAME,
+    NOT_NEGATIVE,
     OPTIONAL_SCHOOL_ID,
     SCHOOL_ID,
     Items,
@@ -43,6 +43,7 @@ BY_ID: Rules = {"classroom_id": SCHOOL_ID}
 HOLD: Rules = {**BY_ID, "student_id": SCHOOL_ID, "hold_key": text(128, least=MIN_KEY_CHARACTERS)}
 CODE = text(CODE_CHARACTERS)
 TYPED_NAME: Rules = {"student_id": SCHOOL_ID, "name": text(MAX_TYPED_NAME_CHARACTERS)}
+CONFIRMED: Rules = {"student_id": SCHOOL_ID, "hold_start_ms": NOT_NEGATIVE}
 SAME_KEY: Final = "Safe with the same `hold_key`."
 
 
@@ -66,11 +67,12 @@ def _open(request: join_pb2.OpenJoinRequest) -> Change:
     return Change(command_pb2.Command(open_join=body), idempotent=True)
 
 
-def _held(request: Any, code: str = "") -> join_record_pb2.HeldName:
+def _held(request: Any, code: str = "", earlier_key: str = "") -> join_record_pb2.HeldName:
     return join_record_pb2.HeldName(
         classroom_id=request.classroom_id,
         student_id=request.student_id,
-        key_sha256=sha256(request.hold_key.encode()).digest(),
+        key_sha256=hash_of(request.hold_key),
+        earlier_key_sha256=hash_of(earlier_key),
         code=code,
     )
 
@@ -105,6 +107,12 @@ class JoinService(Service):
         rules={**BY_ID, "student_ids": SchoolIds(MAX_JOINED)},
         check=_check_freed,
         answer={"freed": lambda result: result.changed_count},
+    )
+    ConfirmNames = write(
+        TEACHER,
+        audited=True,
+        rules={**BY_ID, "names": Items(CONFIRMED, MAX_JOINED)},
+        answer={"confirmed": lambda result: result.changed_count},
     )
     PutOwnClass = write(
         TEACHER,
@@ -143,9 +151,10 @@ class JoinService(Service):
     TakeName = change(
         DOOR,
         audited=True,
-        rules={**HOLD, "code": CODE},
+        rules={**HOLD, "code": CODE, "earlier_key": NAME},
         command=lambda request: Change(
-            command_pb2.Command(take_name=_held(request, request.code)), idempotent=True
+            command_pb2.Command(take_name=_held(request, request.code, request.earlier_key)),
+            idempotent=True,
         ),
         answer=lambda done: join_pb2.TakeNameResponse(hold=done.result.hold, **_place(done)),
         retry=SAME_KEY,

@@ -2,6 +2,7 @@
 
     table.py     the commands; decides which mark counts
     sets.py      the commands and queries of sets of questions
+    leading.py   pause, pace and shown answers of a set
     kinds.py     what each kind of question in a set needs; exact marks
     effects.py   what hand-ins and marks do to metrics, lessons and alerts
     record.py    one question and one answer in memory

@@ -10,6 +10,7 @@ from gaia.command.v1 import answer_record_pb2, command_pb2, query_pb2
 from gaia.command.v1.answer_record_pb2 import PutQuestion, QuestionForm
 
 from gaia_grpc.state.answers import kinds
+from gaia_grpc.state.answers.leading import Leading
 from gaia_grpc.state.answers.queries import visible_room, with_counts
 from gaia_grpc.state.answers.record import RECORD_BYTES, Answer, Question
 from gaia_grpc.state.answers.table import AnswerTable, full
@@ -35,8 +36,10 @@ class SetTable:
         self._context = context
         self._answers = answers
         self._store = answers.store
+        self.leading = Leading(context, answers.store)
         self.commands: Mapping[str, CommandHandler] = {
             "put_set": self.put,
+            "lead_set": self.lead,
             "delete_set": self.delete,
             "remove_answers": self.remove_answers,
         }
@@ -94,6 +97,10 @@ class SetTable:
             update_ms=now_ms,
             open_ms=now_ms if body.state == OPEN and known.state != OPEN else known.open_ms,
             answers_expired=known.answers_expired,
+            paused=known.paused,
+            paced_question_id=known.paced_question_id,
+            revealed_question_ids=known.revealed_question_ids,
+            lead_end_ms=known.lead_end_ms,
         )
         concerned = self._answers.remove_questions(body.classroom_id, list(left.values()))
         for question, content, form in planned:
@@ -148,6 +155,10 @@ class SetTable:
                 field=f"questions[{place - 1}].{cause.field}".removesuffix("."),
                 details={"question": str(place), "part": cause.field},
             ) from None
+
+    def lead(self, body: answer_record_pb2.LeadSet) -> command_pb2.CommandResult:
+        known = self._existing(body.classroom_id, body.set_id)
+        return command_pb2.CommandResult(question_set=self.leading.lead(known, body))
 
     def delete(self, body: answer_record_pb2.DeleteSet) -> command_pb2.CommandResult:
         """Removes a set; counts its answers. Their metrics stay."""

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter, OrderedDict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
-from gaia.answer.v1.answer_pb2 import SET_STATE_OPEN, QuestionSet
+from gaia.answer.v1.answer_pb2 import SET_STATE_DRAFT, SET_STATE_OPEN, ClosedSet, QuestionSet
 from gaia.command.v1 import answer_record_pb2
 
 from gaia_grpc.state.answers.record import (
@@ -30,6 +30,20 @@ HandIn: TypeAlias = tuple[str, str, str]
 
 
 @dataclass(slots=True)
+class InSets:
+    """One student's answers to the sets of one classroom."""
+
+    numbers: list[int] = field(default_factory=list)
+    """Ascending."""
+    counts: Counter[str] = field(default_factory=Counter)
+    """By set."""
+    summaries: dict[str, tuple[QuestionSet, tuple[int, ...], ClosedSet]] = field(
+        default_factory=dict
+    )
+    """A cache of GetWork, by set. An item goes when one of her answers to that set changes."""
+
+
+@dataclass(slots=True)
 class Room:
     """The questions and answers of one classroom."""
 
@@ -45,6 +59,8 @@ class Room:
     proposals: int = 0
     waiting: Counter[str] = field(default_factory=Counter)
     """By student: answers that wait for a worker."""
+    in_sets: dict[str, InSets] = field(default_factory=dict)
+    """By student."""
 
 
 class AnswerStore:
@@ -52,6 +68,10 @@ class AnswerStore:
 
     def __init__(self, context: Context) -> None:
         self._context = context
+        self.on_removal: Callable[[Answer], None] = lambda _: None
+        """Gets each removed answer to a set, unless its whole classroom goes."""
+        self.on_lead_end: Callable[[QuestionSet, int], None] = lambda *_: None
+        """Gets each stored or removed set, and when its pause and pace end; 0 without them."""
         self.questions: dict[int, Question] = {}
         # A plain dictionary finds its first item slowly after many were removed from its front.
         self.answers: OrderedDict[int, Answer] = OrderedDict()
@@ -96,6 +116,9 @@ class AnswerStore:
         questions = self.room(record.classroom_id).questions
         return [questions[each] for each in record.question_ids]
 
+    def in_sets(self, classroom_id: str, student_id: str) -> InSets:
+        return self.room(classroom_id).in_sets.get(student_id) or InSets()
+
     def set_of(self, question: Question) -> QuestionSet | None:
         return self._rooms[question.classroom_id].sets.get(question.form.set_id)
 
@@ -113,6 +136,7 @@ class AnswerStore:
 
     def put_set(self, record: QuestionSet) -> None:
         """Adds a set, or replaces the one with its id."""
+        _fit_lead(record)
         known = self.room(record.classroom_id).sets.get(record.set_id)
         if known is None:
             self._last.last_set = self._context.calendar.next_number(self._last.last_set)
@@ -130,6 +154,7 @@ class AnswerStore:
         """Removes a set whose questions are gone."""
         del self._rooms[record.classroom_id].sets[record.set_id]
         self.size_bytes -= RECORD_BYTES
+        self.on_lead_end(record, 0)
         self._drop_if_empty(record.classroom_id)
         self._touch_set(record)
 
@@ -137,10 +162,11 @@ class AnswerStore:
         sets = self._rooms.setdefault(record.classroom_id, Room()).sets
         self.size_bytes += 0 if record.set_id in sets else RECORD_BYTES
         sets[record.set_id] = record
+        self.on_lead_end(record, record.lead_end_ms)
 
     def _touch_set(self, record: QuestionSet, before: QuestionSet | None = None) -> None:
         self._context.touch(topics.classroom_answers(record.classroom_id))
-        if SET_STATE_OPEN in (record.state, before and before.state):
+        if {record.state, (before or record).state} != {SET_STATE_DRAFT}:
             self._context.touch(topics.classroom_sets(record.classroom_id))
 
     def _drop_if_empty(self, classroom_id: str) -> None:
@@ -237,6 +263,15 @@ class AnswerStore:
                 del index[answer.student_id]
         self._count(answer, -1)
         self._touch(answer)
+        if set_id := question.form.set_id:
+            own = room.in_sets[answer.student_id]
+            del own.numbers[bisect_left(own.numbers, answer.number)]
+            own.counts[set_id] -= 1
+            if not own.counts[set_id]:
+                del own.counts[set_id]
+            if not own.numbers:
+                del room.in_sets[answer.student_id]
+            self.on_removal(answer)
 
     def remove_room(self, classroom_id: str) -> list[Answer]:
         """Removes all records of a classroom; returns the answers, oldest first.
@@ -270,6 +305,10 @@ class AnswerStore:
         room.numbers.append(answer.number)
         for index in (self._by_student, question.by_student):
             index.setdefault(answer.student_id, []).append(answer)
+        if question.form.set_id:
+            own = room.in_sets[answer.student_id] = room.in_sets.get(answer.student_id) or InSets()
+            own.numbers.append(answer.number)
+            own.counts[question.form.set_id] += 1
         self._count(answer, 1)
 
     def _count(self, answer: Answer, step: int) -> None:
@@ -287,6 +326,10 @@ class AnswerStore:
                 del waiting[answer.student_id]
 
     def _touch(self, answer: Answer) -> None:
+        if set_id := answer.question.form.set_id:
+            self.in_sets(answer.question.classroom_id, answer.student_id).summaries.pop(
+                set_id, None
+            )
         self._context.touch(topics.classroom_answers(answer.question.classroom_id))
         self._context.touch(topics.student_marks(answer.student_id))
 
@@ -325,6 +368,17 @@ class AnswerStore:
         if not next(reversed(self.answers), 0) < stored.number <= self._last.last_answer:
             raise ValueError(f"the answer {stored.number} is out of order")
         self._insert(Answer.of(stored, self.questions[stored.question]))
+
+
+def _fit_lead(record: QuestionSet) -> None:
+    """Drops pause and pace of a set that is not open, and what names a question that has gone."""
+    is_open, shown = record.state == SET_STATE_OPEN, {*record.revealed_question_ids}
+    record.revealed_question_ids[:] = [each for each in record.question_ids if each in shown]
+    record.paused = record.paused and is_open
+    if not is_open or record.paced_question_id not in record.question_ids:
+        record.paced_question_id = ""
+    if not record.paused and not record.paced_question_id:
+        record.lead_end_ms = 0
 
 
 def _key_of(answer: Answer) -> HandIn:

@@ -14,7 +14,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvalidArgumentError
 
 FIRST_LEVEL = 1
-FEATURE_LEVEL = 24
+FEATURE_LEVEL = 25
 """The highest level that this version understands. What each one brings:
 
     2  locks
@@ -42,6 +42,7 @@ FEATURE_LEVEL = 24
    22  sets of questions, codes and holds of students who join, and classes that a teacher makes
    23  an LMS that registers itself, and teachers of some groups
    24  numbers with powers of ten and all vulgar fractions; students and teachers who have left
+   25  devices that go on in the next lesson, closed sets to read, pause and pace, places
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -109,6 +110,8 @@ SCIENCE_LEVEL: Final = 24
 LEAVING_LEVEL: Final = 24
 """Late text about a deleted student is erased, a roster knows its list in an LMS, and an address
 signs in in any letter case."""
+LEADING_LEVEL: Final = 25
+"""A student's device is remembered and reads closed sets. A teacher leads, and sees places."""
 
 
 def tag_of(name: str) -> bytes:

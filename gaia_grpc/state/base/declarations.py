@@ -54,6 +54,7 @@ class Check(Enum):
     STUDENT = "a roster of the app's classrooms names the student", ROLE_APP, ROLE_DOOR
     CODES = "the door takes codes; the handler compares the code or key", ROLE_DOOR
     WORK = "CODES with a hold, STUDENT with a student, or else CLASSROOM", ROLE_DOOR
+    PLACES = "places that fail the rule of WORK are dropped", ROLE_DOOR
     ROSTER = "all ids of the roster have one of the door's prefixes", ROLE_DOOR
     SIGN_IN = "the door acts for the teacher", ROLE_DOOR
     TOKEN = "the handler finds the record by its secret token", ROLE_DOOR
@@ -207,6 +208,9 @@ COMMANDS: Final[Mapping[str, Command]] = {
     "free_names": Command(22, Check.WHOLE_CLASS),
     "take_name": Command(22, Check.CODES),
     "leave_name": Command(22, Check.CODES),
+    "confirm_names": Command(25, Check.WHOLE_CLASS),
+    "lead_set": Command(25, Check.SIGHT),
+    "report_places": Command(25, Check.PLACES),
 }
 
 QUERIES: Final[Mapping[str, Query]] = {
@@ -265,6 +269,7 @@ QUERIES: Final[Mapping[str, Query]] = {
     "look_up_code": Query(22, Check.CODES),
     "get_hold": Query(22, Check.CODES),
     "get_work": Query(22, Check.WORK),
+    "get_places": Query(25, Check.SIGHT),
 }
 
 

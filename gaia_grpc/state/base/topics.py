@@ -50,6 +50,11 @@ def joining(classroom_id: str) -> str:
     return f"joining/{classroom_id}"
 
 
+def places(classroom_id: str) -> str:
+    """Returns the topic of changes in where the students of one classroom are."""
+    return f"places/{classroom_id}"
+
+
 def student_marks(student_id: str) -> str:
     """Returns the topic of changes in one student's answers, and of the end of her hold."""
     return f"marks/{student_id}"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from binascii import crc32
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from hashlib import sha256
 from typing import Final
@@ -13,12 +13,15 @@ from gaia.command.v1.join_record_pb2 import HoldRecord
 from gaia.join.v1 import join_pb2
 
 from gaia_grpc.common.roster_limits import MAX_JOINED
+from gaia_grpc.state.answers.record import Answer
 from gaia_grpc.state.answers.store import AnswerStore
 from gaia_grpc.state.base import refusal, topics
+from gaia_grpc.state.base.commands import LEADING_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
 from gaia_grpc.state.base.timers import Timer
+from gaia_grpc.state.joining.devices import Devices, edges_of, shows
 from gaia_grpc.state.joining.names import Names
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 
@@ -26,6 +29,7 @@ CODE_MS: Final = 15 * 60_000
 STAY_MS: Final = {join_pb2.STAY_LESSON: 3 * 3_600_000, join_pb2.STAY_WEEK: 7 * 86_400_000}
 TIMER: Final = "join"
 HOLD_US: Final = 2
+DEVICE_US: Final = 15
 
 
 @dataclass(slots=True)
@@ -52,6 +56,10 @@ class HoldTable:
         self._classrooms = classrooms
         self._names = names
         self._answers = answers
+        self.devices = Devices(answers)
+        self.on_end: Callable[[str, str], None] = lambda *_: None
+        """Gets classroom and student of each hold that ends."""
+        answers.on_removal = self._follow_removal
         self._rooms: dict[str, Room] = {}
         self._by_code: dict[str, str] = {}
         self._frozen = Frozen(self._rooms, lambda classroom_id, room: room.encode(classroom_id))
@@ -61,6 +69,7 @@ class HoldTable:
             "open_join": self.open,
             "close_join": self.close,
             "free_names": self.free,
+            "confirm_names": self.confirm,
             "take_name": self.take,
             "leave_name": self.leave,
         }
@@ -69,7 +78,11 @@ class HoldTable:
             "look_up_code": self.look_up,
             "get_hold": self.get_hold,
         }
-        self.parts: Sequence[Part] = (records_section("join", self._frozen, self._load), names.part)
+        self.parts: Sequence[Part] = (
+            records_section("join", self._frozen, self._load),
+            names.part,
+            self.devices.part,
+        )
 
     def settings_changed(self) -> None:
         """Signs everybody out when an operator turns codes off."""
@@ -78,6 +91,7 @@ class HoldTable:
 
     def drop_all(self) -> None:
         """Ends all codes and holds. A restore could bring back those that a teacher has ended."""
+        self.devices.forget_all()
         for classroom_id in sorted(self._rooms):
             self._change(classroom_id, None, self._rooms[classroom_id].holds)
 
@@ -87,11 +101,20 @@ class HoldTable:
         short = [at for at, each in room.holds.items() if each.hold.stay == join_pb2.STAY_LESSON]
         lasts = room.code is not None and room.code.stay == join_pb2.STAY_WEEK
         if classroom_id in self._rooms:
+            self._remember(classroom_id, short)
             self._change(classroom_id, room.code if lasts else None, short)
 
     def _follow_roster(self, classroom_id: str, left: Collection[str], is_deleted: bool) -> None:
+        self.devices.forget(classroom_id, left)
         if room := self._rooms.get(classroom_id):
             self._change(classroom_id, None if is_deleted else room.code, left)
+
+    def _follow_removal(self, answer: Answer) -> None:
+        classroom_id = answer.question.classroom_id
+        self.devices.follow_removal(classroom_id, answer.student_id)
+        held = self._room(classroom_id).holds.get(answer.student_id)
+        if held is not None and not shows(edges_of(held), answer.number):
+            self._context.touch(topics.joining(classroom_id))  # perhaps she waits no more
 
     # --- reading
 
@@ -111,8 +134,11 @@ class HoldTable:
 
     def held(self, classroom_id: str, student_id: str, hold_key: str, now_ms: int) -> HoldRecord:
         """Returns the hold of a device. Raises `Refused` if it has none."""
+        return self.held_by(classroom_id, student_id, sha256(hold_key.encode()).digest(), now_ms)
+
+    def held_by(self, classroom_id: str, student_id: str, digest: bytes, now_ms: int) -> HoldRecord:
         found = self.hold_on(classroom_id, student_id, now_ms)
-        is_own = found is not None and found.key_sha256 == sha256(hold_key.encode()).digest()
+        is_own = found is not None and found.key_sha256 == digest
         if found is None or not is_own or not self._context.sees(classroom_id):
             text = "this device holds the name no more: join again"
             raise refused(refusal.FAILED_PRECONDITION, "NAME_FREED", text)
@@ -136,6 +162,9 @@ class HoldTable:
             join_codes=settings.is_on("classroom.join_codes"),
             own_classes=settings.is_on("classroom.own_classes"),
         )
+        for member in found.members if self._context.feature_level >= LEADING_LEVEL else ():
+            held = self.hold_on(body.classroom_id, member.student_id, now_ms)
+            member.waits = held is not None and self.devices.waits(body.classroom_id, held)
         found.version = f"{crc32(found.SerializeToString(deterministic=True)):08x}"
         return query_pb2.QueryResult(get_join=found)
 
@@ -191,8 +220,30 @@ class HoldTable:
         room = self._room(body.classroom_id)
         freed = sorted(room.holds if body.everybody else room.holds.keys() & body.student_ids)
         self._change(body.classroom_id, room.code, freed)
+        lost = self.devices.of(body.classroom_id) if body.everybody else body.student_ids
+        self.devices.forget(body.classroom_id, lost)
         audited = self._context.audited(freed)
         return command_pb2.CommandResult(changed_count=len(freed), audited_student_ids=audited)
+
+    def confirm(self, body: join_record_pb2.ConfirmNames) -> command_pb2.CommandResult:
+        """Lets holds see all answers of their students; counts those who waited."""
+        context, classroom_id = self._context, body.classroom_id
+        self._classrooms.visible(classroom_id)
+        confirmed = {}
+        for each in body.names:
+            held = self.hold_on(classroom_id, each.student_id, context.now_ms)
+            if held is None or held.hold.start_ms != each.hold_start_ms:
+                continue
+            if self.devices.waits(classroom_id, held):
+                confirmed[each.student_id] = HoldRecord(
+                    student_id=each.student_id, key_sha256=held.key_sha256, hold=held.hold
+                )
+                context.touch(topics.student_marks(each.student_id))
+        context.work.spent_us += len(body.names) * DEVICE_US
+        self.devices.forget(classroom_id, confirmed)
+        self._change(classroom_id, self._room(classroom_id).code, taken=confirmed.values())
+        audited = context.audited(confirmed)
+        return command_pb2.CommandResult(changed_count=len(confirmed), audited_student_ids=audited)
 
     def take(self, body: join_record_pb2.HeldName) -> command_pb2.CommandResult:
         """Gives a free name to a device. The same command again changes nothing."""
@@ -204,18 +255,25 @@ class HoldTable:
         # No text names the student: a log outlives the student's deletion.
         if not student_id or not self._classrooms.names(classroom_id, "", student_id):
             raise refused(refusal.NOT_FOUND, "NOT_FOUND", "the roster does not name the student")
-        if known is not None:
+        goes_on = self._context.feature_level >= LEADING_LEVEL
+        earlier = body.earlier_key_sha256 if goes_on else b""
+        if known is not None and not (earlier and known.key_sha256 == earlier):
             raise refused(refusal.ALREADY_EXISTS, "NAME_HELD", "another device has this name")
-        if len(self._room(classroom_id).holds) >= MAX_JOINED:
+        holds = self._room(classroom_id).holds
+        if known is None and len(holds) >= MAX_JOINED:
             text = f"{MAX_JOINED:,} students of a classroom may join"
             raise refused(refusal.RESOURCE_EXHAUSTED, "TOO_MANY_STUDENTS", text)
+        # The device's own hold, or one that has run out and whose timer is yet to fire.
+        replaced = [student_id] if student_id in holds else []
+        self._remember(classroom_id, replaced)
         record = HoldRecord(
             student_id=student_id,
             key_sha256=body.key_sha256,
             hold=join_pb2.Hold(start_ms=now_ms, end_ms=now_ms + STAY_MS[code.stay], stay=code.stay),
             first_answer=self._answers.next_number,
+            earlier_edges=self.devices.pop(classroom_id, student_id, earlier),
         )
-        self._change(classroom_id, code, taken=record)
+        self._change(classroom_id, code, replaced, [record])
         return command_pb2.CommandResult(hold=record.hold)
 
     def leave(self, body: join_record_pb2.HeldName) -> command_pb2.CommandResult:
@@ -223,6 +281,8 @@ class HoldTable:
         known = room.holds.get(body.student_id)
         if known and known.key_sha256 == body.key_sha256 and self._context.sees(body.classroom_id):
             self._change(body.classroom_id, room.code, [body.student_id])
+        if self._context.sees(body.classroom_id):
+            self.devices.pop(body.classroom_id, body.student_id, body.key_sha256)
         return command_pb2.CommandResult(done=command_pb2.Done())
 
     # --- changing
@@ -232,14 +292,22 @@ class HoldTable:
         room.timer = None
         ended = [at for at, each in room.holds.items() if each.hold.end_ms <= now_ms]
         is_open = room.code is not None and room.code.end_ms > now_ms
+        self._remember(str(key), ended)
         self._change(str(key), room.code if is_open else None, ended)
+
+    def _remember(self, classroom_id: str, student_ids: Sequence[str]) -> None:
+        """Keeps the devices of holds that are about to end without a sign-out."""
+        if self._context.feature_level >= LEADING_LEVEL:
+            self._context.work.spent_us += len(student_ids) * DEVICE_US
+            for each in student_ids:
+                self.devices.remember(classroom_id, self._rooms[classroom_id].holds[each])
 
     def _change(
         self,
         classroom_id: str,
         code: join_pb2.Code | None,
         ended: Iterable[str] = (),
-        taken: HoldRecord | None = None,
+        taken: Iterable[HoldRecord] = (),
     ) -> None:
         """Every change goes through here, so it also wakes those who wait."""
         context = self._context
@@ -251,8 +319,8 @@ class HoldTable:
         for student_id in sorted(ended):
             if room.holds.pop(student_id, None):
                 context.touch(topics.student_marks(student_id))
-        if taken is not None:
-            room.holds[taken.student_id] = taken
+                self.on_end(classroom_id, student_id)
+        room.holds.update({each.student_id: each for each in taken})
         context.work.spent_us += len(room.holds) * HOLD_US
         context.touch(topics.joining(classroom_id))
         self._index(classroom_id, room)

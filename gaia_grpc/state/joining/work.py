@@ -3,19 +3,25 @@
 from __future__ import annotations
 
 from binascii import crc32
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Final
 
 from gaia.answer.v1 import answer_pb2
+from gaia.answer.v1.answer_pb2 import SET_STATE_CLOSED, SET_STATE_OPEN, QuestionSet
 from gaia.command.v1 import query_pb2
+from google.protobuf.message import Message
 
 from gaia_grpc.state.answers.queries import visible_room
 from gaia_grpc.state.answers.record import Question
 from gaia_grpc.state.answers.store import AnswerStore
-from gaia_grpc.state.base.commands import SCIENCE_LEVEL
+from gaia_grpc.state.base.commands import LEADING_LEVEL, SCIENCE_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
+from gaia_grpc.state.joining.devices import ALL_ANSWERS, Edges, edges_of, shows
 from gaia_grpc.state.joining.holds import HoldTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
+
+MAX_CLOSED_SETS: Final = 20
 
 
 class StudentWork:
@@ -38,29 +44,72 @@ class StudentWork:
 
     def get(self, body: answer_pb2.GetWorkRequest, now_ms: int) -> query_pb2.QueryResult:
         """Returns the picture of now; the service does the waiting."""
-        classroom_id, student_id, first = body.classroom_id, body.student_id, 0
+        classroom_id, student_id, edges = body.classroom_id, body.student_id, ALL_ANSWERS
         if body.hold_key:
-            first = self._holds.held(classroom_id, student_id, body.hold_key, now_ms).first_answer
-        sets = visible_room(self._context, self._store, classroom_id).sets.values()
-        opened = [each for each in sets if each.state == answer_pb2.SET_STATE_OPEN]
-        work = answer_pb2.GetWorkResponse()
+            edges = edges_of(self._holds.held(classroom_id, student_id, body.hold_key, now_ms))
+        sets = visible_room(self._context, self._store, classroom_id).sets
+        chosen = [each for each in sets.values() if each.state == SET_STATE_OPEN]
+        reads_closed = self._context.feature_level >= LEADING_LEVEL
+        closed = []
+        if reads_closed and (body.with_closed or body.set_id):
+            answered = self._store.in_sets(classroom_id, student_id).counts
+            closed = [sets[each] for each in answered if sets[each].state == SET_STATE_CLOSED]
+        if body.set_id:
+            chosen = [at for at in (*chosen, *closed) if reads_closed and at.set_id == body.set_id]
+        listed = _newest_first(closed)[:MAX_CLOSED_SETS] if body.with_closed else []
+        work = answer_pb2.GetWorkResponse(
+            sets=[self._set(each, student_id, edges) for each in _newest_first(chosen)],
+            closed_sets=[self._summary(each, student_id, edges) for each in listed],
+        )
         if self._classrooms.names(classroom_id, "", ""):
             work.classroom_name = self._classrooms.visible(classroom_id).name
-        for each in sorted(opened, key=lambda each: (each.open_ms, each.set_id), reverse=True):
-            work.sets.add(
-                set_id=each.set_id,
-                title=each.title,
-                decimal_comma=each.decimal_comma,
-                questions=[self._shown(at, student_id, first) for at in self._store.of_set(each)],
-            )
-        work.version = f"{crc32(work.SerializeToString(deterministic=True)):08x}"
+        work.version = _version_of(work)
         return query_pb2.QueryResult(get_work=work)
 
-    def _shown(self, question: Question, student_id: str, first: int) -> answer_pb2.WorkQuestion:
-        """Answers below the number `first` may be those of a classmate who took this name."""
+    def _summary(self, record: QuestionSet, student_id: str, edges: Edges) -> answer_pb2.ClosedSet:
+        """It is cached, because a page asks again after each answer.
+
+        A change of a question replaces the record of its set.
+        """
+        cache = self._store.in_sets(record.classroom_id, student_id).summaries
+        known = cache.get(record.set_id)
+        if known is not None and known[0] is record and known[1] == edges:
+            return known[2]
+        whole = self._set(record, student_id, edges)
+        marks = [answer.mark for each in whole.questions for answer in each.answers]
+        times_ms = [each.mark_ms for each in marks if each.marker != answer_pb2.MARKER_EXACT]
+        summary = answer_pb2.ClosedSet(
+            set_id=record.set_id,
+            title=record.title,
+            version=_version_of(whole),
+            marked_ms=max(times_ms, default=0),
+        )
+        cache[record.set_id] = record, edges, summary
+        return summary
+
+    def _set(self, record: QuestionSet, student_id: str, edges: Edges) -> answer_pb2.WorkSet:
+        is_closed, revealed = record.state == SET_STATE_CLOSED, {*record.revealed_question_ids}
+        questions = [self._shown(each, student_id, edges) for each in self._store.of_set(record)]
+        for each in questions if is_closed or revealed else ():
+            each.revealed = each.question_id in revealed
+            if is_closed or each.revealed:
+                each.attempts_left = 0
+        return answer_pb2.WorkSet(
+            set_id=record.set_id,
+            title=record.title,
+            decimal_comma=record.decimal_comma,
+            questions=questions,
+            closed=is_closed,
+            paused=record.paused,
+            paced_question_id=record.paced_question_id,
+        )
+
+    def _shown(self, question: Question, student_id: str, edges: Edges) -> answer_pb2.WorkQuestion:
+        """Hides the answers of other devices: this one may be a classmate's who took the name."""
         answers, form = question.by_student.get(student_id, ()), question.form
-        own = [each for each in answers if each.number >= first]
+        own = [each for each in answers if shows(edges, each.number)]
         most = self._context.settings.integer("answer.max_attempts")
+        goes_on = len(own) == len(answers) or self._context.feature_level >= LEADING_LEVEL
         return answer_pb2.WorkQuestion(
             question_id=question.content.question_id,
             kind=form.kind,
@@ -76,6 +125,13 @@ class StudentWork:
                 for each in own
             ],
             earlier_answers=len(answers) - len(own),
-            # Their number would tell whether an earlier answer was right.
-            attempts_left=question.attempts_left(student_id, most) * (len(own) == len(answers)),
+            attempts_left=question.attempts_left(student_id, most) if goes_on else 0,
         )
+
+
+def _newest_first(sets: Iterable[QuestionSet]) -> list[QuestionSet]:
+    return sorted(sets, key=lambda each: (each.open_ms, each.set_id), reverse=True)
+
+
+def _version_of(message: Message) -> str:
+    return f"{crc32(message.SerializeToString(deterministic=True)):08x}"

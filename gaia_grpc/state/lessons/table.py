@@ -57,8 +57,8 @@ class LessonTable:
     def __init__(self, context: Context, alerts: AlertsTable, classrooms: ClassroomTable) -> None:
         self._context = context
         self._alerts = alerts
-        self.on_end: Callable[[str], None] = lambda _: None
-        """Gets the classroom whose teacher says that the lesson is over."""
+        self.on_end: Sequence[Callable[[str], None]] = ()
+        """Each gets the classroom whose teacher says that the lesson is over."""
         self._classrooms = classrooms
         self.store = LessonStore(context)
         self.usual = UsualLevels(context)
@@ -290,7 +290,8 @@ class LessonTable:
         sight = context.sight
         if sight is not None and not sight.sees(classroom_id, ""):
             raise refusal.not_found("classroom", classroom_id)
-        self.on_end(classroom_id)
+        for follow in self.on_end:
+            follow(classroom_id)
         book = self.store.books.get(classroom_id)
         lesson = book.running(context.now_ms, self._silence_ms) if book else None
         result = command_pb2.CommandResult(lesson_end=lesson_pb2.EndLessonResponse())

@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
+from gaia.answer.v1.answer_pb2 import Place
 from gaia.classroom.v1 import classroom_pb2
 from gaia.command.v1 import answer_record_pb2, command_pb2, join_record_pb2, snapshot_pb2
 
@@ -75,6 +76,10 @@ class StudentDataTable:
             "resolve_alert": lambda body: bool(body.note) and self._lacks_alert(body.alert_id),
             "record_intervention": self._is_stray_note,
             "put_own_class": self._has_stray_name,
+            # A web process reports a deleted student as offline a moment later.
+            "report_places": lambda body: any(
+                self._is_stray_answer(at.place) for at in body.places
+            ),
         }
         """The commands with text by or about a student, and whether that student may be gone."""
         self.commands: Mapping[str, CommandHandler] = {"delete_student_data": self.delete}
@@ -131,7 +136,7 @@ class StudentDataTable:
             return True
         return False
 
-    def _is_stray_answer(self, body: answer_record_pb2.SubmitAnswer) -> bool:
+    def _is_stray_answer(self, body: answer_record_pb2.SubmitAnswer | Place) -> bool:
         needs_roster = self._context.secure or body.student_id.startswith(OWN_PREFIX)
         return needs_roster and not self._classrooms.names(body.classroom_id, "", body.student_id)
 

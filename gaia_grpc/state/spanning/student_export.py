@@ -26,6 +26,7 @@ from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.history.table import HistoryTable
 from gaia_grpc.state.joining.holds import HoldTable
 from gaia_grpc.state.joining.names import Names
+from gaia_grpc.state.joining.places import PlaceTable
 from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.table import MetricsTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
@@ -83,6 +84,7 @@ class StudentExport:
         answers: AnswerTable,
         names: Names,
         holds: HoldTable,
+        places: PlaceTable,
     ) -> None:
         self._context = context
         self._timelines = timelines
@@ -95,6 +97,7 @@ class StudentExport:
         self._answers = answers
         self._names = names
         self._holds = holds
+        self._places = places
         tables: Sequence[Table] = (metrics, history, alerts, classrooms, access, lessons)
         self._handlers = {name: each for table in tables for name, each in table.queries.items()}
         self._kinds = (
@@ -189,6 +192,8 @@ class StudentExport:
                 typed_name=self._names.of(room).get(student_id),
                 hold=None if held is None else held.hold,
                 group_ids=self._classrooms.groups.of_student(room, student_id),
+                remembers_device=student_id in self._holds.devices.of(room),
+                place=self._places.of(room, student_id),
             )
         for each in self._access.bound_to(student_id):
             data.principals.append(self._ask(page, "get_principal", principal_id=each).principal)

@@ -223,6 +223,8 @@ class World:
         code = (await self.do("OpenJoin", classroom_id=room)).code.code
         held = {"classroom_id": room, "student_id": student, "code": code, "hold_key": "k" * 16}
         await self.do("TakeName", **held)
+        place = {"classroom_id": room, "student_id": student, "online": True}
+        await self.do("ReportPlaces", reporter_id="web", places=[{"place": place}])
         self.joined.append(METHODS[PATHS["TakeName"]].request(**held))
 
     async def _work(self, token):

@@ -128,6 +128,8 @@ def test_a_limited_teacher_reaches_only_the_students_of_her_groups():
     seats = [{"place": place, "student_id": each} for place, each in enumerate(everybody)]
     log.do(put_seats={**room, "seats": seats})
     log.do(open_join={**room, "code": "BCDFGHJK"})
+    places = [{"place": {**room, "student_id": each, "online": True}} for each in everybody]
+    log.do(report_places={"places": places})
     for student in reversed(everybody):
         assert publish(log, "5b", student=student).accepted_count
     alerts = log.ask(list_alerts={"filter": room}).list_alerts.alerts
@@ -138,12 +140,12 @@ def test_a_limited_teacher_reaches_only_the_students_of_her_groups():
         for query in (
             {"get_classroom": room}, {"list_classrooms": {}}, {"get_seats": room},
             {"get_join": room}, {"list_alerts": {}}, {"list_aggregates": room},
-            {"list_lessons": {**room, "with_lone_work": True}},
+            {"list_lessons": {**room, "with_lone_work": True}}, {"get_places": room},
         ):  # fmt: skip
             text = str(log.ask(**query))
             assert [each for each in everybody if f'"{each}"' in text] == ["ana", "ben"], query
         assert not log.ask(get_join=room).get_join.HasField("code")
-        of_codes = ("open_join", "close_join", "free_names")
+        of_codes = ("open_join", "close_join", "free_names", "confirm_names")
         for name in ("put_seats", "put_own_class", "end_lesson", *of_codes):
             assert log.refuse(**{name: room}).reason == "ROLE"
     check_restored(log.entries, len(log.entries) - 1)

@@ -66,24 +66,59 @@ class OwnClass(School):
             result = self.apply_fields(submit_answer=body)
         return result.refusal.reason or result.hand_in.attempts_left
 
-    def work(self, name="Ana", key=""):
+    def work(self, name="Ana", key="", **fields):
         with self.caller("door"):
-            result = self.query(get_work={**self.student(name), "hold_key": key})
+            result = self.query(get_work={**self.student(name), "hold_key": key, **fields})
         return result.refusal.reason or result.get_work
 
     def marks(self, name="Ana", place=0):
         answers = self.work(name).sets[0].questions[place].answers
         return [answer_pb2.Verdict.Name(each.mark.verdict)[8:].lower() for each in answers]
 
-    def take(self, name="Ana", key="key", code=CODE):
+    def take(self, name="Ana", key="key", code=CODE, **fields):
         """Returns the reason of a refusal; nothing if the device has the name."""
-        body = {**self.student(name), "key_sha256": digest(key), "code": code}
+        body = {**self.student(name), "key_sha256": digest(key), "code": code, **fields}
         with self.caller("door"):
             return self.apply_fields(take_name=body).refusal.reason
 
     def holds(self, name="Ana", key="key"):
         with self.caller("door"):
             return not self.query(get_hold={**self.student(name), "hold_key": key}).refusal.reason
+
+    def join(self, key, name="Ana", earlier=""):
+        """As `take`, with a new code."""
+        code = self.do(open_join={**self.room, "code": f"C{next(self._keys)}"}).join_code.code
+        return self.take(name, key, code, earlier_key_sha256=digest(earlier) if earlier else b"")
+
+    def leave(self, key, name="Ana"):
+        with self.caller("door"):
+            self.do(leave_name={**self.student(name), "key_sha256": digest(key)})
+
+    def member(self, name="Ana"):
+        return next(each for each in self.members() if each.student_id == self.ids[name])
+
+    def membership(self):
+        """Returns this class in Ana's export."""
+        with self.caller("pat"):
+            found = self.ask(export_student_data={"student_id": self.ids["Ana"]})
+        return found.export_student_data.data.memberships[0]
+
+    def confirm(self, member):
+        names = [{"student_id": member.student_id, "hold_start_ms": member.hold.start_ms}]
+        return self.do(confirm_names={**self.room, "names": names}).changed_count
+
+    def lead(self, **fields):
+        return self.do(lead_set=self.set_ids | fields).question_set
+
+    def place(self, name="Ana", key="", **fields):
+        place = {**self.student(name), "question_id": self.set.question_ids[0], "online": True}
+        return {"place": place | fields, "key_sha256": digest(key) if key else b""}
+
+    def report(self, *places, reporter="web", door="door", **command):
+        """Returns whether the reporter was unknown."""
+        with self.caller(door):
+            body = {"reporter_id": reporter, "places": places}
+            return self.do(report_places=body, **command).reporter_was_unknown
 
     def totals(self):
         [lesson] = self.ask(list_lessons=self.room).list_lessons.lessons

@@ -91,7 +91,7 @@ def test_the_next_holder_reads_no_earlier_text_or_mark(room):
     room.do(free_names={**room.room, "everybody": True})
     room.take(key="next")
     shown = room.work(key="next").sets[0].questions[0]
-    assert (list(shown.answers), shown.earlier_answers, shown.attempts_left) == ([], 1, 0)
+    assert (list(shown.answers), shown.earlier_answers, shown.attempts_left) == ([], 1, 4)
 
 
 def test_a_teacher_needs_the_settings_except_to_delete(room):
@@ -116,7 +116,8 @@ def test_a_teacher_reaches_no_other_class_and_no_foreign_id(room):
         assert room.refuse(put_own_class={"classroom_id": "7c", **change}).reason == "NOT_OWN_CLASS"
     assert room.refuse(delete_own_class={"classroom_id": "7c"}).reason == "NOT_OWN_CLASS"
     with room.caller("lee"):
-        for name in ("open_join", "close_join", "free_names", "put_own_class", "delete_own_class"):
+        of_codes = ("open_join", "close_join", "free_names", "confirm_names")
+        for name in (*of_codes, "put_own_class", "delete_own_class"):
             assert room.refuse(**{name: room.room}).reason == "NOT_FOUND"
         assert room.query(get_join=room.room).refusal.reason == "NOT_FOUND"
 

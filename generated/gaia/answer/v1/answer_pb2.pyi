@@ -243,6 +243,10 @@ class QuestionSet(_message.Message):
     UPDATE_MS_FIELD_NUMBER: _builtins.int
     OPEN_MS_FIELD_NUMBER: _builtins.int
     ANSWERS_EXPIRED_FIELD_NUMBER: _builtins.int
+    PAUSED_FIELD_NUMBER: _builtins.int
+    PACED_QUESTION_ID_FIELD_NUMBER: _builtins.int
+    REVEALED_QUESTION_IDS_FIELD_NUMBER: _builtins.int
+    LEAD_END_MS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     set_id: _builtins.str
@@ -252,7 +256,7 @@ class QuestionSet(_message.Message):
     state: Global___SetState.ValueType
     """The state."""
     version: _builtins.int
-    """Grows with each change."""
+    """Grows with each change, except those of pause, pace and revealed questions."""
     decimal_comma: _builtins.bool
     """Its author writes 0,5 and not 0.5. The other sign counts too, unless it could group thousands."""
     update_ms: _builtins.int
@@ -261,9 +265,21 @@ class QuestionSet(_message.Message):
     """When it was opened last; 0 if never."""
     answers_expired: _builtins.bool
     """Some of its answers were deleted after answer.retention."""
+    paused: _builtins.bool
+    """It takes no answers for now."""
+    paced_question_id: _builtins.str
+    """The question at which the students' pages stay; may be empty. Answers to others are still taken."""
+    lead_end_ms: _builtins.int
+    """Pause and pace end with the lesson, when the set closes, or at this time: 3 hours after the last
+    LeadSet. It is 0 without them.
+    """
     @_builtins.property
     def question_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Its questions, in their order."""
+
+    @_builtins.property
+    def revealed_question_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Questions whose answers were shown, so that they take no more; in the order of the set."""
 
     def __init__(
         self,
@@ -278,10 +294,14 @@ class QuestionSet(_message.Message):
         update_ms: _builtins.int = ...,
         open_ms: _builtins.int = ...,
         answers_expired: _builtins.bool = ...,
+        paused: _builtins.bool = ...,
+        paced_question_id: _builtins.str = ...,
+        revealed_question_ids: _abc.Iterable[_builtins.str] | None = ...,
+        lead_end_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers_expired", b"answers_expired", "classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "open_ms", b"open_ms", "question_ids", b"question_ids", "set_id", b"set_id", "state", b"state", "title", b"title", "update_ms", b"update_ms", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers_expired", b"answers_expired", "classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "lead_end_ms", b"lead_end_ms", "open_ms", b"open_ms", "paced_question_id", b"paced_question_id", "paused", b"paused", "question_ids", b"question_ids", "revealed_question_ids", b"revealed_question_ids", "set_id", b"set_id", "state", b"state", "title", b"title", "update_ms", b"update_ms", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -906,6 +926,7 @@ class SubmitAnswerRequest(_message.Message):
     QUESTION_ID_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     DEADLINE_FIELD_NUMBER: _builtins.int
+    HOLD_KEY_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     student_id: _builtins.str
@@ -920,6 +941,10 @@ class SubmitAnswerRequest(_message.Message):
     """The question."""
     text: _builtins.str
     """What the student wrote; 1 to 2,000 characters, and not only white space."""
+    hold_key: _builtins.str
+    """The secret of a device that has joined by a code. From feature level 25 on, a new answer is
+    FAILED_PRECONDITION with the reason NAME_FREED if its hold has ended.
+    """
     @_builtins.property
     def deadline(self) -> _duration_pb2.Duration:
         """After this time without a proposal the answer goes to the teacher; 1 s to a day, unset is 2
@@ -936,10 +961,11 @@ class SubmitAnswerRequest(_message.Message):
         question_id: _builtins.str = ...,
         text: _builtins.str = ...,
         deadline: _duration_pb2.Duration | None = ...,
+        hold_key: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["deadline", b"deadline"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "app_name", b"app_name", "classroom_id", b"classroom_id", "deadline", b"deadline", "question_id", b"question_id", "student_id", b"student_id", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "app_name", b"app_name", "classroom_id", b"classroom_id", "deadline", b"deadline", "hold_key", b"hold_key", "question_id", b"question_id", "student_id", b"student_id", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1403,6 +1429,7 @@ class WatchAnswersRequest(_message.Message):
     QUESTION_ID_FIELD_NUMBER: _builtins.int
     SET_ID_FIELD_NUMBER: _builtins.int
     OPEN_SETS_FIELD_NUMBER: _builtins.int
+    WITH_PLACES_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     question_id: _builtins.str
@@ -1411,6 +1438,8 @@ class WatchAnswersRequest(_message.Message):
     """Sends only the questions of this set, and the answers to all of them."""
     open_sets: _builtins.bool
     """The same for all sets that are open."""
+    with_places: _builtins.bool
+    """Also sends the places of the students."""
     def __init__(
         self,
         *,
@@ -1418,10 +1447,11 @@ class WatchAnswersRequest(_message.Message):
         question_id: _builtins.str = ...,
         set_id: _builtins.str = ...,
         open_sets: _builtins.bool = ...,
+        with_places: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "open_sets", b"open_sets", "question_id", b"question_id", "set_id", b"set_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "open_sets", b"open_sets", "question_id", b"question_id", "set_id", b"set_id", "with_places", b"with_places"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1442,6 +1472,8 @@ class WatchAnswersResponse(_message.Message):
     MORE_FIELD_NUMBER: _builtins.int
     SETS_FIELD_NUMBER: _builtins.int
     REMOVED_SET_IDS_FIELD_NUMBER: _builtins.int
+    PLACES_FIELD_NUMBER: _builtins.int
+    REMOVED_PLACE_IDS_FIELD_NUMBER: _builtins.int
     more: _builtins.bool
     """More changes of the same moment follow at once."""
     @_builtins.property
@@ -1468,6 +1500,14 @@ class WatchAnswersResponse(_message.Message):
     def removed_set_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Sets that are gone."""
 
+    @_builtins.property
+    def places(self) -> _containers.RepeatedCompositeFieldContainer[Global___Place]:
+        """New and changed places."""
+
+    @_builtins.property
+    def removed_place_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Students whose places are gone."""
+
     def __init__(
         self,
         *,
@@ -1478,10 +1518,12 @@ class WatchAnswersResponse(_message.Message):
         more: _builtins.bool = ...,
         sets: _abc.Iterable[Global___QuestionSet] | None = ...,
         removed_set_ids: _abc.Iterable[_builtins.str] | None = ...,
+        places: _abc.Iterable[Global___Place] | None = ...,
+        removed_place_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "more", b"more", "questions", b"questions", "removed_answer_ids", b"removed_answer_ids", "removed_question_ids", b"removed_question_ids", "removed_set_ids", b"removed_set_ids", "sets", b"sets"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "more", b"more", "places", b"places", "questions", b"questions", "removed_answer_ids", b"removed_answer_ids", "removed_place_ids", b"removed_place_ids", "removed_question_ids", b"removed_question_ids", "removed_set_ids", b"removed_set_ids", "sets", b"sets"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1911,18 +1953,26 @@ class GetWorkRequest(_message.Message):
     WAIT_FIELD_NUMBER: _builtins.int
     KNOWN_VERSION_FIELD_NUMBER: _builtins.int
     CONSISTENCY_FIELD_NUMBER: _builtins.int
+    WITH_CLOSED_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     student_id: _builtins.str
     """The student. Without one there are no answers, as for a teacher's preview."""
     hold_key: _builtins.str
-    """The secret of a device that has joined by a code. Answers from before its hold are then hidden.
+    """The secret of a device that has joined by a code. Answers of other devices are then hidden.
     If the hold has ended, the answer is FAILED_PRECONDITION with the reason NAME_FREED.
     """
     known_version: _builtins.str
     """The version of an earlier answer. Without it the call does not wait."""
     consistency: _common_pb2.Consistency.ValueType
     """Freshness of the answer; linearizable by default."""
+    with_closed: _builtins.bool
+    """Also lists closed sets, from feature level 25 on."""
+    set_id: _builtins.str
+    """Reads only this set, if it is open, or closed with answers of the student. Otherwise, and below
+    feature level 25, the response has no set.
+    """
     @_builtins.property
     def wait(self) -> _duration_pb2.Duration:
         """Longest wait until the answer differs from known_version; at most 60 s."""
@@ -1936,10 +1986,12 @@ class GetWorkRequest(_message.Message):
         wait: _duration_pb2.Duration | None = ...,
         known_version: _builtins.str = ...,
         consistency: _common_pb2.Consistency.ValueType = ...,
+        with_closed: _builtins.bool = ...,
+        set_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["wait", b"wait"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency", "hold_key", b"hold_key", "known_version", b"known_version", "student_id", b"student_id", "wait", b"wait"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency", "hold_key", b"hold_key", "known_version", b"known_version", "set_id", b"set_id", "student_id", b"student_id", "wait", b"wait", "with_closed", b"with_closed"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1954,6 +2006,7 @@ class GetWorkResponse(_message.Message):
     SETS_FIELD_NUMBER: _builtins.int
     CLASSROOM_NAME_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
+    CLOSED_SETS_FIELD_NUMBER: _builtins.int
     classroom_name: _builtins.str
     """Name of the classroom for people."""
     version: _builtins.str
@@ -1962,24 +2015,65 @@ class GetWorkResponse(_message.Message):
     def sets(self) -> _containers.RepeatedCompositeFieldContainer[Global___WorkSet]:
         """The open sets, the one that was opened last first. A classroom has at most 10."""
 
+    @_builtins.property
+    def closed_sets(self) -> _containers.RepeatedCompositeFieldContainer[Global___ClosedSet]:
+        """With with_closed, the closed sets in which the student has answers: the 20 that were opened last,
+        newest first.
+        """
+
     def __init__(
         self,
         *,
         sets: _abc.Iterable[Global___WorkSet] | None = ...,
         classroom_name: _builtins.str = ...,
         version: _builtins.str = ...,
+        closed_sets: _abc.Iterable[Global___ClosedSet] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_name", b"classroom_name", "sets", b"sets", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_name", b"classroom_name", "closed_sets", b"closed_sets", "sets", b"sets", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___GetWorkResponse: _TypeAlias = GetWorkResponse  # noqa: Y015
 
 @_typing.final
+class ClosedSet(_message.Message):
+    """ClosedSet names a closed set that a student can read."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SET_ID_FIELD_NUMBER: _builtins.int
+    TITLE_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    MARKED_MS_FIELD_NUMBER: _builtins.int
+    set_id: _builtins.str
+    """The set."""
+    title: _builtins.str
+    """Its title."""
+    version: _builtins.str
+    """Changes when what the student would read in it does."""
+    marked_ms: _builtins.int
+    """Time of the newest mark of a teacher or a worker that she can see; 0 if there is none."""
+    def __init__(
+        self,
+        *,
+        set_id: _builtins.str = ...,
+        title: _builtins.str = ...,
+        version: _builtins.str = ...,
+        marked_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["marked_ms", b"marked_ms", "set_id", b"set_id", "title", b"title", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ClosedSet: _TypeAlias = ClosedSet  # noqa: Y015
+
+@_typing.final
 class WorkSet(_message.Message):
-    """WorkSet is an open set, as one student sees it."""
+    """WorkSet is a set, as one student sees it."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -1987,12 +2081,21 @@ class WorkSet(_message.Message):
     TITLE_FIELD_NUMBER: _builtins.int
     DECIMAL_COMMA_FIELD_NUMBER: _builtins.int
     QUESTIONS_FIELD_NUMBER: _builtins.int
+    CLOSED_FIELD_NUMBER: _builtins.int
+    PAUSED_FIELD_NUMBER: _builtins.int
+    PACED_QUESTION_ID_FIELD_NUMBER: _builtins.int
     set_id: _builtins.str
     """The set."""
     title: _builtins.str
     """Its title."""
     decimal_comma: _builtins.bool
     """Its author writes 0,5 and not 0.5."""
+    closed: _builtins.bool
+    """It is closed, so no question has an attempt left."""
+    paused: _builtins.bool
+    """It takes no answers for now."""
+    paced_question_id: _builtins.str
+    """The question at which the page should stay; may be empty."""
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___WorkQuestion]:
         """Its questions, in their order."""
@@ -2004,10 +2107,13 @@ class WorkSet(_message.Message):
         title: _builtins.str = ...,
         decimal_comma: _builtins.bool = ...,
         questions: _abc.Iterable[Global___WorkQuestion] | None = ...,
+        closed: _builtins.bool = ...,
+        paused: _builtins.bool = ...,
+        paced_question_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["decimal_comma", b"decimal_comma", "questions", b"questions", "set_id", b"set_id", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["closed", b"closed", "decimal_comma", b"decimal_comma", "paced_question_id", b"paced_question_id", "paused", b"paused", "questions", b"questions", "set_id", b"set_id", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2029,6 +2135,7 @@ class WorkQuestion(_message.Message):
     EARLIER_ANSWERS_FIELD_NUMBER: _builtins.int
     ATTEMPTS_LEFT_FIELD_NUMBER: _builtins.int
     SPELLING_COUNTS_FIELD_NUMBER: _builtins.int
+    REVEALED_FIELD_NUMBER: _builtins.int
     question_id: _builtins.str
     """The id for SubmitAnswer, whose app_name must be "gaia"."""
     kind: Global___QuestionKind.ValueType
@@ -2040,13 +2147,15 @@ class WorkQuestion(_message.Message):
     form: Global___NumberForm.ValueType
     """The form of a number."""
     earlier_answers: _builtins.int
-    """Number of further answers from before the hold."""
+    """Number of further answers, which other devices have handed in."""
     attempts_left: _builtins.int
-    """How many more answers the student may hand in. A right one leaves none; with earlier_answers
-    it is 0.
+    """How many more answers the student may hand in. A right one leaves none. Below feature level 25
+    it is 0 with earlier_answers.
     """
     spelling_counts: _builtins.bool
     """Spelling counts, so the device should correct nothing. It is set from feature level 24 on."""
+    revealed: _builtins.bool
+    """The teacher has shown its answers, so it has no attempt left."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The choices."""
@@ -2068,10 +2177,11 @@ class WorkQuestion(_message.Message):
         earlier_answers: _builtins.int = ...,
         attempts_left: _builtins.int = ...,
         spelling_counts: _builtins.bool = ...,
+        revealed: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "attempts_left", b"attempts_left", "choices", b"choices", "earlier_answers", b"earlier_answers", "form", b"form", "kind", b"kind", "question_id", b"question_id", "spelling_counts", b"spelling_counts", "text", b"text", "unit", b"unit"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "attempts_left", b"attempts_left", "choices", b"choices", "earlier_answers", b"earlier_answers", "form", b"form", "kind", b"kind", "question_id", b"question_id", "revealed", b"revealed", "spelling_counts", b"spelling_counts", "text", b"text", "unit", b"unit"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2108,3 +2218,229 @@ class OwnAnswer(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___OwnAnswer: _TypeAlias = OwnAnswer  # noqa: Y015
+
+@_typing.final
+class LeadSetRequest(_message.Message):
+    """LeadSetRequest names what changes; all else stays."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    PAUSED_FIELD_NUMBER: _builtins.int
+    PACED_QUESTION_ID_FIELD_NUMBER: _builtins.int
+    REVEAL_QUESTION_ID_FIELD_NUMBER: _builtins.int
+    UNREVEAL_QUESTION_ID_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    paused: _builtins.bool
+    """Begins or ends a pause."""
+    paced_question_id: _builtins.str
+    """The question at which the students' pages stay; empty lets them move again."""
+    reveal_question_id: _builtins.str
+    """A question whose answers are shown now."""
+    unreveal_question_id: _builtins.str
+    """A question that takes answers again."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        paused: _builtins.bool | None = ...,
+        paced_question_id: _builtins.str | None = ...,
+        reveal_question_id: _builtins.str = ...,
+        unreveal_question_id: _builtins.str = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_paced_question_id", b"_paced_question_id", "_paused", b"_paused", "paced_question_id", b"paced_question_id", "paused", b"paused"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_paced_question_id", b"_paced_question_id", "_paused", b"_paused", "classroom_id", b"classroom_id", "paced_question_id", b"paced_question_id", "paused", b"paused", "request_id", b"request_id", "reveal_question_id", b"reveal_question_id", "set_id", b"set_id", "unreveal_question_id", b"unreveal_question_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__paced_question_id: _TypeAlias = _typing.Literal["paced_question_id"]  # noqa: Y015
+    _WhichOneofArgType__paced_question_id: _TypeAlias = _typing.Literal["_paced_question_id", b"_paced_question_id"]  # noqa: Y015
+    _WhichOneofReturnType__paused: _TypeAlias = _typing.Literal["paused"]  # noqa: Y015
+    _WhichOneofArgType__paused: _TypeAlias = _typing.Literal["_paused", b"_paused"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__paced_question_id) -> _WhichOneofReturnType__paced_question_id | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__paused) -> _WhichOneofReturnType__paused | None: ...
+
+Global___LeadSetRequest: _TypeAlias = LeadSetRequest  # noqa: Y015
+
+@_typing.final
+class LeadSetResponse(_message.Message):
+    """LeadSetResponse has the set as it is stored."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SET_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def set(self) -> Global___QuestionSet:
+        """The set."""
+
+    def __init__(
+        self,
+        *,
+        set: Global___QuestionSet | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["set", b"set"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "set", b"set", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LeadSetResponse: _TypeAlias = LeadSetResponse  # noqa: Y015
+
+@_typing.final
+class Place(_message.Message):
+    """Place says where a student's page is. It goes when her hold ends or she leaves the roster, and if
+    she is offline at the end of the lesson or for 45 minutes.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    QUESTION_ID_FIELD_NUMBER: _builtins.int
+    WRITING_QUESTION_IDS_FIELD_NUMBER: _builtins.int
+    ONLINE_FIELD_NUMBER: _builtins.int
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    student_id: _builtins.str
+    """The student."""
+    question_id: _builtins.str
+    """The question on her screen; empty if there is no open one."""
+    online: _builtins.bool
+    """Her page is connected."""
+    since_ms: _builtins.int
+    """When question_id or online changed last; the cluster sets it."""
+    @_builtins.property
+    def writing_question_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Up to 10 questions with typed text that is not handed in."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        student_id: _builtins.str = ...,
+        question_id: _builtins.str = ...,
+        writing_question_ids: _abc.Iterable[_builtins.str] | None = ...,
+        online: _builtins.bool = ...,
+        since_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "online", b"online", "question_id", b"question_id", "since_ms", b"since_ms", "student_id", b"student_id", "writing_question_ids", b"writing_question_ids"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Place: _TypeAlias = Place  # noqa: Y015
+
+@_typing.final
+class PlaceReport(_message.Message):
+    """PlaceReport is one student's new place."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PLACE_FIELD_NUMBER: _builtins.int
+    HOLD_KEY_FIELD_NUMBER: _builtins.int
+    hold_key: _builtins.str
+    """The secret of her device, if it has joined by a code."""
+    @_builtins.property
+    def place(self) -> Global___Place:
+        """The place. Ids that name no question of an open or closed set are left out."""
+
+    def __init__(
+        self,
+        *,
+        place: Global___Place | None = ...,
+        hold_key: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["place", b"place"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["hold_key", b"hold_key", "place", b"place"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PlaceReport: _TypeAlias = PlaceReport  # noqa: Y015
+
+@_typing.final
+class ReportPlacesRequest(_message.Message):
+    """ReportPlacesRequest holds what has changed at one web process."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REPORTER_ID_FIELD_NUMBER: _builtins.int
+    PLACES_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    reporter_id: _builtins.str
+    """An id that the process draws at its start. It has one lease for each school that its calls name."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def places(self) -> _containers.RepeatedCompositeFieldContainer[Global___PlaceReport]:
+        """Up to 200 places. These are dropped without an error: those of students whom the roster or the
+        caller lacks, those of ended holds, those beyond 1,000 in a classroom, and "offline" for a place
+        that is not online at this reporter.
+        """
+
+    def __init__(
+        self,
+        *,
+        reporter_id: _builtins.str = ...,
+        places: _abc.Iterable[Global___PlaceReport] | None = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["places", b"places", "reporter_id", b"reporter_id", "request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReportPlacesRequest: _TypeAlias = ReportPlacesRequest  # noqa: Y015
+
+@_typing.final
+class ReportPlacesResponse(_message.Message):
+    """ReportPlacesResponse says whether the cluster still knew the reporter."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    WAS_UNKNOWN_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    was_unknown: _builtins.bool
+    """The reporter had no lease, so it must send all its places again. It should also do so after a
+    call with an unknown outcome.
+    """
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        was_unknown: _builtins.bool = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term", "was_unknown", b"was_unknown"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReportPlacesResponse: _TypeAlias = ReportPlacesResponse  # noqa: Y015

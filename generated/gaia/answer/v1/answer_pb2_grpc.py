@@ -126,6 +126,16 @@ class AnswerServiceStub(object):
                 request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkRequest.SerializeToString,
                 response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkResponse.FromString,
                 _registered_method=True)
+        self.LeadSet = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/LeadSet',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetResponse.FromString,
+                _registered_method=True)
+        self.ReportPlaces = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/ReportPlaces',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ReportPlacesRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ReportPlacesResponse.FromString,
+                _registered_method=True)
 
 
 class AnswerServiceServicer(object):
@@ -173,8 +183,9 @@ class AnswerServiceServicer(object):
     def SubmitAnswer(self, request, context):
         """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it. In a set only a
         text question gets a task, and a choice or number is marked at once. These refusals cost no
-        attempt: FAILED_PRECONDITION with the reason SET_CLOSED, and INVALID_ARGUMENT with NOT_A_CHOICE,
-        NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or OTHER_FORM.
+        attempt: FAILED_PRECONDITION with the reason SET_CLOSED, SET_PAUSED or ANSWERS_SHOWN, and
+        INVALID_ARGUMENT with NOT_A_CHOICE, NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or
+        OTHER_FORM.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -273,6 +284,23 @@ class AnswerServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def LeadSet(self, request, context):
+        """LeadSet pauses a set, keeps the students' pages at one question, or ends the attempts at a
+        question whose answers are shown. Pause and pace need an open set (SET_CLOSED). It needs feature
+        level 25.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ReportPlaces(self, request, context):
+        """ReportPlaces says which students have come, gone or moved to another question. It renews the
+        reporter's lease of 45 s, at whose end its places turn offline. It needs feature level 25.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_AnswerServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -360,6 +388,16 @@ def add_AnswerServiceServicer_to_server(servicer, server):
                     servicer.GetWork,
                     request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkRequest.FromString,
                     response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkResponse.SerializeToString,
+            ),
+            'LeadSet': grpc.unary_unary_rpc_method_handler(
+                    servicer.LeadSet,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetResponse.SerializeToString,
+            ),
+            'ReportPlaces': grpc.unary_unary_rpc_method_handler(
+                    servicer.ReportPlaces,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ReportPlacesRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ReportPlacesResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -828,6 +866,60 @@ class AnswerService(object):
             '/gaia.answer.v1.AnswerService/GetWork',
             gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkRequest.SerializeToString,
             gaia_dot_answer_dot_v1_dot_answer__pb2.GetWorkResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def LeadSet(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/LeadSet',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ReportPlaces(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/ReportPlaces',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.ReportPlacesRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.ReportPlacesResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -57,8 +57,9 @@ class AnswerServiceStub:
     SubmitAnswer: _grpc.UnaryUnaryMultiCallable[_answer_pb2.SubmitAnswerRequest, _answer_pb2.SubmitAnswerResponse]
     """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it. In a set only a
     text question gets a task, and a choice or number is marked at once. These refusals cost no
-    attempt: FAILED_PRECONDITION with the reason SET_CLOSED, and INVALID_ARGUMENT with NOT_A_CHOICE,
-    NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or OTHER_FORM.
+    attempt: FAILED_PRECONDITION with the reason SET_CLOSED, SET_PAUSED or ANSWERS_SHOWN, and
+    INVALID_ARGUMENT with NOT_A_CHOICE, NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or
+    OTHER_FORM.
     """
     GetMark: _grpc.UnaryUnaryMultiCallable[_answer_pb2.GetMarkRequest, _answer_pb2.GetMarkResponse]
     """GetMark reads the mark of an answer, and can wait for it or for a correction."""
@@ -100,6 +101,15 @@ class AnswerServiceStub:
     """GetWork reads what one student sees: the open sets, and the student's own answers with their
     marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
     """
+    LeadSet: _grpc.UnaryUnaryMultiCallable[_answer_pb2.LeadSetRequest, _answer_pb2.LeadSetResponse]
+    """LeadSet pauses a set, keeps the students' pages at one question, or ends the attempts at a
+    question whose answers are shown. Pause and pace need an open set (SET_CLOSED). It needs feature
+    level 25.
+    """
+    ReportPlaces: _grpc.UnaryUnaryMultiCallable[_answer_pb2.ReportPlacesRequest, _answer_pb2.ReportPlacesResponse]
+    """ReportPlaces says which students have come, gone or moved to another question. It renews the
+    reporter's lease of 45 s, at whose end its places turn offline. It needs feature level 25.
+    """
 
 @_typing.type_check_only
 class AnswerServiceAsyncStub(AnswerServiceStub):
@@ -130,8 +140,9 @@ class AnswerServiceAsyncStub(AnswerServiceStub):
     SubmitAnswer: _aio.UnaryUnaryMultiCallable[_answer_pb2.SubmitAnswerRequest, _answer_pb2.SubmitAnswerResponse]  # type: ignore[assignment]
     """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it. In a set only a
     text question gets a task, and a choice or number is marked at once. These refusals cost no
-    attempt: FAILED_PRECONDITION with the reason SET_CLOSED, and INVALID_ARGUMENT with NOT_A_CHOICE,
-    NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or OTHER_FORM.
+    attempt: FAILED_PRECONDITION with the reason SET_CLOSED, SET_PAUSED or ANSWERS_SHOWN, and
+    INVALID_ARGUMENT with NOT_A_CHOICE, NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or
+    OTHER_FORM.
     """
     GetMark: _aio.UnaryUnaryMultiCallable[_answer_pb2.GetMarkRequest, _answer_pb2.GetMarkResponse]  # type: ignore[assignment]
     """GetMark reads the mark of an answer, and can wait for it or for a correction."""
@@ -172,6 +183,15 @@ class AnswerServiceAsyncStub(AnswerServiceStub):
     GetWork: _aio.UnaryUnaryMultiCallable[_answer_pb2.GetWorkRequest, _answer_pb2.GetWorkResponse]  # type: ignore[assignment]
     """GetWork reads what one student sees: the open sets, and the student's own answers with their
     marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
+    """
+    LeadSet: _aio.UnaryUnaryMultiCallable[_answer_pb2.LeadSetRequest, _answer_pb2.LeadSetResponse]  # type: ignore[assignment]
+    """LeadSet pauses a set, keeps the students' pages at one question, or ends the attempts at a
+    question whose answers are shown. Pause and pace need an open set (SET_CLOSED). It needs feature
+    level 25.
+    """
+    ReportPlaces: _aio.UnaryUnaryMultiCallable[_answer_pb2.ReportPlacesRequest, _answer_pb2.ReportPlacesResponse]  # type: ignore[assignment]
+    """ReportPlaces says which students have come, gone or moved to another question. It renews the
+    reporter's lease of 45 s, at whose end its places turn offline. It needs feature level 25.
     """
 
 class AnswerServiceServicer:
@@ -225,8 +245,9 @@ class AnswerServiceServicer:
     ) -> _typing.Union[_answer_pb2.SubmitAnswerResponse, _abc.Awaitable[_answer_pb2.SubmitAnswerResponse]]:
         """SubmitAnswer stores an answer, and adds a task of the type gaia.grade for it. In a set only a
         text question gets a task, and a choice or number is marked at once. These refusals cost no
-        attempt: FAILED_PRECONDITION with the reason SET_CLOSED, and INVALID_ARGUMENT with NOT_A_CHOICE,
-        NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or OTHER_FORM.
+        attempt: FAILED_PRECONDITION with the reason SET_CLOSED, SET_PAUSED or ANSWERS_SHOWN, and
+        INVALID_ARGUMENT with NOT_A_CHOICE, NOT_A_NUMBER, UNCLEAR_NUMBER (as in 16,000), OTHER_UNIT or
+        OTHER_FORM.
         """
 
     def GetMark(
@@ -327,6 +348,25 @@ class AnswerServiceServicer:
     ) -> _typing.Union[_answer_pb2.GetWorkResponse, _abc.Awaitable[_answer_pb2.GetWorkResponse]]:
         """GetWork reads what one student sees: the open sets, and the student's own answers with their
         marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
+        """
+
+    def LeadSet(
+        self,
+        request: _answer_pb2.LeadSetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.LeadSetResponse, _abc.Awaitable[_answer_pb2.LeadSetResponse]]:
+        """LeadSet pauses a set, keeps the students' pages at one question, or ends the attempts at a
+        question whose answers are shown. Pause and pace need an open set (SET_CLOSED). It needs feature
+        level 25.
+        """
+
+    def ReportPlaces(
+        self,
+        request: _answer_pb2.ReportPlacesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.ReportPlacesResponse, _abc.Awaitable[_answer_pb2.ReportPlacesResponse]]:
+        """ReportPlaces says which students have come, gone or moved to another question. It renews the
+        reporter's lease of 45 s, at whose end its places turn offline. It needs feature level 25.
         """
 
 def add_AnswerServiceServicer_to_server(servicer: AnswerServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

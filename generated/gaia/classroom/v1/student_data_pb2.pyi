@@ -174,6 +174,8 @@ class Membership(_message.Message):
     TYPED_NAME_FIELD_NUMBER: _builtins.int
     HOLD_FIELD_NUMBER: _builtins.int
     GROUP_IDS_FIELD_NUMBER: _builtins.int
+    REMEMBERS_DEVICE_FIELD_NUMBER: _builtins.int
+    PLACE_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     name: _builtins.str
@@ -182,6 +184,8 @@ class Membership(_message.Message):
     """Place in its seating plan, from 0; unset if the student has none."""
     typed_name: _builtins.str
     """The student's name, if a teacher of this classroom has typed one."""
+    remembers_device: _builtins.bool
+    """The hash of a secret is kept, by which the device of an earlier lesson sees its answers again."""
     @_builtins.property
     def hold(self) -> _join_pb2.Hold:
         """The hold of a device that has joined under this name; may be absent."""
@@ -189,6 +193,10 @@ class Membership(_message.Message):
     @_builtins.property
     def group_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The student's groups in it, sorted."""
+
+    @_builtins.property
+    def place(self) -> _answer_pb2.Place:
+        """The question at which the student's page is; may be absent."""
 
     def __init__(
         self,
@@ -199,10 +207,12 @@ class Membership(_message.Message):
         typed_name: _builtins.str = ...,
         hold: _join_pb2.Hold | None = ...,
         group_ids: _abc.Iterable[_builtins.str] | None = ...,
+        remembers_device: _builtins.bool = ...,
+        place: _answer_pb2.Place | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "hold", b"hold", "seat", b"seat"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "hold", b"hold", "place", b"place", "seat", b"seat"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "classroom_id", b"classroom_id", "group_ids", b"group_ids", "hold", b"hold", "name", b"name", "seat", b"seat", "typed_name", b"typed_name"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "classroom_id", b"classroom_id", "group_ids", b"group_ids", "hold", b"hold", "name", b"name", "place", b"place", "remembers_device", b"remembers_device", "seat", b"seat", "typed_name", b"typed_name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__seat: _TypeAlias = _typing.Literal["seat"]  # noqa: Y015
     _WhichOneofArgType__seat: _TypeAlias = _typing.Literal["_seat", b"_seat"]  # noqa: Y015

@@ -117,6 +117,7 @@ class SubmitAnswer(_message.Message):
     QUESTION_ID_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     DEADLINE_MS_FIELD_NUMBER: _builtins.int
+    HOLD_KEY_SHA256_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     student_id: _builtins.str
@@ -131,6 +132,8 @@ class SubmitAnswer(_message.Message):
     """What the student wrote."""
     deadline_ms: _builtins.int
     """Deadline of the task, in milliseconds from now; 0 is 2 minutes."""
+    hold_key_sha256: _builtins.bytes
+    """SHA-256 of the secret of a device that has joined; may be empty."""
     def __init__(
         self,
         *,
@@ -141,10 +144,11 @@ class SubmitAnswer(_message.Message):
         question_id: _builtins.str = ...,
         text: _builtins.str = ...,
         deadline_ms: _builtins.int = ...,
+        hold_key_sha256: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "app_name", b"app_name", "classroom_id", b"classroom_id", "deadline_ms", b"deadline_ms", "question_id", b"question_id", "student_id", b"student_id", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "app_name", b"app_name", "classroom_id", b"classroom_id", "deadline_ms", b"deadline_ms", "hold_key_sha256", b"hold_key_sha256", "question_id", b"question_id", "student_id", b"student_id", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -313,6 +317,55 @@ class PutSet(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___PutSet: _TypeAlias = PutSet  # noqa: Y015
+
+@_typing.final
+class LeadSet(_message.Message):
+    """LeadSet changes pause, pace or the revealed questions of a set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    PAUSED_FIELD_NUMBER: _builtins.int
+    PACED_QUESTION_ID_FIELD_NUMBER: _builtins.int
+    REVEAL_QUESTION_ID_FIELD_NUMBER: _builtins.int
+    UNREVEAL_QUESTION_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    paused: _builtins.bool
+    """Begins or ends a pause."""
+    paced_question_id: _builtins.str
+    """The question at which the students' pages stay; empty lets them move again."""
+    reveal_question_id: _builtins.str
+    """A question whose answers are shown now."""
+    unreveal_question_id: _builtins.str
+    """A question that takes answers again."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        paused: _builtins.bool | None = ...,
+        paced_question_id: _builtins.str | None = ...,
+        reveal_question_id: _builtins.str = ...,
+        unreveal_question_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_paced_question_id", b"_paced_question_id", "_paused", b"_paused", "paced_question_id", b"paced_question_id", "paused", b"paused"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_paced_question_id", b"_paced_question_id", "_paused", b"_paused", "classroom_id", b"classroom_id", "paced_question_id", b"paced_question_id", "paused", b"paused", "reveal_question_id", b"reveal_question_id", "set_id", b"set_id", "unreveal_question_id", b"unreveal_question_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__paced_question_id: _TypeAlias = _typing.Literal["paced_question_id"]  # noqa: Y015
+    _WhichOneofArgType__paced_question_id: _TypeAlias = _typing.Literal["_paced_question_id", b"_paced_question_id"]  # noqa: Y015
+    _WhichOneofReturnType__paused: _TypeAlias = _typing.Literal["paused"]  # noqa: Y015
+    _WhichOneofArgType__paused: _TypeAlias = _typing.Literal["_paused", b"_paused"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__paced_question_id) -> _WhichOneofReturnType__paced_question_id | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__paused) -> _WhichOneofReturnType__paused | None: ...
+
+Global___LeadSet: _TypeAlias = LeadSet  # noqa: Y015
 
 @_typing.final
 class DeleteSet(_message.Message):

@@ -4,6 +4,7 @@ isort:skip_file
 """
 
 from collections import abc as _abc
+from gaia.answer.v1 import answer_pb2 as _answer_pb2
 from gaia.join.v1 import join_pb2 as _join_pb2
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
@@ -104,6 +105,34 @@ class FreeNames(_message.Message):
 Global___FreeNames: _TypeAlias = FreeNames  # noqa: Y015
 
 @_typing.final
+class ConfirmNames(_message.Message):
+    """ConfirmNames lets holds see all answers of their students."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    NAMES_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    @_builtins.property
+    def names(self) -> _containers.RepeatedCompositeFieldContainer[_join_pb2.ConfirmedName]:
+        """The holds."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        names: _abc.Iterable[_join_pb2.ConfirmedName] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "names", b"names"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfirmNames: _TypeAlias = ConfirmNames  # noqa: Y015
+
+@_typing.final
 class PutOwnClass(_message.Message):
     """PutOwnClass makes or changes a teacher's own class."""
 
@@ -183,6 +212,7 @@ class HeldName(_message.Message):
     STUDENT_ID_FIELD_NUMBER: _builtins.int
     KEY_SHA256_FIELD_NUMBER: _builtins.int
     CODE_FIELD_NUMBER: _builtins.int
+    EARLIER_KEY_SHA256_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     student_id: _builtins.str
@@ -191,6 +221,8 @@ class HeldName(_message.Message):
     """SHA-256 of the device's secret."""
     code: _builtins.str
     """The code, to take it."""
+    earlier_key_sha256: _builtins.bytes
+    """SHA-256 of the secret of the device's last hold, to take it; may be empty."""
     def __init__(
         self,
         *,
@@ -198,10 +230,11 @@ class HeldName(_message.Message):
         student_id: _builtins.str = ...,
         key_sha256: _builtins.bytes = ...,
         code: _builtins.str = ...,
+        earlier_key_sha256: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "code", b"code", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "code", b"code", "earlier_key_sha256", b"earlier_key_sha256", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -251,15 +284,20 @@ class HoldRecord(_message.Message):
     KEY_SHA256_FIELD_NUMBER: _builtins.int
     HOLD_FIELD_NUMBER: _builtins.int
     FIRST_ANSWER_FIELD_NUMBER: _builtins.int
+    EARLIER_EDGES_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
     key_sha256: _builtins.bytes
     """SHA-256 of the device's secret."""
     first_answer: _builtins.int
-    """Answers with a lower number are from before it."""
+    """Answers with a lower number are from before it; 0 once a teacher has confirmed it."""
     @_builtins.property
     def hold(self) -> _join_pb2.Hold:
         """Its times."""
+
+    @_builtins.property
+    def earlier_edges(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The edges of the DeviceRecord that it has taken over."""
 
     def __init__(
         self,
@@ -268,10 +306,11 @@ class HoldRecord(_message.Message):
         key_sha256: _builtins.bytes = ...,
         hold: _join_pb2.Hold | None = ...,
         first_answer: _builtins.int = ...,
+        earlier_edges: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["hold", b"hold"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["first_answer", b"first_answer", "hold", b"hold", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["earlier_edges", b"earlier_edges", "first_answer", b"first_answer", "hold", b"hold", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -330,3 +369,223 @@ class OwnIdsRecord(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___OwnIdsRecord: _TypeAlias = OwnIdsRecord  # noqa: Y015
+
+@_typing.final
+class DevicesRecord(_message.Message):
+    """DevicesRecord is the remembered devices of one classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    DEVICES_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    @_builtins.property
+    def devices(self) -> _containers.RepeatedCompositeFieldContainer[Global___DeviceRecord]:
+        """Sorted by student."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        devices: _abc.Iterable[Global___DeviceRecord] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "devices", b"devices"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DevicesRecord: _TypeAlias = DevicesRecord  # noqa: Y015
+
+@_typing.final
+class DeviceRecord(_message.Message):
+    """DeviceRecord is a device whose hold has run out."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    KEY_SHA256_FIELD_NUMBER: _builtins.int
+    EDGES_FIELD_NUMBER: _builtins.int
+    student_id: _builtins.str
+    """The student."""
+    key_sha256: _builtins.bytes
+    """SHA-256 of the secret of that hold."""
+    @_builtins.property
+    def edges(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Pairs of numbers: it saw the student's answers from the first to before the second."""
+
+    def __init__(
+        self,
+        *,
+        student_id: _builtins.str = ...,
+        key_sha256: _builtins.bytes = ...,
+        edges: _abc.Iterable[_builtins.int] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["edges", b"edges", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeviceRecord: _TypeAlias = DeviceRecord  # noqa: Y015
+
+@_typing.final
+class ReportPlaces(_message.Message):
+    """ReportPlaces stores places, and renews the lease of their reporter."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REPORTER_ID_FIELD_NUMBER: _builtins.int
+    PLACES_FIELD_NUMBER: _builtins.int
+    reporter_id: _builtins.str
+    """The reporter."""
+    @_builtins.property
+    def places(self) -> _containers.RepeatedCompositeFieldContainer[Global___ReportedPlace]:
+        """The places."""
+
+    def __init__(
+        self,
+        *,
+        reporter_id: _builtins.str = ...,
+        places: _abc.Iterable[Global___ReportedPlace] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["places", b"places", "reporter_id", b"reporter_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReportPlaces: _TypeAlias = ReportPlaces  # noqa: Y015
+
+@_typing.final
+class ReportedPlace(_message.Message):
+    """ReportedPlace is one student's new place."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PLACE_FIELD_NUMBER: _builtins.int
+    KEY_SHA256_FIELD_NUMBER: _builtins.int
+    key_sha256: _builtins.bytes
+    """SHA-256 of the device's secret; empty without a hold."""
+    @_builtins.property
+    def place(self) -> _answer_pb2.Place:
+        """The place."""
+
+    def __init__(
+        self,
+        *,
+        place: _answer_pb2.Place | None = ...,
+        key_sha256: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["place", b"place"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key_sha256", b"key_sha256", "place", b"place"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReportedPlace: _TypeAlias = ReportedPlace  # noqa: Y015
+
+@_typing.final
+class GetPlaces(_message.Message):
+    """GetPlaces reads the places of a classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GetPlaces: _TypeAlias = GetPlaces  # noqa: Y015
+
+@_typing.final
+class Places(_message.Message):
+    """Places holds the places of a classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PLACES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def places(self) -> _containers.RepeatedCompositeFieldContainer[_answer_pb2.Place]:
+        """Sorted by student."""
+
+    def __init__(
+        self,
+        *,
+        places: _abc.Iterable[_answer_pb2.Place] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["places", b"places"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Places: _TypeAlias = Places  # noqa: Y015
+
+@_typing.final
+class ReporterRecord(_message.Message):
+    """ReporterRecord is the lease of a web process."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    END_MS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    """Number of its principal, its school and its id, with "/" between them."""
+    end_ms: _builtins.int
+    """End of the lease, in work time."""
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        end_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["end_ms", b"end_ms", "name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReporterRecord: _TypeAlias = ReporterRecord  # noqa: Y015
+
+@_typing.final
+class PlaceRecord(_message.Message):
+    """PlaceRecord is one place."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PLACE_FIELD_NUMBER: _builtins.int
+    REPORTER_FIELD_NUMBER: _builtins.int
+    BY_HOLD_FIELD_NUMBER: _builtins.int
+    reporter: _builtins.str
+    """Name of its reporter; empty while it is offline."""
+    by_hold: _builtins.bool
+    """It came with a hold, and goes with it."""
+    @_builtins.property
+    def place(self) -> _answer_pb2.Place:
+        """The place."""
+
+    def __init__(
+        self,
+        *,
+        place: _answer_pb2.Place | None = ...,
+        reporter: _builtins.str = ...,
+        by_hold: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["place", b"place"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["by_hold", b"by_hold", "place", b"place", "reporter", b"reporter"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PlaceRecord: _TypeAlias = PlaceRecord  # noqa: Y015

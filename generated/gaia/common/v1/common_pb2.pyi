@@ -254,6 +254,10 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """RESOURCE_EXHAUSTED: the teacher has 20 classes of her own."""
     ERROR_REASON_TOO_MANY_STUDENTS: _ErrorReason.ValueType  # 122
     """RESOURCE_EXHAUSTED: an own class has 60 students, or a classroom 1,000 holds or typed names."""
+    ERROR_REASON_SET_PAUSED: _ErrorReason.ValueType  # 123
+    """FAILED_PRECONDITION: the teacher has paused the set; hand in again after the pause."""
+    ERROR_REASON_ANSWERS_SHOWN: _ErrorReason.ValueType  # 124
+    """FAILED_PRECONDITION: the teacher has shown the answers to the question, so it takes no more."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the trailer `gaia-reason`, and in the
@@ -466,6 +470,10 @@ ERROR_REASON_TOO_MANY_OWN_CLASSES: ErrorReason.ValueType  # 121
 """RESOURCE_EXHAUSTED: the teacher has 20 classes of her own."""
 ERROR_REASON_TOO_MANY_STUDENTS: ErrorReason.ValueType  # 122
 """RESOURCE_EXHAUSTED: an own class has 60 students, or a classroom 1,000 holds or typed names."""
+ERROR_REASON_SET_PAUSED: ErrorReason.ValueType  # 123
+"""FAILED_PRECONDITION: the teacher has paused the set; hand in again after the pause."""
+ERROR_REASON_ANSWERS_SHOWN: ErrorReason.ValueType  # 124
+"""FAILED_PRECONDITION: the teacher has shown the answers to the question, so it takes no more."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 
 @_typing.final

@@ -114,10 +114,15 @@ class Member(_message.Message):
     STUDENT_ID_FIELD_NUMBER: _builtins.int
     NAME_FIELD_NUMBER: _builtins.int
     HOLD_FIELD_NUMBER: _builtins.int
+    WAITS_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
     name: _builtins.str
     """The name that a teacher has typed; may be empty."""
+    waits: _builtins.bool
+    """The student has answers that the device with the hold can't see until ConfirmNames. Only GetJoin
+    sets it, from feature level 25 on.
+    """
     @_builtins.property
     def hold(self) -> Global___Hold:
         """Absent while the name is free."""
@@ -128,10 +133,11 @@ class Member(_message.Message):
         student_id: _builtins.str = ...,
         name: _builtins.str = ...,
         hold: Global___Hold | None = ...,
+        waits: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["hold", b"hold"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["hold", b"hold", "name", b"name", "student_id", b"student_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["hold", b"hold", "name", b"name", "student_id", b"student_id", "waits", b"waits"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -418,6 +424,94 @@ class FreeNamesResponse(_message.Message):
 Global___FreeNamesResponse: _TypeAlias = FreeNamesResponse  # noqa: Y015
 
 @_typing.final
+class ConfirmedName(_message.Message):
+    """ConfirmedName names the hold that a teacher has seen. A later one is not confirmed."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    HOLD_START_MS_FIELD_NUMBER: _builtins.int
+    student_id: _builtins.str
+    """The student."""
+    hold_start_ms: _builtins.int
+    """The start_ms of her hold."""
+    def __init__(
+        self,
+        *,
+        student_id: _builtins.str = ...,
+        hold_start_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["hold_start_ms", b"hold_start_ms", "student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfirmedName: _TypeAlias = ConfirmedName  # noqa: Y015
+
+@_typing.final
+class ConfirmNamesRequest(_message.Message):
+    """ConfirmNamesRequest names holds."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    NAMES_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def names(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfirmedName]:
+        """Up to 1,000 holds."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        names: _abc.Iterable[Global___ConfirmedName] | None = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "names", b"names", "request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfirmNamesRequest: _TypeAlias = ConfirmNamesRequest  # noqa: Y015
+
+@_typing.final
+class ConfirmNamesResponse(_message.Message):
+    """ConfirmNamesResponse counts the students who waited, and wait no more."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CONFIRMED_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    confirmed: _builtins.int
+    """Their number."""
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        confirmed: _builtins.int = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "confirmed", b"confirmed", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfirmNamesResponse: _TypeAlias = ConfirmNamesResponse  # noqa: Y015
+
+@_typing.final
 class PutOwnClassRequest(_message.Message):
     """PutOwnClassRequest names what changes; all else stays."""
 
@@ -627,6 +721,7 @@ class TakeNameRequest(_message.Message):
     CLASSROOM_ID_FIELD_NUMBER: _builtins.int
     STUDENT_ID_FIELD_NUMBER: _builtins.int
     HOLD_KEY_FIELD_NUMBER: _builtins.int
+    EARLIER_KEY_FIELD_NUMBER: _builtins.int
     code: _builtins.str
     """The code. It may have ended if the device has the hold already."""
     classroom_id: _builtins.str
@@ -635,6 +730,11 @@ class TakeNameRequest(_message.Message):
     """The student."""
     hold_key: _builtins.str
     """The device's secret: 16 to 128 random characters of an id. Only its hash is stored."""
+    earlier_key: _builtins.str
+    """The hold_key that this device had last for this name. If the cluster remembers the device, the
+    new hold sees what that one saw, and replaces it if it still runs. Another key is ignored, as is
+    any below feature level 25.
+    """
     def __init__(
         self,
         *,
@@ -642,10 +742,11 @@ class TakeNameRequest(_message.Message):
         classroom_id: _builtins.str = ...,
         student_id: _builtins.str = ...,
         hold_key: _builtins.str = ...,
+        earlier_key: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "code", b"code", "hold_key", b"hold_key", "student_id", b"student_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "code", b"code", "earlier_key", b"earlier_key", "hold_key", b"hold_key", "student_id", b"student_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -61,6 +61,11 @@ class JoinServiceStub(object):
                 request_serializer=gaia_dot_join_dot_v1_dot_join__pb2.FreeNamesRequest.SerializeToString,
                 response_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.FreeNamesResponse.FromString,
                 _registered_method=True)
+        self.ConfirmNames = channel.unary_unary(
+                '/gaia.join.v1.JoinService/ConfirmNames',
+                request_serializer=gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesRequest.SerializeToString,
+                response_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesResponse.FromString,
+                _registered_method=True)
         self.PutOwnClass = channel.unary_unary(
                 '/gaia.join.v1.JoinService/PutOwnClass',
                 request_serializer=gaia_dot_join_dot_v1_dot_join__pb2.PutOwnClassRequest.SerializeToString,
@@ -127,7 +132,16 @@ class JoinServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def FreeNames(self, request, context):
-        """FreeNames ends holds, so that their devices are signed out and others can take the names.
+        """FreeNames ends holds, so that their devices are signed out and others can take the names. The
+        devices that these students had in earlier lessons are forgotten too.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ConfirmNames(self, request, context):
+        """ConfirmNames lets the devices that hold these names see all answers of their students. A device
+        that such a student had before is forgotten. It needs feature level 25.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -173,7 +187,7 @@ class JoinServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def LeaveName(self, request, context):
-        """LeaveName ends a device's own hold. One that has ended already is no error.
+        """LeaveName ends a device's own hold, and forgets the device. A hold that has ended is no error.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -201,6 +215,11 @@ def add_JoinServiceServicer_to_server(servicer, server):
                     servicer.FreeNames,
                     request_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.FreeNamesRequest.FromString,
                     response_serializer=gaia_dot_join_dot_v1_dot_join__pb2.FreeNamesResponse.SerializeToString,
+            ),
+            'ConfirmNames': grpc.unary_unary_rpc_method_handler(
+                    servicer.ConfirmNames,
+                    request_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesRequest.FromString,
+                    response_serializer=gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesResponse.SerializeToString,
             ),
             'PutOwnClass': grpc.unary_unary_rpc_method_handler(
                     servicer.PutOwnClass,
@@ -348,6 +367,33 @@ class JoinService(object):
             '/gaia.join.v1.JoinService/FreeNames',
             gaia_dot_join_dot_v1_dot_join__pb2.FreeNamesRequest.SerializeToString,
             gaia_dot_join_dot_v1_dot_join__pb2.FreeNamesResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ConfirmNames(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.join.v1.JoinService/ConfirmNames',
+            gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesRequest.SerializeToString,
+            gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesResponse.FromString,
             options,
             channel_credentials,
             insecure,

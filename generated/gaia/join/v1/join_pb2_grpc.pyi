@@ -50,7 +50,13 @@ class JoinServiceStub:
     GetJoin: _grpc.UnaryUnaryMultiCallable[_join_pb2.GetJoinRequest, _join_pb2.GetJoinResponse]
     """GetJoin reads the code, the typed names and the holds of a classroom, and can wait for a change."""
     FreeNames: _grpc.UnaryUnaryMultiCallable[_join_pb2.FreeNamesRequest, _join_pb2.FreeNamesResponse]
-    """FreeNames ends holds, so that their devices are signed out and others can take the names."""
+    """FreeNames ends holds, so that their devices are signed out and others can take the names. The
+    devices that these students had in earlier lessons are forgotten too.
+    """
+    ConfirmNames: _grpc.UnaryUnaryMultiCallable[_join_pb2.ConfirmNamesRequest, _join_pb2.ConfirmNamesResponse]
+    """ConfirmNames lets the devices that hold these names see all answers of their students. A device
+    that such a student had before is forgotten. It needs feature level 25.
+    """
     PutOwnClass: _grpc.UnaryUnaryMultiCallable[_join_pb2.PutOwnClassRequest, _join_pb2.PutOwnClassResponse]
     """PutOwnClass makes a teacher's own class, or changes one. The cluster draws all ids, which begin
     with "own:". In her other classes she can only set names. FAILED_PRECONDITION with the reason
@@ -69,7 +75,7 @@ class JoinServiceStub:
     the reason NAME_FREED.
     """
     LeaveName: _grpc.UnaryUnaryMultiCallable[_join_pb2.LeaveNameRequest, _join_pb2.LeaveNameResponse]
-    """LeaveName ends a device's own hold. One that has ended already is no error."""
+    """LeaveName ends a device's own hold, and forgets the device. A hold that has ended is no error."""
 
 @_typing.type_check_only
 class JoinServiceAsyncStub(JoinServiceStub):
@@ -93,7 +99,13 @@ class JoinServiceAsyncStub(JoinServiceStub):
     GetJoin: _aio.UnaryUnaryMultiCallable[_join_pb2.GetJoinRequest, _join_pb2.GetJoinResponse]  # type: ignore[assignment]
     """GetJoin reads the code, the typed names and the holds of a classroom, and can wait for a change."""
     FreeNames: _aio.UnaryUnaryMultiCallable[_join_pb2.FreeNamesRequest, _join_pb2.FreeNamesResponse]  # type: ignore[assignment]
-    """FreeNames ends holds, so that their devices are signed out and others can take the names."""
+    """FreeNames ends holds, so that their devices are signed out and others can take the names. The
+    devices that these students had in earlier lessons are forgotten too.
+    """
+    ConfirmNames: _aio.UnaryUnaryMultiCallable[_join_pb2.ConfirmNamesRequest, _join_pb2.ConfirmNamesResponse]  # type: ignore[assignment]
+    """ConfirmNames lets the devices that hold these names see all answers of their students. A device
+    that such a student had before is forgotten. It needs feature level 25.
+    """
     PutOwnClass: _aio.UnaryUnaryMultiCallable[_join_pb2.PutOwnClassRequest, _join_pb2.PutOwnClassResponse]  # type: ignore[assignment]
     """PutOwnClass makes a teacher's own class, or changes one. The cluster draws all ids, which begin
     with "own:". In her other classes she can only set names. FAILED_PRECONDITION with the reason
@@ -112,7 +124,7 @@ class JoinServiceAsyncStub(JoinServiceStub):
     the reason NAME_FREED.
     """
     LeaveName: _aio.UnaryUnaryMultiCallable[_join_pb2.LeaveNameRequest, _join_pb2.LeaveNameResponse]  # type: ignore[assignment]
-    """LeaveName ends a device's own hold. One that has ended already is no error."""
+    """LeaveName ends a device's own hold, and forgets the device. A hold that has ended is no error."""
 
 class JoinServiceServicer:
     """JoinService lets students join a classroom by a code, and lets a teacher make a class from typed
@@ -153,7 +165,18 @@ class JoinServiceServicer:
         request: _join_pb2.FreeNamesRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_join_pb2.FreeNamesResponse, _abc.Awaitable[_join_pb2.FreeNamesResponse]]:
-        """FreeNames ends holds, so that their devices are signed out and others can take the names."""
+        """FreeNames ends holds, so that their devices are signed out and others can take the names. The
+        devices that these students had in earlier lessons are forgotten too.
+        """
+
+    def ConfirmNames(
+        self,
+        request: _join_pb2.ConfirmNamesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_join_pb2.ConfirmNamesResponse, _abc.Awaitable[_join_pb2.ConfirmNamesResponse]]:
+        """ConfirmNames lets the devices that hold these names see all answers of their students. A device
+        that such a student had before is forgotten. It needs feature level 25.
+        """
 
     def PutOwnClass(
         self,
@@ -202,6 +225,6 @@ class JoinServiceServicer:
         request: _join_pb2.LeaveNameRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_join_pb2.LeaveNameResponse, _abc.Awaitable[_join_pb2.LeaveNameResponse]]:
-        """LeaveName ends a device's own hold. One that has ended already is no error."""
+        """LeaveName ends a device's own hold, and forgets the device. A hold that has ended is no error."""
 
 def add_JoinServiceServicer_to_server(servicer: JoinServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...
