@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Sequence
-from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from contextlib import AsyncExitStack, aclosing, asynccontextmanager, suppress
 
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.web import room
@@ -12,6 +12,7 @@ from gaia_grpc.web.access import TEACHER, Tokens, Visitor, ask_who
 from gaia_grpc.web.cells import Cells, open_cell
 from gaia_grpc.web.config import WebConfig, netloc
 from gaia_grpc.web.doors.entrance import Entrance
+from gaia_grpc.web.join.reporter import Reporters
 from gaia_grpc.web.shares import Shares
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.signin.provider import Remote
@@ -31,6 +32,8 @@ class Site:
         self._tokens = tokens
         own = cells.own.client.connection
         self.entrance = Entrance(own, tokens, config.pass_key, self._connection_to)
+        self.places = Reporters()
+        self.entrance.attend = self.places.attend
         self.config = config
         self.names = Names(config.doors.name_files)
         self.remote = Remote()
@@ -98,4 +101,5 @@ async def open_site(config: WebConfig, tokens: Tokens | None) -> AsyncIterator[S
     ):
         site = Site(Cells(own, config.cells, others), tokens, config)
         others.push_async_callback(site.remote.close)
-        yield site
+        async with aclosing(site.places):  # before the cells, which open later
+            yield site

@@ -93,6 +93,8 @@ class Entrance:
         self.holds = Holds()
         self.seal = Seal(pass_key)
         self.arrivals = Arrivals()
+        self.attend: Callable[[Caller, Exchange, Awaitable[Any]], Awaitable[Any]] | None = None
+        """Wraps each wait of the students' page for its work; cancelled if the page leaves."""
         self.closing = asyncio.Event()
         """Set when the process stops, and all streams must end."""
 

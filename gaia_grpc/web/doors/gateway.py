@@ -206,7 +206,10 @@ class _Rpc:
                 caller.call.count_wait("work" if self._path == permits.GET_WORK else "a mark")
             own, count = partial(call, self._own_stub, request), Attempts(caller.call).count
             is_page = wait_s and self._path == permits.GET_WORK
+            answer: Awaitable[Any]
             answer = _until_an_outage(own, count) if is_page else own(before_attempt=count)
+            if is_page and self._entrance.attend:
+                answer = self._entrance.attend(caller, exchange, answer)
             response = await (_while_connected(exchange, answer) if wait_s else answer)
             if self._path == permits.LEAVE_NAME:
                 self._entrance.holds.forget(caller.pass_)

@@ -120,7 +120,12 @@ CALLS: Final = {
     f"{ANSWERS}SubmitAnswer": Permit(
         SubmitAnswerRequest.DESCRIPTOR,
         # A short deadline cuts off each call of a model, and the school pays for it.
-        {**_IDS, **_free("answer_key", "question_id", "text"), "deadline": Use.IGNORED},
+        {
+            **_IDS,
+            "hold_key": Use.OWN,
+            **_free("answer_key", "question_id", "text"),
+            "deadline": Use.IGNORED,
+        },
     ),
     f"{ANSWERS}GetMark": Permit(
         GetMarkRequest.DESCRIPTOR,
@@ -131,7 +136,8 @@ CALLS: Final = {
         },
     ),
     GET_WORK: Permit(
-        GetWorkRequest.DESCRIPTOR, {**_HOLD, **_free("known_version", "consistency"), **_WAIT}
+        GetWorkRequest.DESCRIPTOR,
+        {**_HOLD, **_free("known_version", "consistency", "with_closed", "set_id"), **_WAIT},
     ),
     LEAVE_NAME: Permit(LeaveNameRequest.DESCRIPTOR, _HOLD),
 }

@@ -1,4 +1,4 @@
-"""/join/names and /join/take: the names of a code, and the pass for one of them.
+"""/join/: the names of a code, the pass for one of them, and the place of a page.
 
 A student sees no id. Each free name comes with a ticket: its code, cell and ids, sealed. So taking
 a name is no way to try codes, and can be repeated after the code has ended.
@@ -11,6 +11,7 @@ import json
 import math
 import re
 import time
+from contextlib import suppress
 from typing import Any, Final, NamedTuple
 
 import structlog
@@ -23,9 +24,11 @@ from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S
 from gaia_grpc.web.doors.exchange import JSON, Exchange
 from gaia_grpc.web.doors.holds import ASK_TIMEOUT_S, Recent
 from gaia_grpc.web.doors.passes import OWN_APP, Pass, cipher_for, lock, unlock
+from gaia_grpc.web.doors.permits import GET_WORK
 from gaia_grpc.web.doors.refusals import HttpError
 from gaia_grpc.web.doors.routes import PRIVATE
 from gaia_grpc.web.join.codes import Guesses, read_code, tag_of
+from gaia_grpc.web.join.places import read_place
 from gaia_grpc.web.site import Site
 
 JOIN_HEADERS: Final = (*PRIVATE, ("Cache-Control", "no-store"))
@@ -73,7 +76,9 @@ class JoinDoor:
         if exchange.path == "/join/names":
             answer = await self._names(exchange, *await _read(exchange, "code"))
         elif exchange.path == "/join/take":
-            answer = await self._take(*await _read(exchange, "ticket", "key"))
+            answer = await self._take(*await _read(exchange, "ticket", "key", earlier=""))
+        elif exchange.path == "/join/place":
+            answer = await self._place(exchange)
         else:
             raise errors.NotFoundError("students join at /join")
         await exchange.answer(200, json.dumps(answer).encode())
@@ -105,6 +110,9 @@ class JoinDoor:
             if not members[student_id].HasField("hold"):
                 ids = classroom.school_id, classroom.classroom_id, student_id
                 offered[-1]["ticket"] = lock(self._tickets, Ticket(code, cell, *ids))
+                # By it a device tells one child in two classes from two with one given name.
+                if len(parts := sorted(name["name"].casefold().split())) > 1:
+                    offered[-1]["child"] = site.entrance.seal.holder("a whole name", *parts)[:6]
         offered.sort(key=lambda each: each["name"])  # or their order would tell of the ids
         return {
             "title": classroom.name,
@@ -139,7 +147,7 @@ class JoinDoor:
         client = (await self._site.cells.get(cell)).client
         return cell, await client.joining.look_up(code, timeout=ASK_TIMEOUT_S)
 
-    async def _take(self, text: str, key: str) -> dict[str, object]:
+    async def _take(self, text: str, key: str, earlier: str) -> dict[str, object]:
         if not HOLD_KEY.fullmatch(key):
             raise errors.InvalidArgumentError("key must be 16 to 128 random letters and digits")
         if not (fields := unlock(self._tickets, text)):
@@ -150,17 +158,26 @@ class JoinDoor:
             raise errors.ResourceExhaustedError(text, retry_after_ms=math.ceil(wait_s * 1000))
         self._takes.count(ticket, TAKES_A_SECOND)
         ids = ticket.student_id, ticket.classroom_id, OWN_APP
+        seal, earlier_key = self._site.entrance.seal, ""
+        # The device's last pass has its key, also after its end. The cluster says whose that is.
+        with suppress(errors.UnauthenticatedError):
+            earlier_key = seal.open(earlier).hold_key
         try:
             client = (await self._site.cells.get(ticket.cell)).client
             hold = await client.joining.take(
-                ticket.code, ticket.classroom_id, ticket.student_id, key, timeout=CALL_TIMEOUT_S
+                ticket.code,
+                ticket.classroom_id,
+                ticket.student_id,
+                key,
+                earlier_key=earlier_key,
+                timeout=CALL_TIMEOUT_S,
             )
         except errors.GaiaError as error:
             raise self._refusal(error) from None
         self._classes.forget(ticket.code)
         # Log time may differ from this machine's, so only the length of the hold is used.
         lifetime_s = math.ceil((hold.end_ms - hold.start_ms) / 1000)
-        seal, end_s = self._site.entrance.seal, math.ceil(time.time()) + lifetime_s
+        end_s = math.ceil(time.time()) + lifetime_s
         # The holder is the student's, or each new hold would bring new limits.
         holder = seal.holder("", *ids, *filter(None, [ticket.cell]))
         return {
@@ -168,6 +185,15 @@ class JoinDoor:
             "expiresInS": lifetime_s,
             "week": hold.stay == join_pb2.STAY_WEEK,
         }
+
+    async def _place(self, exchange: Exchange) -> dict[str, object]:
+        exchange.require_method("POST")
+        caller = await self._site.entrance.admit(exchange, GET_WORK)
+        if caller.pass_ is None:
+            raise errors.PermissionDeniedError("only a student's pass has a place", reason="ROLE")
+        exchange.most_bytes = MAX_REQUEST_BYTES
+        self._site.places.hear(caller, caller.pass_, read_place(await exchange.body()))
+        return {}
 
     def _refusal(self, error: errors.GaiaError) -> errors.GaiaError:
         """Returns the error for a stranger: the cluster's own may name ids and addresses."""
@@ -191,7 +217,7 @@ def _is_wrong(error: errors.GaiaError) -> bool:
     return isinstance(error, errors.NotFoundError | errors.InvalidArgumentError)
 
 
-async def _read(exchange: Exchange, *fields: str) -> list[str]:
+async def _read(exchange: Exchange, *fields: str, **defaults: str) -> list[str]:
     """Returns these texts of a request's JSON. Raises `InvalidArgumentError`."""
     exchange.require_method("POST")
     # So a page of another site can't use up a school's wrong codes: it would need a preflight.
@@ -199,8 +225,8 @@ async def _read(exchange: Exchange, *fields: str) -> list[str]:
         raise HttpError(415, "CONTENT_TYPE", f"Content-Type must be {JSON}")
     exchange.most_bytes = MAX_REQUEST_BYTES
     try:
-        given = json.loads(await exchange.body())
-        texts = [given[name] for name in fields]
+        given = defaults | json.loads(await exchange.body())
+        texts = [given[name] for name in (*fields, *defaults)]
         if all(isinstance(each, str) for each in texts):
             return texts
     except (ValueError, RecursionError, KeyError, TypeError):

@@ -1,10 +1,14 @@
 """A class with a set of questions, and what its students' devices do."""
 
+import asyncio
 import secrets
+from contextlib import aclosing, suppress
 from dataclasses import dataclass
 
 from gaia.answer.v1 import answer_pb2
 from gaia.answer.v1.answer_pb2 import NumberRule, Question
+
+from tests.support.patience import PATIENCE_S
 
 ON = {"classroom.join_codes": "on", "classroom.own_classes": "on"}
 NAMES = ("Ben Okafor", "Anna Berg", "Anna Braun", "Carla")
@@ -40,6 +44,25 @@ class Room:
     async def answers(self):
         return [each async for each in self.client.answers.list(self.id)]
 
+    async def until_places(self, **wanted):
+        """Waits for the places, by given name: "at 2 writing 1 3", or "offline"."""
+        names = {student_id: name.split()[0] for name, student_id in self.students.items()}
+        numbers = {each: str(at) for at, each in enumerate(["", *self.set.question_ids])}
+
+        def text(place):
+            writing = sorted(numbers[each] for each in place.writing_question_ids)
+            parts = ["at", numbers[place.question_id], *(writing and ["writing", *writing])]
+            return " ".join(parts) if place.online else "offline"
+
+        found, watch = None, self.client.sets.watch(self.id, self.set.set_id, with_places=True)
+        with suppress(TimeoutError):
+            async with asyncio.timeout(PATIENCE_S), aclosing(watch) as views:
+                async for view in views:
+                    found = {names[each.student_id]: text(each) for each in view.places}
+                    if found == wanted:
+                        return
+        raise AssertionError(f"{found} is not {wanted}")
+
     async def held(self):
         members = (await self.client.joining.get(self.id)).members
         return sorted(each.name for each in members if each.HasField("hold"))
@@ -71,16 +94,16 @@ class Device:
         offer = await self.post("/join/names", code=code)
         return {each["name"]: each.get("ticket") for each in offer["names"]}
 
-    async def take(self, ticket):
+    async def take(self, ticket, **more):
         """Returns the reason of the refusal, or nothing."""
-        taken = await self.post("/join/take", ticket=ticket, key=self.key)
+        taken = await self.post("/join/take", ticket=ticket, key=self.key, **more)
         if isinstance(taken, str):
             return taken
         self.headers["Authorization"] = f"Bearer {taken['pass']}"
         return ""
 
-    async def join(self, code, name):
-        assert await self.take((await self.tickets(code))[name]) == ""
+    async def join(self, code, name, **more):
+        assert await self.take((await self.tickets(code))[name], **more) == ""
         return self
 
     async def work(self, **request):

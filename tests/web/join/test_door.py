@@ -102,6 +102,7 @@ async def test_a_freed_name_ends_its_pass_and_the_next_holder_reads_nothing_earl
     waiting = asyncio.create_task(friend.work(knownVersion=before["version"], wait="60s"))
     await door.client.joining.free(room.id, [room.students["Ben Okafor"]])
     assert await waiting == "NAME_FREED"
+    assert await friend.hand_in(number, "1") == "NAME_FREED"  # the door does not know it yet
     door.clock.now_s += 2
     assert [
         await friend.work(),
@@ -116,6 +117,20 @@ async def test_a_freed_name_ends_its_pass_and_the_next_holder_reads_nothing_earl
     assert not any(word in ben.told for word in ("4711", "VERDICT", "Divide"))
     assert "appliedIndex" in await ben.post(LEAVE)
     assert (await ben.ask_for_help(), await room.held()) == ("NAME_FREED", [])
+
+
+@pytest.mark.parametrize("whose", ["Ben", "Carla", "changed"])
+async def test_only_her_own_last_pass_brings_her_answers_back(door, whose):
+    room, given = await open_room(door.client), {}
+    for name in ("Carla", "Ben"):
+        device = await Device(door.http).join(room.code, name)
+        await device.hand_in(room.set.question_ids[1], "4711")
+        given[name] = device.headers["Authorization"].split()[1]
+    door.node.advance(181 * MINUTE_MS)
+    code = (await door.client.joining.open(room.id)).code
+    ben = await Device(door.http).join(code, "Ben", earlier=given.get(whose, "gaiap.\u00e9.x"))
+    question = (await ben.work())["sets"][0]["questions"][1]
+    assert ("answers" in question, question["attemptsLeft"]) == (whose == "Ben", 4)
 
 
 async def test_an_outage_signs_nobody_out_and_a_hold_is_asked_for_once_in_2_s(door, monkeypatch):

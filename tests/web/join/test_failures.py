@@ -72,3 +72,5 @@ async def test_a_code_and_its_pass_find_their_cell(tmp_path, monkeypatch):
                 assert "That it floats" in str(await ben.work())
                 assert (await ben.ask_for_help())["results"][0]["acceptedCount"] == 1
                 assert len(await room.answers()) == 1
+                assert await ben.post("/join/place", questionId=room.set.question_ids[0]) == {}
+                await room.until_places(Ben="at 1")
