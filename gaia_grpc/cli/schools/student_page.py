@@ -120,8 +120,8 @@ def _place(place: Place) -> str:
     return ", ".join(filter(None, parts))
 
 
-def _about_school(data: StudentData) -> Iterator[str]:
-    yield _section(
+def _classes(data: StudentData) -> str:
+    return _section(
         "Classes", "Classes whose lists name the student.",
         "Class, Name, Seat, Name that a teacher typed, A device is signed in, Groups, "
         "A device is remembered, Last seen",
@@ -135,6 +135,10 @@ def _about_school(data: StudentData) -> Iterator[str]:
             for each in data.memberships
         ),
     )  # fmt: skip
+
+
+def _about_school(data: StudentData) -> Iterator[str]:
+    yield _classes(data)
     for title, is_lone in (("Lessons", False), ("Work outside lessons", True)):
         rows = [
             (

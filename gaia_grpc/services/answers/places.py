@@ -15,8 +15,8 @@ from gaia.command.v1 import join_record_pb2, query_pb2
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
-from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import LEADING_LEVEL
+from gaia_grpc.state.base.topics import places as places_topic
 
 RECHECK_S: Final = 5.0
 """A teacher's groups change without a touch of the topic."""
@@ -55,7 +55,7 @@ async def _changes(
     ingress: Ingress, classroom_id: str
 ) -> AsyncGenerator[WatchAnswersResponse, None]:
     """Yields all places, and then each difference."""
-    log, topic = ingress.log, topics.places(classroom_id)
+    log, topic = ingress.log, places_topic(classroom_id)
     query = signed(query_pb2.Query(get_places=join_record_pb2.GetPlaces(classroom_id=classroom_id)))
     timeout_s = ingress.consensus.default_timeout_ms / 1000
     sent: dict[str, Place] = {}
