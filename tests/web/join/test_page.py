@@ -4,6 +4,7 @@ import asyncio
 import re
 import time
 from contextlib import asynccontextmanager
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -78,6 +79,14 @@ async def stored(page):
     return await page.evaluate("JSON.stringify([{ ...localStorage }, { ...sessionStorage }])")
 
 
+async def check_screen(page):
+    if await page.evaluate("!window.axe"):
+        await page.evaluate(AXE)
+    found = await page.evaluate("axe.run().then((result) => result.violations)")
+    assert [(each["id"], each["nodes"][0]["html"]) for each in found] == []
+    assert await page.evaluate("document.documentElement.scrollWidth") == PHONE["width"]
+
+
 async def test_a_held_enter_key_sends_the_code_once(school):
     async with phone(school) as page:
         await page.locator("#code").fill("BBBBBBBB")
@@ -143,7 +152,7 @@ async def test_a_lesson_from_the_code_to_the_marks(school):
         await school.client.joining.free(room.id, everybody=True)
         await expect(refusal).to_contain_text("You were signed out")
         await expect(page.get_by_role("heading")).to_have_text("Who are you?")
-        assert not re.search("thought|gaiap|gaia.answer", await stored(page))
+        assert "thought" not in await page.content()
         assert "GetMark" not in asked
         assert asked.count("GetWork") < 30
 
@@ -173,48 +182,182 @@ async def test_without_a_network_no_text_and_no_try_is_lost(school):
         await page.route("**/SubmitAnswer", lambda route: route.abort())
         await press(page, "Hand in")
         await school.client.sets.set_state(room.id, room.set.set_id, answer_pb2.SET_STATE_CLOSED)
-        await expect(page.locator(".idle")).to_contain_text("No questions are open")
+        await expect(page.locator(".closed")).to_contain_text("On its way")
         await page.unroute("**/SubmitAnswer")
-        await expect(page.locator(".lost")).to_have_text(re.compile("has closed.*It is cold"))
+        await expect(page.locator(".unsent")).to_have_text(re.compile("has closed.*It is cold"))
+        await page.reload()
+        await expect(page.locator(".unsent")).to_have_text(re.compile("has closed.*It is cold"))
         assert [each.text for each in await room.answers()] == ["That it floats"]
 
         await school.client.sets.set_state(room.id, room.set.set_id, answer_pb2.SET_STATE_OPEN)
         await page.route("**/SubmitAnswer", lambda route: route.abort())
         await hand_in(page, "It has air")
         await school.client.joining.free(room.id, everybody=True)
-        await expect(page.locator(".refusal")).to_contain_text(
-            "did not reach your teacher: “It has air”"
-        )
+        await expect(page.locator(".refusal")).to_contain_text("It is saved here")
+        await pick(page, "Ben")
+        await expect(page.get_by_role("textbox")).to_have_value("It has air")
+        await expect(page.locator(".refusal")).to_contain_text("You can hand it in now")
 
 
-async def test_a_shared_tablet_keeps_one_lesson_and_each_class_of_a_week(school):
-    rooms = [await open_room(school.client, week=week) for week in (True, False, False)]
-    homework, first, second = rooms
+async def next_lesson(room, page, name):
+    await room.client.lessons.end(room.id)
+    await page.locator("#code").wait_for()
+    room.code = (await room.client.joining.open(room.id)).code
+    await join_in(page, room.code, name)
+
+
+async def test_her_own_device_goes_on_and_another_one_has_her_tries_until_the_tap(school):
+    room = await open_room(school.client, [NUMBER, TEXT])
     async with phone(school) as page:
-        await join_in(page, homework.code, "Carla")
-        await press(page, "Other class")
-        await join_in(page, first.code, "Ben")
+        await join_in(page, room.code, "Ben")
+        await hand_in(page, "54")
+        await expect(page.locator(".outcome")).to_contain_text("Not yet")
+        await page.get_by_role("textbox").fill("0.9")
+        await room.until_places(Ben="at 1 writing 1")
+        await next_lesson(room, page, "Ben")
+        await expect(page.locator("section")).to_have_text(re.compile("Not yet.*54.*4 tries left"))
+        await expect(page.get_by_role("textbox")).to_have_value("0.9")
+        await page.get_by_label("Question 2").click()
+        await room.until_places(Ben="at 2 writing 1")
+    await school.client.joining.free(room.id, [room.students["Ben Okafor"]])
+    async with phone(school) as page:
+        await join_in(page, room.code, "Ben")
+        await page.get_by_label("Question 1").click()
+        section = page.locator("section")
+        await expect(section).to_have_text(re.compile("Ask your teacher to show.*4 tries left"))
+        await expect(section).not_to_contain_text(re.compile("54|Not yet"))
+        await check_screen(page)
+        await hand_in(page, "55")
+        await expect(section).to_have_text(re.compile("55.*Ask your teacher.*3 tries left"))
+        members = (await school.client.joining.get(room.id)).members
+        await school.client.joining.confirm(room.id, [each for each in members if each.waits])
+        await expect(section).not_to_contain_text("Ask your teacher")
+
+
+async def test_marks_after_the_bell_arrive_and_are_new_until_she_has_seen_them(school):
+    room = await open_room(school.client, [TEXT, NUMBER, FREE])
+
+    async def mark(hint):
+        ids = [each.answer_id for each in await room.answers()]
+        await school.client.answers.mark(room.id, ids, False, hint=hint)
+
+    async with phone(school) as page:
+        closed, news = page.locator(".closed"), page.locator(".news")
+        await join_in(page, room.code, "Ben")
+        await hand_in(page, "It is cold")
+        await expect(page.locator(".outcome")).to_contain_text("Handed in")
         await page.get_by_label("Question 3").click()
         await page.get_by_role("textbox").fill("half a thought")
-        tab = await page.context.new_page()
-        await tab.goto(school.origin + scan_path(school.key, second.code))
-        await pick(tab, "Anna Be.")
+        await mark("Why?")
+        await expect(news).to_contain_text("Question 1")
+        await school.client.sets.set_state(room.id, room.set.set_id, answer_pb2.SET_STATE_CLOSED)
+        await expect(closed).to_have_text(re.compile("New.*cold.*No answer.*half a thought"))
+        await mark(WICKED)
+        await expect(closed).to_contain_text(f"Hint: {WICKED}")
+        await check_screen(page)
+        await press(page, "Back")
+        await expect(page.locator(".earlier button")).to_have_text("Ice")
 
-        async def is_free():
-            return await first.held() == []
+        await mark("Think of the density.")
+        await expect(page.locator(".earlier button")).to_have_text("Ice New")
+        await check_screen(page)
+        await school.client.sets.put(room.id, "Steam", [FREE], state=answer_pb2.SET_STATE_OPEN)
+        await next_lesson(room, page, "Ben")
+        await check_screen(page)
+        await press(page, "See your mark: Ice")
+        await expect(closed).to_have_text(re.compile("New.*Think of the density.*half a thought"))
+        await press(page, "To the open questions")
+        await page.reload()
+        await expect(page.locator("#question")).to_have_text(FREE.text)
+        await expect(news).to_be_empty()
 
-        await until(is_free)
-        await expect(page.locator("header")).not_to_contain_text("Ben")
+
+async def test_the_teacher_leads_and_typed_text_outlasts_each_of_her_steps(school):
+    room = await open_room(school.client, [TEXT, NUMBER])
+    first, second = room.set.question_ids
+    lead = partial(school.client.sets.lead, room.id, room.set.set_id)
+    async with phone(school) as page:
+        field, unsent = page.get_by_role("textbox"), page.locator(".unsent")
+
+        async def shows_her_text_with(text):
+            await expect(page.locator("main")).to_contain_text(text)
+            await expect(unsent.get_by_text("half a thought")).to_be_visible()
+            await check_screen(page)
+
+        await join_in(page, room.code, "Ben")
+        await field.fill("half a thought")
+        await lead(paused=True)
+        await shows_her_text_with("Paused")
+        await expect(field).to_have_count(0)
+        await lead(paused=False, paced_question_id=second)
+        await shows_her_text_with("Question 2 of 2")
+        await expect(page.locator(".steps")).to_have_count(0)
+        await hand_in(page, "0.92")
+        await expect(page.locator("section")).to_have_text(re.compile("Right.*Wait for your"))
+        await lead(paced_question_id=first)
+        await expect(field).to_have_value("half a thought")
+        await lead(paced_question_id="", reveal=first)
+        await shows_her_text_with("has shown the answers")
+        await expect(field).to_have_count(0)
+
+        kept = answer_pb2.Question(question_id=second)
+        kept.MergeFrom(NUMBER)
+        same = {"set_id": room.set.set_id, "version": room.set.version, "state": room.set.state}
+        await school.client.sets.put(room.id, "Ice", [kept], **same)
+        await page.reload()
+        await shows_her_text_with(f"no longer open.{TEXT.text}")
+        await press(page, "Keep for later")
+        await page.get_by_text("Not handed in (1)").click()
+        await press(page, "Delete this text")
         assert "thought" not in await stored(page)
 
+
+async def until_forgotten(page, pattern):
+    async def is_forgotten():
+        return not re.search(pattern, await stored(page))
+
+    await until(is_forgotten)
+
+
+@pytest.mark.parametrize("next_child", ["Carla", "Ben Miller"])
+async def test_a_shared_tablet_keeps_nothing_of_the_last_child(school, next_child):
+    first = await open_room(school.client, [NUMBER, TEXT], week=True)
+    second = await open_room(school.client, names=[next_child])
+    async with phone(school) as page:
+        await join_in(page, first.code, "Ben")
+        await hand_in(page, "4711")
+        await expect(page.locator(".outcome")).to_contain_text("Not yet")
+        await page.get_by_role("textbox").fill("half a thought")
+        await page.get_by_label("Question 2").click()
+        await page.context.route("**/SubmitAnswer", lambda route: route.abort())
+        await hand_in(page, "an unsent thought")
+        tab = await page.context.new_page()
         await tab.goto(school.origin + scan_path(school.key, second.code))
-        await press(tab, "Not Anna Be.?")
-        await press(tab, "Sign out")
-        await pick(tab, "Anna Br.")
-        assert [await each.held() for each in rooms] == [["Carla"], [], ["Anna Braun"]]
-        await press(tab, "Other class")
-        await press(tab, "Carla")
-        await expect(tab.locator("header")).to_contain_text("Not Carla?")
+        await pick(tab, next_child.split()[0])
+        await page.locator("#code").wait_for()
+        await tab.reload()  # before the last child's answer is given up
+        await until_forgotten(page, "thought|leaving")
+        assert await first.held() == []
+        await join_in(page, first.code, "Ben")
+        await page.get_by_label("Question 1").click()
+        await expect(page.locator(".outcome")).to_contain_text("hidden on this device")
+
+
+async def test_one_child_keeps_her_work_in_each_class_until_she_signs_out(school):
+    homework = await open_room(school.client, [TEXT], ["Anna"], week=True)
+    lesson = await open_room(school.client, [FREE])
+    async with phone(school) as page:
+        for room, name in ((lesson, "Anna Be."), (homework, "Anna")):
+            await join_in(page, room.code, name)
+            await page.get_by_role("textbox").fill(f"a thought of {name}")
+            await press(page, "Other class")
+        await expect(page.locator(".seat small")).to_have_text(["Anna"])
+        await hand_in(page, lesson.code)
+        await expect(page.get_by_role("textbox")).to_have_value("a thought of Anna Be.")
+        await press(page, "Not Anna Be.?")
+        await press(page, "Sign out")
+        await until_forgotten(page, "thought|gaiap|Anna")
+        assert [await each.held() for each in (homework, lesson)] == [[], []]
 
 
 @pytest.mark.parametrize("host", ["localhost", "127.0.0.1"], ids=["other site", "same site"])
@@ -237,6 +380,7 @@ async def test_a_student_from_an_lms_answers_in_a_frame_also_after_a_reload(scho
         await frame.evaluate("location.reload()")
     await frame.locator("form .main").click()
     await expect(frame.locator(".outcome")).to_contain_text("Right")
+    await room.until_places(Carla="at 1")
     assert "gaiap" not in str(await context.storage_state())
     assert [each.student_id for each in await room.answers()] == [ids[0]] * 2
     await context.close()
@@ -266,11 +410,8 @@ async def test_everybody_can_use_each_screen_at_320_px(school, language):
 
         async def check(selector):
             await page.locator(selector).first.wait_for()
-            found = await page.evaluate("axe.run().then((result) => result.violations)")
-            assert [(each["id"], each["nodes"][0]["html"]) for each in found] == []
-            assert await page.evaluate("document.documentElement.scrollWidth") == PHONE["width"]
+            await check_screen(page)
 
-        await page.evaluate(AXE)
         await expect(page.locator("html")).to_have_attribute("lang", language)
         await hand_in(page, "BKT")
         await check(".refusal:not(:empty)")

@@ -3,6 +3,8 @@
 // @ts-expect-error The web process serves this address.
 import * as sdk from "../../sdk/v1/gaia.mjs";
 import { ROOT } from "../root.js";
+import { onDevice } from "./device.js";
+import { PlaceTeller } from "./place.js";
 
 /** @type {typeof import("../../../../js/src/index.js")} */
 const { connect } = sdk;
@@ -10,6 +12,7 @@ const { connect } = sdk;
 const TIMEOUT_MS = 15_000;
 /** Proxies end a request that is silent for 30 s or more. */
 const WAIT_S = 25;
+const GET_WORK = "/api/gaia.answer.v1.AnswerService/GetWork";
 export const NO_ANSWER = "NO_ANSWER";
 
 /**
@@ -17,6 +20,9 @@ export const NO_ANSWER = "NO_ANSWER";
  * @property {Pick<ReturnType<typeof connect>, "handIn" | "onAnswer" | "help" | "flush" | "close">} app
  * @property {(version: string, abort: AbortController) => Promise<Outcome<Work>>} getWork
  *   Waits until the work differs from a version.
+ * @property {(setId: string, abort: AbortController) => Promise<Outcome<Work>>} [getSet]
+ * @property {PlaceTeller} [teller]
+ * @property {() => boolean} [isBehind] Whether this tab is hidden, and another one was seen since.
  * @property {() => Promise<Outcome<unknown>>} leave
  * @typedef {import("./desk.js").Work} Work
  */
@@ -30,10 +36,14 @@ export const NO_ANSWER = "NO_ANSWER";
  * @template Answer
  * @param {string} path
  * @param {object} request
- * @param {{ pass?: string, waitS?: number, abort?: AbortController }} options
+ * @param {{ pass?: string, waitS?: number, place?: object, abort?: AbortController }} options
  * @returns {Promise<Outcome<Answer>>}
  */
-export async function post(path, request, { pass, waitS = 0, abort = new AbortController() } = {}) {
+export async function post(
+  path,
+  request,
+  { pass, waitS = 0, place, abort = new AbortController() } = {},
+) {
   const timer = setTimeout(() => abort.abort(), TIMEOUT_MS + waitS * 1000);
   try {
     const response = await fetch(ROOT + path, {
@@ -41,6 +51,7 @@ export async function post(path, request, { pass, waitS = 0, abort = new AbortCo
       headers: {
         "Content-Type": "application/json",
         ...(pass && { Authorization: `Bearer ${pass}` }),
+        ...(place && { "Gaia-Place": JSON.stringify(place) }),
       },
       body: JSON.stringify(request),
       signal: abort.signal,
@@ -62,12 +73,19 @@ export async function post(path, request, { pass, waitS = 0, abort = new AbortCo
 
 /** @param {string} pass @returns {Link} */
 export function linkTo(pass) {
+  const teller = new PlaceTeller((place) => post("/join/place", place, { pass }));
   return {
     app: connect({ url: location.origin + ROOT, pass, marks: false }),
     getWork(knownVersion, abort) {
-      const waitS = knownVersion ? WAIT_S : 0;
-      const request = knownVersion ? { knownVersion, wait: `${waitS}s` } : {};
-      return post("/api/gaia.answer.v1.AnswerService/GetWork", request, { pass, waitS, abort });
+      if (!knownVersion) return post(GET_WORK, { withClosed: true }, { pass, abort });
+      const request = { withClosed: true, knownVersion, wait: `${WAIT_S}s` };
+      return post(GET_WORK, request, { pass, waitS: WAIT_S, place: teller.message(), abort });
+    },
+    getSet: (setId, abort) => post(GET_WORK, { setId }, { pass, abort }),
+    teller,
+    isBehind() {
+      if (!document.hidden) onDevice.set("front", teller.tab);
+      return document.hidden && onDevice.get("front") !== teller.tab;
     },
     leave: () => post("/api/gaia.join.v1.JoinService/LeaveName", {}, { pass }),
   };

@@ -1,25 +1,32 @@
 // A student's work: follows it, hands in, asks for help. Typed text stays until the cluster has it.
 
 import { NO_ANSWER, pause } from "./calls.js";
+import { Drafts, isIn } from "./drafts.js";
+import { News } from "./news.js";
 import { draw } from "./view.js";
 
 /**
  * The messages of GetWork. JSON leaves out what is empty.
- * @typedef {{ state?: string, verdict?: string, hint?: string, marker?: string }} Mark
+ * @typedef {{ state?: string, verdict?: string, hint?: string, marker?: string, markMs?: string }} Mark
  * @typedef {{ text: string, mark?: Mark }} Answer
  * @typedef {{ questionId: string, kind: string, text: string, choices?: string[], unit?: string,
  *   form?: string, spellingCounts?: boolean, answers?: Answer[],
- *   earlierAnswers?: number, attemptsLeft?: number }} Question
- * @typedef {{ setId: string, title?: string, decimalComma?: boolean, questions?: Question[] }} WorkSet
- * @typedef {{ sets?: WorkSet[], classroomName?: string, version: string }} Work
+ *   earlierAnswers?: number, attemptsLeft?: number, revealed?: boolean }} Question
+ * @typedef {{ setId: string, title?: string, decimalComma?: boolean, questions?: Question[],
+ *   paused?: boolean, pacedQuestionId?: string }} WorkSet
+ * @typedef {{ setId: string, title?: string, version: string, markedMs?: string }} ClosedSet
+ * @typedef {{ sets?: WorkSet[], closedSets?: ClosedSet[], classroomName?: string, version: string }} Work
  */
 
 const ENDS = ["NAME_FREED", "PASS_EXPIRED", "PASS_INVALID", "UNAUTHENTICATED"];
+const TOO_LATE = "TOO_LATE";
 const WAKING = ["online", "offline", "visibilitychange"];
 const MAX_CHARACTERS = 2_000;
 const FIRST_PAUSE_MS = 500;
 const MAX_PAUSE_MS = 8_000;
-const LEAVE_MS = 3_000;
+/** The waiting call brings an answer that has arrived. After this time its line counts as dead. */
+const ECHO_MS = 1_500;
+export const LEAVE_MS = 3_000;
 /** After this time a student may ask again. */
 const HELP_MS = 120_000;
 
@@ -31,19 +38,24 @@ export class Desk {
   /**
    * @param {import("./calls.js").Link} link
    * @param {import("./device.js").Shelf} notes
+   * @param {import("./device.js").Shelf} seen for the marks that she has seen
    */
-  constructor(link, notes) {
+  constructor(link, notes, seen = notes.part("seen")) {
     this.link = link;
     this.notes = notes;
-    this.drafts = notes.part("draft");
+    this.drafts = new Drafts(notes);
+    this.news = new News(seen);
+    /** Each tab has its own question and closed set. The notes have the last ones, for a reload. */
+    this.view = { at: notes.get("at"), reading: notes.get("reading") };
+    /** @type {{ of: ClosedSet, set?: WorkSet } | undefined} The closed set that was read last. */
+    this.loaded = undefined;
     /** @type {Work | undefined} */
     this.work = undefined;
     /** Why the work may be outdated. */
     this.problem = "";
     /** @type {Map<string, { text: string, hasArrived?: boolean, problem?: string }>} Not yet in the work. */
     this.sending = new Map();
-    /** @type {Map<string, string>} The reasons, by question. */
-    this.refused = new Map();
+    this.whyNotLeft = "";
     this.isHelpSent = false;
     this.isAskedToLeave = false;
     this.isLeaving = false;
@@ -61,31 +73,25 @@ export class Desk {
     for (let failures = 0, version = ""; !this.isClosed; ) {
       this.abort = new AbortController();
       const { signal } = this.abort;
-      // A tab that nobody sees leaves its connection to the others.
-      if (document.hidden && this.work) {
+      // One tab keeps her online. The others leave their connections to it.
+      if (this.link.isBehind?.() && this.work) {
         await new Promise((resolve) => signal.addEventListener("abort", resolve));
         version = "";
         continue;
       }
-      const arrived = [...this.sending].filter(([, each]) => each.hasArrived);
-      const call = new AbortController();
-      signal.addEventListener("abort", () => call.abort());
-      const { answer, reason, isPassing } = await this.link.getWork(
-        arrived.length ? "" : version,
-        call,
-      );
-      version = answer?.version ?? "";
+      const { answer, reason, isPassing } = await this.fetch(version, signal);
+      version = (!signal.aborted && answer?.version) || "";
       if (signal.aborted) continue;
-      if (ENDS.includes(reason)) return reason;
-      if (answer) {
-        for (const [questionId] of arrived) this.sending.delete(questionId);
-        this.take(answer);
+      if (ENDS.includes(reason)) {
+        for (const id of this.sending.keys()) this.drafts.note(id, { reason: TOO_LATE });
+        this.sending.clear();
+        return reason;
       }
       // If too many calls wait, the page only learns of changes a moment later.
       const isCrowded = isPassing && reason !== NO_ANSWER && this.work;
       this.problem = isCrowded ? "" : reason;
       failures = answer ? 0 : failures + 1;
-      draw();
+      this.show();
       if (isCrowded) await pause(MAX_PAUSE_MS / 2, signal);
       else if (failures)
         await pause(Math.min(FIRST_PAUSE_MS * 2 ** (failures - 1), MAX_PAUSE_MS), signal);
@@ -93,24 +99,101 @@ export class Desk {
     return "";
   }
 
-  /** @param {Work} work */
-  take(work) {
-    const before = this.place()?.question;
-    this.work = work;
-    const newest = work.sets?.[0]?.setId;
-    // A set that has just opened comes to the front, but not while the student writes.
-    if (newest && newest !== this.notes.get("newest")) {
-      this.notes.set("newest", newest);
-      if (!before || !this.drafts.get(before.questionId)) this.notes.set("at", undefined);
-    }
-    const now = this.place();
-    if (now) this.notes.set("at", now.question.questionId);
+  /** Reads the work, and the closed set on the screen if that has changed. @param {string} version @param {AbortSignal} signal */
+  async fetch(version, signal) {
+    const call = new AbortController();
+    signal.addEventListener("abort", () => call.abort());
+    const arrived = [...this.sending].filter(([, each]) => each.hasArrived);
+    const outcome = await this.link.getWork(arrived.length ? "" : version, call);
+    if (!outcome.answer || signal.aborted) return outcome;
+    for (const [questionId] of arrived) this.sending.delete(questionId);
+    this.take(outcome.answer);
+    const [of, had] = [this.reading(), this.loaded?.of];
+    if (!of || !this.link.getSet || (of.setId === had?.setId && of.version === had.version))
+      return outcome;
+    const closed = await this.link.getSet(of.setId, call);
+    if (!closed.answer || signal.aborted) return closed;
+    this.loaded = { of, set: closed.answer.sets?.[0] };
+    this.drafts.compare(this.loaded.set?.questions ?? []);
+    return outcome;
   }
 
-  /** Returns the question on the screen, and its set. */
+  /** @param {Work} work */
+  take(work) {
+    const before = this.place();
+    const known = this.work?.sets?.map((each) => each.setId) ?? [this.notes.get("newest")];
+    this.work = work;
+    const [newest] = this.openSets();
+    if (before && work.closedSets?.some((each) => each.setId === before.set.setId))
+      this.turn({ reading: before.set.setId });
+    // A set that has just opened comes to the front, but not while the student writes.
+    const writes = this.openQuestions().some(
+      ({ questionId }) => questionId === before?.question.questionId && this.drafts.has(questionId),
+    );
+    if (newest && !known.includes(newest.setId) && !writes) {
+      const begun = newest.questions?.find((each) => this.drafts.has(each.questionId));
+      this.turn({ at: begun?.questionId, reading: undefined });
+    }
+    this.notes.set("newest", newest?.setId);
+    const now = this.place();
+    if (now) this.turn({ at: now.question.questionId, reading: undefined });
+    this.drafts.compare(this.openQuestions());
+    this.news.keepOnly([...this.openSets(), ...(work.closedSets ?? [])]);
+    this.endSending();
+  }
+
+  /** Ends the hand-ins that the work has. */
+  endSending() {
+    for (const question of this.openQuestions()) {
+      const sent = this.sending.get(question.questionId);
+      if (sent?.hasArrived && isIn(question, sent.text)) this.sending.delete(question.questionId);
+    }
+  }
+
+  /** Draws the screen after a change, and tells the teacher where she is. */
+  show() {
+    if (this.isClosed) return;
+    const [closed, shown] = [this.closedSet(), document.hidden ? [] : this.onScreen()];
+    this.news.see([...this.openSets(), ...(closed ? [closed] : [])], shown);
+    if (closed) for (const each of shown) this.drafts.note(each.questionId, { isNoted: true });
+    const writing = this.openQuestions()
+      .filter((each) => each.attemptsLeft)
+      .map((each) => each.questionId)
+      .filter((id) => this.drafts.has(id) && !this.sending.has(id));
+    if (this.work) this.link.teller?.move(this.place()?.question.questionId ?? "", writing);
+    draw();
+  }
+
+  openSets() {
+    return this.work?.sets?.filter((each) => each.questions?.length) ?? [];
+  }
+
+  openQuestions() {
+    return this.openSets().flatMap((each) => each.questions ?? []);
+  }
+
+  /** Returns the set at which the teacher keeps all devices. */
+  ledSet() {
+    const sets = this.openSets();
+    return sets.find((each) => each.paused) ?? sets.find((each) => each.pacedQuestionId);
+  }
+
+  /** Returns the closed set that she has chosen to read. */
+  reading() {
+    const sets = this.ledSet() ? [] : this.work?.closedSets;
+    return sets?.find((each) => each.setId === this.view.reading);
+  }
+
+  /** Returns its questions and answers, once they are here. */
+  closedSet() {
+    return this.loaded?.of.setId === this.reading()?.setId ? this.loaded?.set : undefined;
+  }
+
+  /** Returns the open question on the screen, and its set. */
   place() {
-    const at = this.notes.get("at");
-    const sets = this.work?.sets?.filter((each) => each.questions?.length) ?? [];
+    if (this.reading()) return undefined;
+    const led = this.ledSet();
+    const [sets, at] = [led ? [led] : this.openSets(), led?.pacedQuestionId ?? this.view.at];
     const set =
       sets.find((each) => each.questions?.some((one) => one.questionId === at)) ?? sets[0];
     const question =
@@ -118,9 +201,14 @@ export class Desk {
     return set && question && { sets, set, question };
   }
 
+  onScreen() {
+    const place = this.place();
+    return place ? [place.question] : (this.closedSet()?.questions ?? []);
+  }
+
   /** Returns the question with which a student goes on in a set. @param {WorkSet} set */
   firstOf({ questions }) {
-    return questions?.find((each) => !this.isDone(each)) ?? questions?.[0];
+    return questions?.find((each) => !this.isDone(each) && !each.revealed) ?? questions?.[0];
   }
 
   /** @param {Question} question */
@@ -128,35 +216,61 @@ export class Desk {
     return isAnswered(question) || this.sending.has(question.questionId);
   }
 
+  /** @param {{ at?: string, reading?: string }} view */
+  turn(view) {
+    for (const [name, id] of Object.entries(view)) this.notes.set(name, id);
+    Object.assign(this.view, view);
+  }
+
   /** @param {Question | undefined} question */
   goTo(question) {
     const seen = this.place()?.question.questionId;
-    if (seen) this.refused.delete(seen);
-    this.notes.set("at", question?.questionId);
-    draw();
+    if (seen) this.drafts.note(seen, { reason: undefined });
+    this.turn({ at: question?.questionId, reading: undefined });
+    this.show();
+  }
+
+  /** Opens a closed set, or leaves it. @param {string | undefined} setId */
+  read(setId) {
+    this.turn({ reading: setId });
+    if (setId) this.wake();
+    else this.turn({ at: this.place()?.question.questionId });
+    this.show();
   }
 
   /** @param {Question} question @param {string} text */
-  type({ questionId }, text) {
-    this.drafts.set(questionId, text);
-    this.refused.delete(questionId);
-    draw();
+  type(question, text) {
+    this.drafts.set(question, text);
+    this.show();
+  }
+
+  /** @param {string} questionId */
+  putAside(questionId) {
+    this.drafts.note(questionId, { isNoted: true });
+    this.show();
+  }
+
+  /** @param {string} questionId */
+  discard(questionId) {
+    this.drafts.remove(questionId);
+    this.show();
   }
 
   /** @param {Question} question @param {string} typed */
-  handIn({ questionId, choices, answers }, typed) {
+  handIn(question, typed) {
+    const { questionId, choices } = question;
     if (this.sending.has(questionId)) return;
     const text = choices ? typed : typed.trim();
-    this.refused.delete(questionId);
-    if (!text) this.refused.set(questionId, choices ? "NO_CHOICE" : "EMPTY");
-    else if ([...text].length > MAX_CHARACTERS) this.refused.set(questionId, "TOO_LONG");
-    else if (answers?.some((each) => each.text === text)) this.refused.set(questionId, "SAME");
+    this.drafts.set(question, typed);
+    if (!text) this.drafts.note(questionId, { reason: choices ? "NO_CHOICE" : "EMPTY" });
+    else if ([...text].length > MAX_CHARACTERS)
+      this.drafts.note(questionId, { reason: "TOO_LONG" });
+    else if (isIn(question, text)) this.drafts.note(questionId, { reason: "SAME" });
     else {
-      this.drafts.set(questionId, typed);
       this.sending.set(questionId, { text });
       void this.link.app.handIn(questionId, text);
     }
-    draw();
+    this.show();
   }
 
   /** @param {import("../../../../js/src/index.js").WrittenAnswer} answer */
@@ -164,22 +278,16 @@ export class Desk {
     const text = this.sending.get(questionId)?.text ?? this.drafts.get(questionId) ?? "";
     if (state === "refused") {
       this.sending.delete(questionId);
-      this.refused.set(questionId, problem);
+      this.drafts.note(questionId, { reason: ENDS.includes(problem) ? TOO_LATE : problem });
+      this.wake();
     } else this.sending.set(questionId, { text, hasArrived: state !== "sending", problem });
-    if (state === "waiting") this.drafts.set(questionId, undefined);
-    if (state !== "sending") this.wake();
-    draw();
-  }
-
-  /** Returns the texts that were handed in, and that the cluster does not have. */
-  unsent() {
-    const waiting = [...this.sending.values()].filter((each) => !each.hasArrived);
-    const ended = [...this.refused].filter(([, reason]) => ENDS.includes(reason));
-    const texts = [
-      ...waiting.map((each) => each.text),
-      ...ended.map(([id]) => this.drafts.get(id)),
-    ];
-    return texts.filter(Boolean);
+    if (state === "waiting") {
+      // She may have typed on in another tab.
+      if (this.drafts.get(questionId)?.trim() === text.trim()) this.drafts.remove(questionId);
+      this.endSending();
+      setTimeout(() => this.sending.get(questionId)?.hasArrived && this.wake(), ECHO_MS);
+    }
+    this.show();
   }
 
   get hasAskedForHelp() {
@@ -208,7 +316,7 @@ export class Desk {
   /** @param {boolean} isAsked */
   askToLeave(isAsked) {
     this.isAskedToLeave = isAsked;
-    this.refused.delete("");
+    this.whyNotLeft = "";
     draw();
   }
 
@@ -223,7 +331,7 @@ export class Desk {
       isSent || !this.sending.size ? await this.link.leave() : { reason: NO_ANSWER };
     if (!reason || ENDS.includes(reason)) return true;
     this.isLeaving = false;
-    this.refused.set("", reason);
+    this.whyNotLeft = reason;
     draw();
     return false;
   }
@@ -232,6 +340,7 @@ export class Desk {
   async close(forget = false) {
     if (this.isClosed) return;
     this.isClosed = true;
+    this.link.teller?.close();
     for (const name of WAKING) removeEventListener(name, this.wake);
     this.wake();
     await this.link.app.close({ forget, timeoutMs: forget ? 0 : LEAVE_MS });

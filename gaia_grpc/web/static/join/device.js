@@ -1,15 +1,5 @@
 // What stays on the device. Storage may be refused or full: then it lasts as long as the page.
 
-/**
- * @typedef {object} Seat A name that this device holds.
- * @property {string} pass
- * @property {string} name
- * @property {string} title The class.
- * @property {string} classKey Stands for the class, and is not its id.
- * @property {boolean} week Whether it outlasts the lesson.
- * @property {number} endMs
- */
-
 export class Shelf {
   /**
    * @param {() => Pick<Storage, "getItem" | "setItem" | "removeItem"> | undefined} storage
@@ -39,6 +29,8 @@ export class Shelf {
    */
   set(key, value) {
     const name = this.prefix + key;
+    // Safari allows only so many changes of a frame's history.
+    if (JSON.stringify(value) === JSON.stringify(this.get(key))) return;
     this.unsaved.set(name, value);
     try {
       const storage = this.storage();
@@ -55,19 +47,22 @@ export class Shelf {
     return new Shelf(this.storage, `${this.prefix}${name}.`, this.unsaved);
   }
 
-  /** Removes all values but those of some parts. @param {Shelf[]} kept */
-  clear(kept) {
+  keys() {
     const names = [...this.unsaved.keys()];
     try {
       names.push(...Object.keys(this.storage() ?? {}));
     } catch {
       // Then nothing is stored.
     }
-    for (const name of names) {
-      if (!name.startsWith(this.prefix) || kept.some((each) => name.startsWith(each.prefix)))
-        continue;
-      this.set(name.slice(this.prefix.length), undefined);
-    }
+    const own = [...new Set(names)].filter((name) => name.startsWith(this.prefix));
+    return own.map((name) => name.slice(this.prefix.length));
+  }
+
+  /** Removes all values but those of some parts. @param {Shelf[]} kept */
+  clear(kept) {
+    for (const key of this.keys())
+      if (!kept.some((each) => (this.prefix + key).startsWith(each.prefix)))
+        this.set(key, undefined);
   }
 }
 
@@ -80,39 +75,10 @@ function tabStorage() {
     const put = (name, text) => history.replaceState({ ...history.state, [name]: text }, "");
     /** @param {string} name */
     const getItem = (name) => history.state?.[name];
-    return { getItem, setItem: put, removeItem: put };
+    return { ...history.state, getItem, setItem: put, removeItem: put };
   }
 }
 
 export const inMemory = () => new Shelf(() => undefined, "");
 export const inTab = new Shelf(tabStorage, "gaia.join.");
-const onDevice = new Shelf(() => localStorage, "gaia.join.");
-const allNotes = onDevice.part("notes");
-
-/** Returns the place for a student's typed text. The next hold has another. @param {Seat} seat */
-export const notesOf = (seat) => allNotes.part(seat.pass.slice(-16));
-
-/** Returns the names that this device holds, the one that was used last first. @returns {Seat[]} */
-export function seats() {
-  const found = onDevice.get("seats");
-  return Array.isArray(found) ? found.filter((each) => each?.endMs > Date.now()) : [];
-}
-
-/** @param {Seat} seat */
-export function keep(seat) {
-  save([seat, ...seats().filter((each) => each.pass !== seat.pass)]);
-}
-
-/** Removes a name with all that was typed under it. @param {Seat} seat */
-export function forget(seat) {
-  save(seats().filter((each) => each.pass !== seat.pass));
-}
-
-/** @param {Seat[]} all */
-function save(all) {
-  onDevice.set("seats", all.length > 0 ? all : undefined);
-  allNotes.clear(all.map(notesOf));
-}
-
-/** Removes the names whose time is over. */
-export const tidy = () => save(seats());
+export const onDevice = new Shelf(() => localStorage, "gaia.join.");

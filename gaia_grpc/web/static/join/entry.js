@@ -1,14 +1,15 @@
 // The code and the name.
 
 import { NO_ANSWER, pause, post } from "./calls.js";
-import { inTab, seats } from "./device.js";
+import { inTab } from "./device.js";
+import { isHeld, seatIn, settle } from "./seats.js";
 import { draw, html, language, onInput, onSubmit, sentence, words } from "./view.js";
 
 /**
- * @typedef {import("./device.js").Seat} Seat
- * @typedef {{ name: string, ticket?: string }} Name Without a ticket it is taken.
+ * @typedef {import("./seats.js").Seat} Seat
+ * @typedef {{ name: string, ticket?: string, child?: string }} Name Without a ticket it is taken.
  * @typedef {{ title: string, scan: string, class: string, names: Name[] }} Offer
- * @typedef {{ ticket: string, key: string, name: string, title: string, classKey: string }} Taking
+ * @typedef {{ ticket: string, key: string, name: string, child?: string, title: string, classKey: string }} Taking
  */
 
 const REFRESH_MS = 3_000;
@@ -76,8 +77,8 @@ export class Entry {
       const text = before && reason === "NO_SUCH_CODE" ? words.codeEnded : sentence(reason);
       return this.change({ offer: undefined, notice: tellsOfEnd ? text : this.notice });
     }
-    const held = seats().find((seat) => seat.classKey === answer.class);
-    if (held) return this.arrive(held);
+    const held = seatIn(answer.class);
+    if (held && isHeld(held)) return this.arrive(held);
     answer.names.sort((one, other) => byName(one.name, other.name));
     const isLost = answer.names.some((each) => each.name === this.chosen && !each.ticket);
     if (this.notice === sentence(NO_ANSWER)) this.notice = "";
@@ -87,27 +88,28 @@ export class Entry {
 
   async confirm() {
     const { offer, chosen: name } = this;
-    const ticket = offer?.names.find((each) => each.name === name)?.ticket;
+    const { ticket, child } = offer?.names.find((each) => each.name === name) ?? {};
     if (!offer || !ticket || this.isBusy) return;
     const bytes = [...crypto.getRandomValues(new Uint8Array(16))];
     const key = bytes.map((each) => each.toString(16).padStart(2, "0")).join("");
-    await this.take({ ticket, key, name, title: offer.title, classKey: offer.class });
+    await this.take({ ticket, key, name, child, title: offer.title, classKey: offer.class });
     if (!this.isClosed) await this.lookUp(offer.scan, true);
   }
 
   /** Asks until there is an answer: the name may be this device's already. @param {Taking} taking */
   async take(taking) {
     const { ticket, key, ...names } = taking;
+    const earlier = seatIn(names.classKey)?.pass;
     inTab.set("taking", taking);
     this.change({ isBusy: true, notice: "" });
     while (!this.isClosed) {
       /** @type {import("./calls.js").Outcome<{ pass: string, expiresInS: number, week: boolean }>} */
-      const { answer, reason, isPassing } = await post("/join/take", { ticket, key });
+      const { answer, reason, isPassing } = await post("/join/take", { ticket, key, earlier });
       if (this.isClosed) return;
       if (!isPassing) inTab.set("taking", undefined);
       if (answer) {
         const endMs = Date.now() + answer.expiresInS * 1000;
-        return this.arrive({ ...names, pass: answer.pass, week: answer.week, endMs });
+        return this.arrive(settle({ ...names, pass: answer.pass, week: answer.week, endMs }));
       }
       if (!isPassing) return this.change({ isBusy: false, chosen: "", notice: sentence(reason) });
       this.change({ notice: words.stillTrying });

@@ -1,25 +1,32 @@
 // The students' page. It needs no import map, so that older tablets run it too.
 //
 //   main.js      chooses the screen by the address and by what the device remembers
-//   device.js    what stays on the device: passes and typed text
+//   device.js    the browser's storage
+//   seats.js     the names that the device holds, and whose device it is
 //   calls.js     its calls to the web process
 //   entry.js     the code and the name
 //   desk.js      a student's work: follows it, hands in, asks for help
-//   work.js      its screen
+//   drafts.js    her typed text
+//   news.js      the marks that she has not seen
+//   place.js     tells where she is
+//   work.js      the screen of her work
 //   question.js  one question with its mark
+//   earlier.js   closed sets, what is new, and text that was not handed in
 //   example.js   the work that a teacher's preview shows
 //   view.js      templates, signs and words
 //   words/       a language a file
 
-import { linkTo } from "./calls.js";
-import { Desk } from "./desk.js";
-import { forget, inMemory, inTab, keep, notesOf, seats, tidy } from "./device.js";
+import { linkTo, pause } from "./calls.js";
+import { Desk, LEAVE_MS } from "./desk.js";
+import { inMemory, inTab, onDevice } from "./device.js";
 import { Entry, EntryScreen } from "./entry.js";
 import { exampleLink } from "./example.js";
+import { Unsent } from "./question.js";
+import { forget, holderOf, keep, leaving, notesOf, retire, seats, tidy } from "./seats.js";
 import { draw, html, show, words } from "./view.js";
 import { WorkScreen } from "./work.js";
 
-/** @typedef {import("./device.js").Seat} Seat */
+/** @typedef {import("./seats.js").Seat} Seat */
 
 /** @type {Desk | undefined} */
 let desk;
@@ -41,6 +48,7 @@ function begin() {
   const fromLms = inTab.get("lms");
   if (fromLms) return showCourse(fromLms);
   tidy();
+  seeOff();
   const [seat] = seats();
   if (seat && !hash && !inTab.get("taking")) return sit(seat);
   enter("", hash || undefined);
@@ -68,15 +76,21 @@ function enter(notice, scanned) {
   void own.begin(scanned);
 }
 
-/** Begins the work under a name, and ends what the last child left here. @param {Seat} seat */
+/** @param {Seat} seat */
 function arrive(seat) {
-  for (const old of seats()) {
-    if (old.pass === seat.pass || (old.week && old.classKey !== seat.classKey)) continue;
-    const left = new Desk(linkTo(old.pass), inMemory());
-    forget(old);
-    void left.leave().finally(() => left.close(true));
-  }
+  seeOff();
   sit(seat);
+}
+
+/** Sends what the last child has left here if it can, frees her names, and deletes the rest. */
+function seeOff() {
+  leaving.keys().forEach(async (holder) => {
+    if (!leaving.get(holder)) return;
+    const { app, leave } = linkTo(leaving.get(holder));
+    await pause(0); // the SDK finds its stored answers
+    await app.close({ forget: true, timeoutMs: LEAVE_MS });
+    if (!(await leave()).isPassing) leaving.set(holder, undefined);
+  });
 }
 
 /** @param {Seat} seat */
@@ -85,38 +99,49 @@ function sit(seat) {
   keep(seat);
   const own = new Desk(linkTo(seat.pass), notesOf(seat));
   [desk, seated] = [own, seat.pass];
-  /** @param {string} notice */
-  const end = (notice) => {
+  const end = () => {
+    if (own.isClosed && !own.isLeaving) return;
+    const notice = own.isLeaving ? "" : signedOut(own);
     void own.close(true);
-    forget(seat);
-    if (desk === own) enter(notice);
+    if (own.isLeaving) forget(seat);
+    else retire(seat);
+    if (desk !== own) return;
+    seeOff();
+    enter(notice);
   };
-  const leave = async () => (await own.leave()) && end("");
+  const leave = async () => (await own.leave()) && end();
   const other = () => {
     inTab.set("scan", undefined);
     enter("");
   };
   show(() => html`<${WorkScreen} desk=${own} seat=${seat} leave=${leave} other=${other} />`);
-  void own.follow().then((reason) => reason && end(own.isLeaving ? "" : signedOut(own)));
+  void own.follow().then((reason) => reason && end());
 }
 
-/** The device forgets all, so an unsent answer is shown one last time. @param {Desk} left */
+/** The next child may read this, so it quotes nothing. @param {Desk} left */
 function signedOut(left) {
-  const texts = left.unsent().map((each) => `“${each}”`);
-  return [words.signedOut, ...(texts.length ? [words.notArrived, ...texts] : [])].join(" ");
+  return left.drafts.ids().length ? `${words.signedOut} ${words.textWaits}` : words.signedOut;
 }
 
 /** @param {string} pass */
 function showCourse(pass) {
   clear();
   // The holder is the same at the next launch, so the typed text is too.
-  const own = new Desk(linkTo(pass), inTab.part(`notes.${pass.split(".")[1]}`));
+  const notes = inTab.part("notes").part(holderOf(pass));
+  const own = new Desk(linkTo(pass), notes, onDevice.part("seen").part(holderOf(pass)));
   desk = own;
   show(() => html`<${WorkScreen} desk=${own} />`);
   void own.follow().then((reason) => {
     if (!reason) return;
     clear();
-    show(() => html`<header>GAIA</header><main><h1 tabindex="-1">${words.openAgain}</h1></main>`);
+    // The next launch may open another tab, which does not have her text.
+    const unsent = own.drafts
+      .ids()
+      .map((id) => html`<${Unsent} desk=${own} id=${id} withQuestion />`);
+    show(
+      () =>
+        html`<header>GAIA</header><main><h1 tabindex="-1">${words.openAgain}</h1>${unsent}</main>`,
+    );
   });
 }
 
@@ -132,7 +157,9 @@ function showExample(ticket) {
 addEventListener("hashchange", begin);
 // Each scan opens a tab, and a later one may have signed this one's student out.
 addEventListener("storage", () => {
-  if (seated && !seats().some((seat) => seat.pass === seated)) enter("");
-  else draw();
+  if (document.hidden && desk?.link.isBehind?.()) desk.wake();
+  if (!seated || seats().some((seat) => seat.pass === seated)) return draw();
+  inTab.set("scan", undefined);
+  enter("");
 });
 begin();

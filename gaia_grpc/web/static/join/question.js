@@ -12,6 +12,15 @@ import { html, onInput, onSubmit, sentence, sign, words } from "./view.js";
 const NUMBER = "QUESTION_KIND_NUMBER";
 /** A longer question is a text to read, and no headline. */
 const HEADLINE_CHARACTERS = 160;
+/** Refusals that are not about the text. */
+const LATE = [
+  "SET_CLOSED",
+  "SET_PAUSED",
+  "ANSWERS_SHOWN",
+  "NOT_FOUND",
+  "TOO_MANY_ATTEMPTS",
+  "TOO_LATE",
+];
 const AS_TYPED = {
   autocapitalize: "none",
   // A browser that knows the property would take the text "off" for true.
@@ -41,24 +50,18 @@ export function QuestionPart(props) {
   const { questionId, attemptsLeft = 0, text } = question;
   const [outcome, answer] = [outcomeOf(desk, question), answerOf(question)];
   const draft = desk.drafts.get(questionId);
-  const mayAnswer = attemptsLeft > 0 && outcome !== "sending";
+  const mayAnswer = attemptsLeft > 0 && outcome !== "sending" && !set.paused;
   const hasForm = mayAnswer && (!answer || outcome === "wrong" || draft !== undefined);
-  const all = set.questions ?? [];
-  const at = all.indexOf(question);
-  const next = [...all.slice(at + 1), ...all.slice(0, at)].find((each) => !desk.isDone(each));
-  const reason = desk.refused.get(questionId);
   return html`
     <section>
       <h1 id="question" tabindex="-1" dir="auto" class=${text.length > HEADLINE_CHARACTERS ? "long" : ""}>${text}</h1>
-      <div class="outcome" role="status" tabindex="-1">${outcome && html`<${Outcome} ...${props} />`}</div>
+      <div class="outcome" role="status" tabindex="-1">
+        ${outcome && html`<${Outcome} ...${props} />`}
+        ${question.revealed && outcome !== "right" && html`<p>${words.revealed}</p>`}
+      </div>
       ${hasForm && html`<${Form} ...${props} />`}
-      ${
-        !hasForm &&
-        reason &&
-        html`<p class="refusal" role="alert">${sentence(reason)}</p><p class="written" dir="auto">${draft}</p>`
-      }
-      ${outcome && next && html`<button class=${hasForm ? "bare" : "main"} onClick=${() => desk.goTo(next)}>${words.next}</button>`}
-      ${outcome && outcome !== "sending" && !next && !hasForm && html`<p><b>${words.allDone}</b></p>`}
+      ${!hasForm && outcome !== "sending" && desk.drafts.has(questionId) && html`<${Unsent} desk=${desk} id=${questionId} />`}
+      ${(outcome || question.revealed) && !set.paused && html`<${Onward} ...${props} hasForm=${hasForm} />`}
       ${
         mayAnswer &&
         !hasForm &&
@@ -67,8 +70,43 @@ export function QuestionPart(props) {
     </section>`;
 }
 
-/** @param {Props} props */
-function Outcome({ desk, question }) {
+/** Says how she goes on after a question. @param {Props & { hasForm: boolean }} props */
+function Onward({ desk, set, question, hasForm }) {
+  if (set.pacedQuestionId) return !hasForm && html`<p><b>${words.waitForNext}</b></p>`;
+  const all = set.questions ?? [];
+  const at = all.indexOf(question);
+  const others = [...all.slice(at + 1), ...all.slice(0, at)];
+  const next = others.find((each) => !desk.isDone(each) && !each.revealed);
+  if (next)
+    return html`<button class=${hasForm ? "bare" : "main"} onClick=${() => desk.goTo(next)}>${words.next}</button>`;
+  if (hasForm || desk.sending.has(question.questionId)) return null;
+  const again = others.find((each) => each.attemptsLeft && outcomeOf(desk, each) === "wrong");
+  return html`
+    <p><b>${all.every((each) => desk.isDone(each)) ? words.allDone : words.noneLeft}</b></p>
+    ${again && html`<button onClick=${() => desk.goTo(again)}>${words.backToWrong(all.indexOf(again) + 1)}</button>`}`;
+}
+
+/**
+ * Typed text that has no field on the screen.
+ * @param {{ desk: Desk, id: string, withQuestion?: boolean, children?: unknown }} props
+ */
+export function Unsent({ desk, id, withQuestion, children }) {
+  const { asked, reason = "" } = desk.drafts.about(id);
+  const isOpen = desk.openQuestions().some((each) => each.questionId === id);
+  const isSending = desk.sending.has(id);
+  const isGone = withQuestion && !isOpen && desk.work;
+  const why = LATE.includes(reason) ? sentence(reason) : isGone && words.notOpen;
+  return html`<div class="card unsent">
+    <p><b>${isSending ? words.outcomes.sending : words.notHandedIn}</b> ${!isSending && why}</p>
+    ${withQuestion && asked && html`<p class="soft note asked" dir="auto">${asked}</p>`}
+    <p class="written" dir="auto">${desk.drafts.get(id)}</p>
+    ${!isSending && html`<p class="soft note">${words.onlyHere}</p>`}
+    ${children}
+  </div>`;
+}
+
+/** @param {{ desk: Desk, question: Question }} props */
+export function Outcome({ desk, question }) {
   const outcome = outcomeOf(desk, question);
   const { text, mark = {} } = answerOf(question) ?? {};
   if (outcome === "sending") {
@@ -83,15 +121,26 @@ function Outcome({ desk, question }) {
   const title =
     outcome === "wrong" && question.attemptsLeft ? words.notYet : words.outcomes[outcome];
   const notes = new Map(Object.entries(words.marks));
-  const note =
-    text === undefined
-      ? words.earlier
-      : (notes.get(mark.marker ?? "") ?? notes.get(mark.state ?? ""));
+  const note = notes.get(mark.marker ?? "") ?? notes.get(mark.state ?? "");
+  // The teacher may have written about another try than the one that counts.
+  const others = question.answers?.filter(
+    (each) => each !== answerOf(question) && each.mark?.marker === "MARKER_TEACHER",
+  );
+  /** @param {string} [hint] */
+  const hinted = (hint) =>
+    hint && html`<p class="written"><b>${words.hint} </b><bdi>${hint}</bdi></p>`;
   return html`<div class="card ${outcome}">
-    <strong>${sign(outcome)} ${title}</strong>
+    <strong>${sign(outcome)} ${title} ${desk.news.shown.has(question.questionId) && html`<mark>${words.isNew}</mark>`}</strong>
     ${text && html`<p class="written"><span class="soft">${words.yourAnswer}: </span><bdi>${text}</bdi></p>`}
-    ${mark.hint && html`<p class="written"><b>${words.hint} </b><bdi>${mark.hint}</bdi></p>`}
+    ${hinted(mark.hint)}
     ${note && html`<p class="soft note">${note}</p>`}
+    ${others?.map(
+      (each) => html`<div class="other">
+        <p class="written"><span class="soft">${words.otherTry(words.outcomes[each.mark?.verdict === "VERDICT_CORRECT" ? "right" : "wrong"])} </span><bdi>${each.text}</bdi></p>
+        ${hinted(each.mark?.hint)}
+      </div>`,
+    )}
+    ${question.earlierAnswers && html`<p class="note">${words.earlier}</p>`}
   </div>`;
 }
 
@@ -112,7 +161,7 @@ function Form({ desk, set, question }) {
     autocomplete: "off",
     ...((kind === NUMBER || question.spellingCounts) && AS_TYPED),
   };
-  const [rule, reason] = [ruleOf(set, question), desk.refused.get(questionId)];
+  const [rule, reason] = [ruleOf(set, question), desk.drafts.about(questionId).reason];
   let input = html`<textarea key=${questionId} ...${field} rows="4" dir="auto"></textarea>`;
   if (choices) {
     input = html`<div class="choices" role="radiogroup" aria-labelledby="question">
@@ -148,6 +197,7 @@ function ruleOf({ decimalComma }, { form, spellingCounts }) {
 
 /** @param {string} reason @param {Props["set"]} set @param {Question} question */
 function refusalOf(reason, set, question) {
+  if (LATE.includes(reason)) return words.handInAgain;
   const example = set.decimalComma ? "2,5" : "2.5";
   const ofNumbers = new Map([
     ["NOT_A_NUMBER", words.notANumber(example)],

@@ -1,13 +1,14 @@
 // The screen of a student at work: her name, the steps of a set, one question, and "I need help".
 
 import { NO_ANSWER } from "./calls.js";
+import { ClosedList, ClosedPart, Kept, Lost, NewsLine } from "./earlier.js";
 import { EXAMPLE } from "./example.js";
 import { outcomeOf, QuestionPart } from "./question.js";
 import { html, onInput, sentence, sign, words } from "./view.js";
 
 /**
  * @typedef {import("./desk.js").Desk} Desk
- * @typedef {import("./device.js").Seat} Seat
+ * @typedef {import("./seats.js").Seat} Seat
  */
 
 /** @param {{ desk: Desk, seat?: Seat, leave?: () => void, other?: () => void, isExample?: boolean }} props */
@@ -15,7 +16,7 @@ export function WorkScreen({ desk, seat, leave, other, isExample }) {
   if (seat && desk.isAskedToLeave)
     return html`<${Leaving} desk=${desk} seat=${seat} leave=${leave} />`;
   const title = desk.work?.classroomName || seat?.title || "GAIA";
-  const place = desk.place();
+  const [place, reading] = [desk.place(), desk.reading()];
   const preview = place && (place.set.setId === EXAMPLE ? words.example : words.preview);
   const problem =
     desk.problem === NO_ANSWER && desk.work
@@ -28,16 +29,22 @@ export function WorkScreen({ desk, seat, leave, other, isExample }) {
     </header>
     <p class="banner" role="status">${isExample ? preview : problem}</p>
     <main>
+      <div class="lead" role="status">${place && html`<${Lead} ...${place} />`}</div>
+      <${NewsLine} desk=${desk} />
       <${Lost} desk=${desk} />
+      ${place && !desk.ledSet() && html`<${Steps} desk=${desk} ...${place} />`}
+      ${place && html`<${QuestionPart} key=${place.question.questionId} desk=${desk} ...${place} />`}
+      ${reading && html`<${ClosedPart} key=${reading.setId} desk=${desk} title=${reading.title} />`}
       ${
-        place
-          ? html`<${Steps} desk=${desk} ...${place} />
-              <${QuestionPart} key=${place.question.questionId} desk=${desk} ...${place} />`
-          : html`<section key=${Boolean(desk.work)} class="idle">
-              <h1 tabindex="-1">${desk.work ? words.noQuestions : words.oneMoment}</h1>
-              ${desk.work && html`<p class="soft">${words.questionsWillCome}</p>`}
-            </section>`
+        !place &&
+        !reading &&
+        html`<section key=${Boolean(desk.work)} class="idle">
+          <h1 tabindex="-1">${desk.work ? words.noQuestions : words.oneMoment}</h1>
+          ${desk.work && html`<p class="soft">${words.questionsWillCome}</p>`}
+        </section>`
       }
+      <${ClosedList} desk=${desk} />
+      <${Kept} desk=${desk} />
       ${
         other &&
         html`<p class="class soft">
@@ -73,21 +80,16 @@ function Steps({ desk, sets, set, question }) {
     ${set.questions?.length !== 1 && html`<nav class="steps" aria-label=${words.questions}>${set.questions?.map(step)}</nav>`}`;
 }
 
-/** Shows refused answers whose question is not on the screen. @param {{ desk: Desk }} props */
-function Lost({ desk }) {
-  const place = desk.place();
-  const open = place?.sets.flatMap((each) => each.questions ?? []) ?? [];
-  const notes = [...desk.refused].map(([id, reason]) => {
-    const question = open.find((each) => each.questionId === id);
-    const text = desk.drafts.get(id);
-    if (!desk.work || !text || id === place?.question.questionId) return null;
-    return html`<div class="card">
-      <p><b>${words.notHandedIn}</b> ${!question && sentence(reason === "NOT_FOUND" ? reason : "SET_CLOSED")}</p>
-      <p class="written" dir="auto">${text}</p>
-      ${question && html`<button onClick=${() => desk.goTo(question)}>${words.toQuestion}</button>`}
-    </div>`;
-  });
-  return html`<div class="lost" role="alert">${notes}</div>`;
+/** Says why she can't choose the question. @param {NonNullable<ReturnType<Desk["place"]>>} props */
+function Lead({ set, question }) {
+  const { paused, pacedQuestionId, questions = [] } = set;
+  if (paused)
+    return html`<div class="paused"><strong>${sign("pause")} ${words.paused}</strong> <p>${words.lookUp}</p></div>`;
+  const number = words.questionOf(questions.indexOf(question) + 1, questions.length);
+  return (
+    pacedQuestionId &&
+    html`<p class="paced"><b>${number}</b> <span class="soft">${words.paced}</span></p>`
+  );
 }
 
 /** @param {{ desk: Desk }} props */
@@ -102,7 +104,7 @@ function Help({ desk }) {
 
 /** @param {{ desk: Desk, seat: Seat, leave: () => void }} props */
 function Leaving({ desk, seat, leave }) {
-  const reason = desk.refused.get("");
+  const reason = desk.whyNotLeft;
   return html`
     <header><bdi>${seat.name}</bdi></header>
     <main>

@@ -7,7 +7,6 @@ const words = {
   oneMoment: "Einen Moment …",
   backTo: (title) => `Zurück zu ${title}`,
   codeEnded: "Dieser Code ist abgelaufen. Frag deine Lehrkraft nach einem neuen.",
-  notArrived: "Das ist bei deiner Lehrkraft nicht angekommen:",
   signedOut: "Du wurdest auf diesem Gerät abgemeldet. Melde dich neu an, um weiterzumachen.",
   openAgain: "Öffne diese Seite noch einmal aus deinem Kurs.",
   stillTrying: "Noch keine Verbindung. Die Seite versucht es weiter.",
@@ -23,7 +22,7 @@ const words = {
   iAm: (name) => `Ich bin ${name}`,
   notYou: (name) => `Nicht ${name}?`,
   leaving:
-    "Wenn du dich abmeldest, ist der Name wieder frei. Was abgegeben wurde, bleibt bei der Lehrkraft. Zum Zurückkommen brauchst du einen Code.",
+    "Wenn du dich abmeldest, ist der Name wieder frei, und dieses Gerät vergisst deine Arbeit. Was abgegeben wurde, bleibt bei der Lehrkraft. Zum Zurückkommen brauchst du einen Code.",
   signOut: "Abmelden",
   otherClass: "Andere Klasse",
 
@@ -50,10 +49,8 @@ const words = {
   },
   notYet: "Noch nicht",
   hint: "Tipp:",
-  earlier: "Unter deinem Namen wurde schon eine Antwort abgegeben, bevor du hier dabei warst.",
   keptHere:
     "Deine Antwort ist auf diesem Gerät gespeichert. Lass die Seite offen, damit sie gesendet wird.",
-  notHandedIn: "Diese Antwort wurde nicht abgegeben.",
   toQuestion: "Zur Frage",
   marks: {
     ANSWER_STATE_WAITING: "Sie wird gerade geprüft.",
@@ -62,6 +59,37 @@ const words = {
     MARKER_EMBEDDED: "Von einem Programm geprüft. Es kann sich irren.",
     MARKER_MODEL: "Von einer KI geprüft. Sie kann sich irren.",
   },
+
+  textWaits:
+    "Ein Text von dir wurde nicht abgegeben. Er bleibt hier gespeichert, bis du dich neu anmeldest.",
+  earlier:
+    "Du hast eine frühere Antwort, die auf diesem Gerät verborgen ist. Bitte deine Lehrkraft, sie zu zeigen.",
+  notHandedIn: "Nicht abgegeben.",
+  notOpen: "Diese Frage ist nicht mehr offen.",
+  onlyHere: "Dein Text ist auf diesem Gerät gespeichert. Deine Lehrkraft sieht ihn nicht.",
+  handInAgain: "Diese Antwort wurde nicht abgegeben. Du kannst sie jetzt abgeben.",
+  keepForLater: "Für später aufheben",
+  keptTexts: (count) => `Nicht abgegeben (${count})`,
+  discard: "Diesen Text löschen",
+
+  earlierWork: "Deine früheren Antworten",
+  closed: "Diese Fragen sind geschlossen. Rückmeldungen erscheinen hier.",
+  noneOpen: "Gerade sind keine Fragen offen.",
+  notAnswered: "Keine Antwort.",
+  otherTry: (verdict) => `Anderer Versuch (${verdict.toLowerCase()}):`,
+  back: "Zurück",
+  toOpen: "Zu den offenen Fragen",
+  isNew: "Neu",
+  marked: (where) => `Rückmeldung ansehen: ${where}`,
+  backToWrong: (number) => `Frage ${number} noch einmal versuchen`,
+
+  paused: "Pause",
+  lookUp: "Hör deiner Lehrkraft zu. Deine Arbeit ist gespeichert.",
+  questionOf: (number, count) => `Frage ${number} von ${count}`,
+  paced: "Deine Lehrkraft wählt die Frage.",
+  waitForNext: "Warte, bis deine Lehrkraft weitermacht.",
+  revealed: "Deine Lehrkraft hat die Antworten gezeigt. Diese Frage ist vorbei.",
+  noneLeft: "Es gibt keine weiteren Fragen.",
 
   needHelp: "Ich brauche Hilfe",
   helpSending: "Deine Bitte um Hilfe ist unterwegs.",
@@ -97,6 +125,9 @@ const words = {
     TOO_LONG: "Deine Antwort ist zu lang. Kürze sie auf 2000 Zeichen.",
     INVALID_ARGUMENT: "So lässt sich das nicht senden. Kürze es oder tippe es neu.",
     SET_CLOSED: "Deine Lehrkraft hat diese Fragen geschlossen.",
+    SET_PAUSED: "Die Antwort kam während der Pause an.",
+    ANSWERS_SHOWN: "Die Antworten wurden schon gezeigt.",
+    TOO_LATE: "Du wurdest abgemeldet, bevor die Antwort ankam.",
     NOT_FOUND: "Deine Lehrkraft hat diese Frage entfernt.",
     TOO_MANY_ATTEMPTS: "Für diese Frage hast du keinen Versuch mehr.",
     TOO_MANY_ANSWERS:

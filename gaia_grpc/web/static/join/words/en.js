@@ -7,7 +7,6 @@ const words = {
   /** @param {string} title */
   backTo: (title) => `Back to ${title}`,
   codeEnded: "This code has ended. Ask your teacher for a new one.",
-  notArrived: "This did not reach your teacher:",
   signedOut: "You were signed out on this device. To go on, join again.",
   openAgain: "Open this page again from your course.",
   stillTrying: "No connection yet. This page keeps trying.",
@@ -25,7 +24,7 @@ const words = {
   /** @param {string} name */
   notYou: (name) => `Not ${name}?`,
   leaving:
-    "If you sign out, the name is free again. What was handed in stays with the teacher. To come back you need a code.",
+    "If you sign out, the name is free again, and this device forgets your work. What was handed in stays with the teacher. To come back you need a code.",
   signOut: "Sign out",
   otherClass: "Other class",
 
@@ -49,9 +48,7 @@ const words = {
   outcomes: { right: "Right", wrong: "Not right", handedIn: "Handed in", sending: "On its way" },
   notYet: "Not yet",
   hint: "Hint:",
-  earlier: "An answer was handed in under your name before you joined here.",
   keptHere: "Your answer is saved on this device. Keep this page open, so that it can be sent.",
-  notHandedIn: "This answer was not handed in.",
   toQuestion: "Go to the question",
   marks: {
     ANSWER_STATE_WAITING: "It is being marked.",
@@ -60,6 +57,41 @@ const words = {
     MARKER_EMBEDDED: "Marked by a program, which can be wrong.",
     MARKER_MODEL: "Marked by an AI, which can be wrong.",
   },
+
+  textWaits: "Some of your text was not handed in. It is saved here until you join again.",
+  earlier:
+    "You have an earlier answer, which is hidden on this device. Ask your teacher to show it.",
+  notHandedIn: "Not handed in.",
+  notOpen: "This question is no longer open.",
+  onlyHere: "Your text is saved on this device. Your teacher can’t see it.",
+  handInAgain: "This answer was not handed in. You can hand it in now.",
+  keepForLater: "Keep for later",
+  /** @param {number} count */
+  keptTexts: (count) => `Not handed in (${count})`,
+  discard: "Delete this text",
+
+  earlierWork: "Your earlier work",
+  closed: "These questions are closed. Your marks appear here.",
+  noneOpen: "No questions are open now.",
+  notAnswered: "No answer.",
+  /** @param {string} verdict */
+  otherTry: (verdict) => `Another try (${verdict.toLowerCase()}):`,
+  back: "Back",
+  toOpen: "To the open questions",
+  isNew: "New",
+  /** @param {string} where */
+  marked: (where) => `See your mark: ${where}`,
+  /** @param {number} number */
+  backToWrong: (number) => `Try question ${number} again`,
+
+  paused: "Paused",
+  lookUp: "Listen to your teacher. Your work is saved.",
+  /** @param {number} number @param {number} count */
+  questionOf: (number, count) => `Question ${number} of ${count}`,
+  paced: "Your teacher picks the question.",
+  waitForNext: "Wait for your teacher to go on.",
+  revealed: "Your teacher has shown the answers, so this question is over.",
+  noneLeft: "There are no more questions.",
 
   needHelp: "I need help",
   helpSending: "Your request for help is on its way.",
@@ -97,6 +129,9 @@ const words = {
     TOO_LONG: "Your answer is too long. Shorten it to 2,000 characters.",
     INVALID_ARGUMENT: "This can’t be sent as it is. Make it shorter, or type it again.",
     SET_CLOSED: "Your teacher has closed these questions.",
+    SET_PAUSED: "It arrived during the pause.",
+    ANSWERS_SHOWN: "It arrived after the answers were shown.",
+    TOO_LATE: "You were signed out before it arrived.",
     NOT_FOUND: "Your teacher has taken this question away.",
     TOO_MANY_ATTEMPTS: "You have no try left for this question.",
     TOO_MANY_ANSWERS: "Your other answers are still being marked. Hand in again in a minute.",

@@ -7,7 +7,6 @@ const words = {
   oneMoment: "Un momento…",
   backTo: (title) => `Volver a ${title}`,
   codeEnded: "Este código ha caducado. Pide otro a tu profe.",
-  notArrived: "Esto no le llegó a tu docente:",
   signedOut: "Se ha cerrado tu sesión en este dispositivo. Para seguir, vuelve a entrar.",
   openAgain: "Abre esta página de nuevo desde tu curso.",
   stillTrying: "Aún no hay conexión. La página lo sigue intentando.",
@@ -22,7 +21,7 @@ const words = {
   iAm: (name) => `Soy ${name}`,
   notYou: (name) => `¿No eres ${name}?`,
   leaving:
-    "Si sales, el nombre queda libre. Lo entregado se queda con tu profe. Para volver necesitas un código.",
+    "Si sales, el nombre queda libre y este dispositivo olvida tu trabajo. Lo entregado se queda con tu profe. Para volver necesitas un código.",
   signOut: "Salir",
   otherClass: "Otra clase",
 
@@ -48,10 +47,8 @@ const words = {
   },
   notYet: "Todavía no",
   hint: "Pista:",
-  earlier: "Ya se entregó una respuesta con tu nombre antes de que entraras aquí.",
   keptHere:
     "Tu respuesta está guardada en este dispositivo. Deja la página abierta para que se envíe.",
-  notHandedIn: "Esta respuesta no se ha entregado.",
   toQuestion: "Ir a la pregunta",
   marks: {
     ANSWER_STATE_WAITING: "Se está corrigiendo.",
@@ -60,6 +57,36 @@ const words = {
     MARKER_EMBEDDED: "Corregida por un programa, que puede equivocarse.",
     MARKER_MODEL: "Corregida por una IA, que puede equivocarse.",
   },
+
+  textWaits: "Tienes texto sin entregar. Se guarda aquí hasta que vuelvas a entrar.",
+  earlier:
+    "Tienes una respuesta anterior, oculta en este dispositivo. Pide a tu profe que la muestre.",
+  notHandedIn: "Sin entregar.",
+  notOpen: "Esta pregunta ya no está abierta.",
+  onlyHere: "Tu texto está guardado en este dispositivo. Tu profe no lo ve.",
+  handInAgain: "Esta respuesta no se entregó. Puedes entregarla ahora.",
+  keepForLater: "Guardar para después",
+  keptTexts: (count) => `Sin entregar (${count})`,
+  discard: "Borrar este texto",
+
+  earlierWork: "Tu trabajo anterior",
+  closed: "Estas preguntas están cerradas. Las correcciones aparecen aquí.",
+  noneOpen: "Ahora no hay preguntas abiertas.",
+  notAnswered: "Sin respuesta.",
+  otherTry: (verdict) => `Otro intento (${verdict.toLowerCase()}):`,
+  back: "Volver",
+  toOpen: "A las preguntas abiertas",
+  isNew: "Nuevo",
+  marked: (where) => `Ver la corrección: ${where}`,
+  backToWrong: (number) => `Reintentar la pregunta ${number}`,
+
+  paused: "En pausa",
+  lookUp: "Escucha a tu profe. Tu trabajo está guardado.",
+  questionOf: (number, count) => `Pregunta ${number} de ${count}`,
+  paced: "Tu profe elige la pregunta.",
+  waitForNext: "Espera a que tu profe continúe.",
+  revealed: "Tu profe ha mostrado las respuestas. Esta pregunta ha terminado.",
+  noneLeft: "No hay más preguntas.",
 
   needHelp: "Necesito ayuda",
   helpSending: "Tu petición de ayuda está en camino.",
@@ -94,6 +121,9 @@ const words = {
     TOO_LONG: "Tu respuesta es demasiado larga. Acórtala a 2000 caracteres.",
     INVALID_ARGUMENT: "Así no se puede enviar. Acórtalo o escríbelo de nuevo.",
     SET_CLOSED: "Tu profe ha cerrado estas preguntas.",
+    SET_PAUSED: "Llegó durante la pausa.",
+    ANSWERS_SHOWN: "Llegó después de mostrarse las respuestas.",
+    TOO_LATE: "Tu sesión se cerró antes de que llegara.",
     NOT_FOUND: "Tu profe ha quitado esta pregunta.",
     TOO_MANY_ATTEMPTS: "No te quedan intentos para esta pregunta.",
     TOO_MANY_ANSWERS:

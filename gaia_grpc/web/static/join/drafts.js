@@ -1,0 +1,67 @@
+// Typed text that the cluster does not have. It stays until it is handed in, or its writer deletes it.
+
+/**
+ * @typedef {import("./desk.js").Question} Question
+ * @typedef {object} About
+ * @property {string} [asked] The question's text, since the teacher may take the question away.
+ * @property {string} [reason] Why it was refused.
+ * @property {boolean} [isCopy] It is an answer that she has opened, and not changed.
+ * @property {boolean} [isNoted] She has been told that it was not handed in.
+ */
+
+export class Drafts {
+  /** @param {import("./device.js").Shelf} notes */
+  constructor(notes) {
+    this.texts = notes.part("draft");
+    this.abouts = notes.part("about");
+  }
+
+  /** @param {string} id @returns {string | undefined} */
+  get(id) {
+    return this.texts.get(id);
+  }
+
+  /** @param {string} id @returns {About} */
+  about(id) {
+    return this.abouts.get(id) ?? {};
+  }
+
+  /** Returns whether a question has text that would be lost. @param {string} id */
+  has(id) {
+    return Boolean(this.get(id)?.trim()) && !this.about(id).isCopy;
+  }
+
+  ids() {
+    return this.texts.keys().filter((id) => this.has(id));
+  }
+
+  /** @param {Question} question @param {string} text */
+  set(question, text) {
+    this.texts.set(question.questionId, text);
+    this.abouts.set(question.questionId, { asked: question.text, isCopy: isIn(question, text) });
+  }
+
+  /** @param {string} id @param {About} change */
+  note(id, change) {
+    if (this.get(id) !== undefined) this.abouts.set(id, { ...this.about(id), ...change });
+  }
+
+  /** @param {string} id */
+  remove(id) {
+    this.texts.set(id, undefined);
+    this.abouts.set(id, undefined);
+  }
+
+  /** Removes those that have arrived, though the response was lost. @param {Question[]} questions */
+  compare(questions) {
+    for (const question of questions.filter((each) => this.has(each.questionId))) {
+      const id = question.questionId;
+      if (isIn(question, this.get(id) ?? "")) this.remove(id);
+      else this.note(id, { asked: question.text });
+    }
+  }
+}
+
+/** Returns whether a text is one of the student's answers. @param {Question} question @param {string} text */
+export const isIn = ({ answers = [] }, text) =>
+  answers.some((each) => each.text.trim() === text.trim());

@@ -1,0 +1,93 @@
+// The names that this device holds, or has held. It is one child's: another name ends all of hers.
+
+import { onDevice } from "./device.js";
+
+/**
+ * @typedef {object} Seat A name in one class.
+ * @property {string} pass After its end it still shows that this is her device.
+ * @property {string} name
+ * @property {string} [child] Stands for her whole name, if that is more than a given name.
+ * @property {string} title The class.
+ * @property {string} classKey Stands for the class, and is not its id.
+ * @property {boolean} week Whether it outlasts the lesson.
+ * @property {number} endMs
+ * @property {boolean} [isOver] The hold has ended early.
+ * @property {boolean} [needsCode] She has gone on to another class's lesson.
+ * @property {string} [notes] The name of its notes, if they are from an earlier hold.
+ */
+
+const KEPT_MS = 30 * 86_400_000;
+const allNotes = onDevice.part("notes");
+/** Passes whose hold and unsent answers must still be ended, also after a reload. */
+export const leaving = onDevice.part("leaving");
+
+/** Returns what stands for a student in a class. @param {string} pass */
+export const holderOf = (pass) => pass.split(".")[1] ?? "";
+/** @param {Seat} seat */
+const notesName = (seat) => seat.notes ?? seat.pass.slice(-16);
+/** Returns the place for a student's typed text. @param {Seat} seat */
+export const notesOf = (seat) => allNotes.part(notesName(seat));
+/** @param {Seat} seat */
+export const isHeld = (seat) => !seat.isOver && seat.endMs > Date.now();
+
+/** Returns all names, the one that was used last first. @returns {Seat[]} */
+function all() {
+  const found = onDevice.get("seats");
+  return Array.isArray(found) ? found.filter((each) => each?.endMs + KEPT_MS > Date.now()) : [];
+}
+
+/** Returns the names that open without a code. */
+export const seats = () => all().filter((each) => isHeld(each) && !each.needsCode);
+
+/** @param {string} classKey */
+export const seatIn = (classKey) => all().find((each) => each.classKey === classKey);
+
+/** In two classes a child has two ids, and may be "Anna" and "Anna Be.". @param {Seat} one @param {Seat} other */
+function isOneChild(one, other) {
+  if (one.classKey === other.classKey) return holderOf(one.pass) === holderOf(other.pass);
+  if (one.child && other.child) return one.child === other.child;
+  const [short, long] = [one, other].map((each) => `${each.name.toLowerCase()} `).sort();
+  return Boolean(short && long?.startsWith(short));
+}
+
+/** Makes the device that of a child who has picked her name. Returns her seat. @param {Seat} picked */
+export function settle(picked) {
+  drop((each) => !isOneChild(each, picked));
+  const earlier = seatIn(picked.classKey);
+  const seat = { ...picked, notes: notesName(earlier ?? picked) };
+  const others = all().filter((each) => each.classKey !== seat.classKey);
+  save([seat, ...others.map((each) => ({ ...each, needsCode: !each.week }))]);
+  for (const name of ["reading", "helpMs"]) notesOf(seat).set(name, undefined);
+  return seat;
+}
+
+/** @param {Seat} seat */
+export function keep(seat) {
+  save([{ ...seat, needsCode: false }, ...all().filter((each) => each.pass !== seat.pass)]);
+}
+
+/** Notes the end of a hold. Its pass and its notes stay for the next one. @param {Seat} seat */
+export function retire(seat) {
+  save(all().map((each) => (each.pass === seat.pass ? { ...each, isOver: true } : each)));
+}
+
+/** Removes a child who has signed out, in all her classes. @param {Seat} seat */
+export function forget(seat) {
+  save(all().filter((each) => each.pass !== seat.pass));
+  drop((each) => isOneChild(each, seat));
+}
+
+/** @param {(seat: Seat) => boolean} goes */
+function drop(goes) {
+  for (const each of all().filter(goes)) leaving.set(holderOf(each.pass), each.pass);
+  save(all().filter((each) => !goes(each)));
+}
+
+/** @param {Seat[]} kept */
+function save(kept) {
+  onDevice.set("seats", kept.length > 0 ? kept : undefined);
+  allNotes.clear(kept.map(notesOf));
+}
+
+/** Removes the names that ended long ago. */
+export const tidy = () => save(all());
