@@ -8,7 +8,7 @@ from gaia_grpc.services.registry import METHODS
 from tests.services.two_worlds.worlds import World
 
 OF_NO_ANSWER = {"PutQuestion", "ListQuestions", "ListQuestionTexts"}
-BY_THE_STUDENT = {"SubmitAnswer"}
+BY_THE_STUDENT = {"ReportPlaces", "SubmitAnswer"}
 
 
 @pytest.fixture

@@ -25,7 +25,8 @@ from tests.services.two_worlds.worlds import CALLERS, two_worlds
 
 FIRST_SEED = int(os.environ.get("GAIA_RIGHTS_SEED", "1"))
 MAX_SEEDS = 5
-"""Further seeds are tried only while some RPC has never succeeded."""
+"""Further seeds are tried only for the RPCs that have never succeeded."""
+FURTHER_CALLS = 100
 CALLS = {TEACHER: 50 if os.environ.get("GAIA_LONG") else 25, WORKER: 12, APP: 30, READER: 15}
 """For each RPC that the role may call. Every other one is tried once."""
 MAX_PAGES = 6
@@ -108,11 +109,11 @@ async def compare(worlds, path, request):
     return "OK" if isinstance(first[-1], Message) else first[-1].reason
 
 
-async def explore(worlds, seed):
-    """Makes every call many times; returns the outcomes of each."""
+async def explore(worlds, seed, only=()):
+    """Makes every call, or `only` some, many times; returns the outcomes of each."""
     draw, world = random.Random(seed), worlds[0]
     allowed = allowed_to(world.role)
-    calls = [*METHODS, *allowed * CALLS[world.role]]
+    calls = list(only) * FURTHER_CALLS or [*METHODS, *allowed * CALLS[world.role]]
     draw.shuffle(calls)
     records = world.records()
     assert records != worlds[1].records()
@@ -142,12 +143,13 @@ async def explore(worlds, seed):
 @pytest.mark.parametrize("role", CALLERS, ids=CALLERS.values())
 @pytest.mark.uncounted
 async def test_hidden_things_change_no_answer_and_no_call_changes_them(role, tmp_path):
-    outcomes = defaultdict(Counter)
+    outcomes, lacking = defaultdict(Counter), []
     for seed in range(FIRST_SEED, FIRST_SEED + MAX_SEEDS):
         async with two_worlds(tmp_path, role) as worlds:
-            for path, found in (await explore(worlds, seed)).items():
+            for path, found in (await explore(worlds, seed, lacking)).items():
                 outcomes[path] += found
-        if all(outcomes[path]["OK"] for path in allowed_to(role)):
+        lacking = [path for path in allowed_to(role) if not outcomes[path]["OK"]]
+        if not lacking:
             break
     for path, method in METHODS.items():
         found = outcomes[path]
