@@ -194,14 +194,16 @@ async def test_without_a_network_no_text_and_no_try_is_lost(school):
         await hand_in(page, "It has air")
         await school.client.joining.free(room.id, everybody=True)
         await expect(page.locator(".refusal")).to_contain_text("It is saved here")
+        await until_forgotten(page, "gaia.answer")
         await pick(page, "Ben")
         await expect(page.get_by_role("textbox")).to_have_value("It has air")
         await expect(page.locator(".refusal")).to_contain_text("You can hand it in now")
 
 
-async def next_lesson(room, page, name):
+async def next_lesson(room, page, name, next_room=None):
     await room.client.lessons.end(room.id)
-    await page.locator("#code").wait_for()
+    await page.get_by_role("button", name="Go on").wait_for()
+    room = next_room or room
     room.code = (await room.client.joining.open(room.id)).code
     await join_in(page, room.code, name)
 
@@ -319,28 +321,36 @@ async def until_forgotten(page, pattern):
     await until(is_forgotten)
 
 
-@pytest.mark.parametrize("next_child", ["Carla", "Ben Miller"])
-async def test_a_shared_tablet_keeps_nothing_of_the_last_child(school, next_child):
-    first = await open_room(school.client, [NUMBER, TEXT], week=True)
-    second = await open_room(school.client, names=[next_child])
+@pytest.mark.parametrize("same_class", [True, False])
+async def test_another_name_after_the_lesson_ends_the_last_childs_claim(school, same_class):
+    room = await open_room(school.client, [NUMBER])
     async with phone(school) as page:
-        await join_in(page, first.code, "Ben")
+        await join_in(page, room.code, "Ben")
         await hand_in(page, "4711")
         await expect(page.locator(".outcome")).to_contain_text("Not yet")
+        await page.get_by_role("textbox").fill("half a thought")
+        [his_pass] = re.findall(r"gaiap\.\w+", await stored(page))
+        await next_lesson(room, page, "Carla", room if same_class else await open_room(room.client))
+        assert not re.search("4711|thought", await page.content())
+        await until_forgotten(page, f"thought|{his_pass}")
+
+
+async def test_a_shared_tablet_keeps_nothing_of_the_last_child_with_the_same_given_name(school):
+    first = await open_room(school.client, [NUMBER, TEXT], week=True)
+    second = await open_room(school.client, names=["Ben Miller"])
+    async with phone(school) as page:
+        await join_in(page, first.code, "Ben")
         await page.get_by_role("textbox").fill("half a thought")
         await page.get_by_label("Question 2").click()
         await page.context.route("**/SubmitAnswer", lambda route: route.abort())
         await hand_in(page, "an unsent thought")
         tab = await page.context.new_page()
         await tab.goto(school.origin + scan_path(school.key, second.code))
-        await pick(tab, next_child.split()[0])
+        await pick(tab, "Ben")
         await page.locator("#code").wait_for()
         await tab.reload()  # before the last child's answer is given up
         await until_forgotten(page, "thought|leaving")
         assert await first.held() == []
-        await join_in(page, first.code, "Ben")
-        await page.get_by_label("Question 1").click()
-        await expect(page.locator(".outcome")).to_contain_text("hidden on this device")
 
 
 async def test_one_child_keeps_her_work_in_each_class_until_she_signs_out(school):

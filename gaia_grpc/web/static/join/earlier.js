@@ -8,16 +8,17 @@ import { html, words } from "./view.js";
 /** A closed set, with all questions on one page. @param {{ desk: Desk, title: string }} props */
 export function ClosedPart({ desk, title }) {
   const set = desk.closedSet();
+  /** @param {import("./desk.js").Question} question */
+  const isUnsent = ({ questionId }) => desk.drafts.has(questionId) && !desk.sending.has(questionId);
   /** @param {import("./desk.js").Question} question @param {number} at */
   const item = (question, at) => {
     const id = question.questionId;
     const outcome = outcomeOf(desk, question);
-    const isUnsent = desk.drafts.has(id) && outcome !== "sending";
     return html`<li key=${id}>
-      <h2><span class="soft">${at + 1}</span><bdi>${question.text}</bdi></h2>
+      <h2><small class="soft">${words.question(at + 1)} </small><bdi>${question.text}</bdi></h2>
       <${Outcome} desk=${desk} question=${question} />
-      ${isUnsent && html`<${Unsent} desk=${desk} id=${id} />`}
-      ${!outcome && !isUnsent && html`<p class="soft">${words.notAnswered}</p>`}
+      ${isUnsent(question) && html`<${Unsent} desk=${desk} id=${id} />`}
+      ${!outcome && !isUnsent(question) && html`<p class="soft">${words.notAnswered}</p>`}
     </li>`;
   };
   return html`
@@ -27,6 +28,7 @@ export function ClosedPart({ desk, title }) {
       </button>
       <h1 tabindex="-1" dir="auto">${title}</h1>
       <p class="soft">${set ? words.closed : words.oneMoment}</p>
+      ${set?.questions?.some(isUnsent) && html`<p><b>${words.textBelow}</b></p>`}
       <ol aria-live="polite">${set?.questions?.map(item)}</ol>
       ${set && !desk.openSets().length && html`<p class="soft note">${words.noneOpen}</p>`}
     </section>`;

@@ -120,7 +120,8 @@ function sit(seat) {
 
 /** The next child may read this, so it quotes nothing. @param {Desk} left */
 function signedOut(left) {
-  return left.drafts.ids().length ? `${words.signedOut} ${words.textWaits}` : words.signedOut;
+  const hasText = left.drafts.ids().some((id) => !left.drafts.about(id).isNoted);
+  return hasText ? `${words.signedOut} ${words.textWaits}` : words.signedOut;
 }
 
 /** @param {string} pass */

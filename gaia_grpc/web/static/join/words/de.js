@@ -75,6 +75,7 @@ const words = {
   earlierWork: "Deine früheren Antworten",
   closed: "Diese Fragen sind geschlossen. Rückmeldungen erscheinen hier.",
   noneOpen: "Gerade sind keine Fragen offen.",
+  textBelow: "Was du nicht abgegeben hast, ist unten gespeichert.",
   notAnswered: "Keine Antwort.",
   otherTry: (verdict) => `Anderer Versuch (${verdict.toLowerCase()}):`,
   back: "Zurück",

@@ -73,6 +73,7 @@ const words = {
   earlierWork: "Your earlier work",
   closed: "These questions are closed. Your marks appear here.",
   noneOpen: "No questions are open now.",
+  textBelow: "Text that you did not hand in is saved below.",
   notAnswered: "No answer.",
   /** @param {string} verdict */
   otherTry: (verdict) => `Another try (${verdict.toLowerCase()}):`,

@@ -72,6 +72,7 @@ const words = {
   earlierWork: "Tu trabajo anterior",
   closed: "Estas preguntas están cerradas. Las correcciones aparecen aquí.",
   noneOpen: "Ahora no hay preguntas abiertas.",
+  textBelow: "El texto que no entregaste está guardado abajo.",
   notAnswered: "Sin respuesta.",
   otherTry: (verdict) => `Otro intento (${verdict.toLowerCase()}):`,
   back: "Volver",
