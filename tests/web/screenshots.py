@@ -25,7 +25,7 @@ from gaia_grpc.testing._past import write_past
 from tests.support.doors import fetch
 from tests.web.browser import open_browser, visit
 from tests.web.join.room import ON, open_room, pick
-from tests.web.sets.ice import SETTINGS, begin_ice, go_on
+from tests.web.sets.ice import NAMES, SETTINGS, begin_ice, go_on
 from tests.web.stage import set_stage, stage_pause, stage_quiz
 from tests.web.support import WebProcess, web_processes
 
@@ -45,6 +45,7 @@ class Picture:
     scheme: str = "light"
     key: str = ""
     """Pressed before the picture is taken."""
+    button: str = ""
 
 
 BOARD = "/class/5b"
@@ -113,14 +114,23 @@ async def take_records() -> None:
 
 
 async def take_grid() -> None:
-    """Takes the picture of a set in progress."""
+    """Takes the pictures of a set in progress."""
     async with Cluster(1, settings=SETTINGS) as cluster, cluster.client() as client:
         room = await begin_ice(client, "kim")
         await go_on(room)
-        path = f"/sets/{room.classroom_id}/{room.set_id}/{room.ids['Ben Özdemir']}"
+        await client.joining.free(room.classroom_id, [room.ids["Mia"]])
+        await room.join("Mia")
+        await room.put_place("Mia", 4)
+        await client.joining.close(room.classroom_id)
+        both, second = f"{room.classroom_id}/{room.set_id}", room.question_ids[1]
         with WebProcess(cluster.addresses) as web:
-            async with open_browser() as browser:
-                await take(browser, web, Picture("grid", path, height=860))
+            async with room.reporting(), open_browser() as browser:
+                await take(browser, web, Picture("grid", f"/sets/{both}", height=900))
+                await client.sets.lead(room.classroom_id, room.set_id, paced_question_id=second)
+                for name in NAMES[:21]:
+                    await room.put_place(name, 2)
+                wall = Picture("projector", f"/projector/{both}", height=680, button="Show the")
+                await take(browser, web, wall)
 
 
 async def take(browser: object, web: WebProcess, picture: Picture) -> None:
@@ -130,10 +140,12 @@ async def take(browser: object, web: WebProcess, picture: Picture) -> None:
     link = f"{web.origin}{picture.path}#{token}"
     async with visit(browser, link, "kim", viewport=size, color_scheme=picture.scheme) as visitor:
         page: Page = visitor.page
-        drawn = ".seat, .progress, .tiles, .verdict, .outcomes, .topic, .task"
+        drawn = ".seat, .progress, .tiles, .verdict, .outcomes, .topic, .task, .wall"
         await page.locator(drawn).first.wait_for()
         if picture.key:
             await page.keyboard.press(picture.key)
+        if picture.button:
+            await page.get_by_role("button", name=picture.button).click()
         await page.wait_for_timeout(DRAWN_MS)
         await page.screenshot(path=IMAGES / f"{picture.name}.png")
         print(f"{IMAGES}/{picture.name}.png")

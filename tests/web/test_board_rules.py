@@ -282,19 +282,60 @@ async def test_a_page_that_is_refused_behind_a_proxy_says_so(page):
         assert "#" not in visitor.page.url
 
 
-async def test_a_student_is_at_her_wrong_question_or_else_at_the_next(page):
-    script = """async (given) => {
-        const { placesOf } = await import("/static/sets/progress.js");
-        const ids = ["q1", "q2", "q3", "q4"];
-        const answers = given.map(([studentId, questionId, verdict], at) =>
-            [`w${at}`, { answerId: `w${at}`, studentId, questionId, mark: { verdict } }]);
-        const places = placesOf({
-            sets: new Map([["s", { setId: "s", questionIds: ids }]]),
-            questions: new Map(ids.map((id) => [id, { setId: "s" }])),
-            answers: new Map(answers),
-        });
-        return [...places].map(([id, place]) => [id, place.number]);
+@pytest.mark.parametrize(
+    ("app", "minutes", "told", "state"),
+    [
+        ("", 0, "online", "online"),
+        ("", 0, "in", "in"),
+        ("", 0, "out", "out"),
+        ("gaia", 3, "online", "online"),
+        ("gaia", 6, "online", "online"),
+        ("gaia", 6, "in", "in"),
+        ("gaia", 0, "offline", "offline"),
+        ("math", 6, "online", "online"),
+        ("math", 0, "offline", "work"),
+        ("math", 3, "out", "quiet"),
+        ("math", 6, "in", "gone"),
+    ],
+)
+async def test_the_own_page_knows_better_than_silence(page, app, minutes, told, state):
+    script = """async ([aggregates, state, now]) => {
+        const { findSilence, findStill, readStudents } = await import("/static/board/students.js");
+        const ids = ["a", "b", "c", "d"];
+        const records = {
+            aggregates: new Map(ids.map((id) => [id, aggregates])), lessons: {}, visits: {},
+            alerts: new Map(), standingOf: () => ({ state }),
+        };
+        const own = { away: new Set(), going: new Map(), sending: new Map() };
+        const all = readStudents(ids, records, own, now);
+        const silence = findSilence([...all, { state: "work", signalAt: now }], now);
+        return [all[0].state, Boolean(silence), findStill(all, now) > 0];
     }"""
-    right, wrong = "VERDICT_CORRECT", "VERDICT_WRONG"
-    given = [["ana", "q1", right], ["ben", "q2", wrong], ["ben", "q3", ""], ["cem", "q4", right]]
-    assert dict(await page.evaluate(script, given)) == {"ana": 2, "ben": 2, "cem": 4}
+    aggregates = [measured("correct", minutes * MINUTE_MS) | {"appName": app}] if app else []
+    wanted = [state, state in ("quiet", "gone"), minutes > 0 and told != "online"]
+    assert await page.evaluate(script, [aggregates, told, NOW_MS]) == wanted
+
+
+@pytest.mark.parametrize(
+    ("answered", "ended", "writing", "at", "label"),
+    [
+        ("a", "", "", "", "in"),
+        ("a", "", "", "a", "question 1"),
+        ("ab", "", "", "a", "done"),
+        ("ab", "", "b", "b", "question 2"),
+        ("a", "b", "b", "b", "done"),
+        ("", "ab", "", "b", "question 2"),
+        ("ab", "", "", "c", "question 1"),
+        ("ab", "", "", "", "in"),
+    ],
+)
+async def test_done_is_who_has_nothing_left_to_answer(page, answered, ended, writing, at, label):
+    script = """async ([answered, ended, writing, question_id]) => {
+        const { labelOf, standingsOf } = await import("/static/sets/presence.js");
+        const open = { state: "SET_STATE_OPEN", revealedQuestionIds: [...ended] };
+        const sets = ["ab", "c"].map((id) => [id, { ...open, setId: id, questionIds: [...id] }]);
+        const presence = { ana: { state: "online", question_id, writing: [...writing] } };
+        const tries = (id) => new Map(answered.includes(id) ? [["ana", [{}]]] : []);
+        return labelOf(standingsOf({ sets: new Map(sets), presence }, tries)("ana"))[1];
+    }"""
+    assert (await page.evaluate(script, [answered, ended, writing, at])).split() == label.split()

@@ -11,6 +11,7 @@
     lessons.py       the records of a class: one lesson, a term, and their export
     limits.py        limits and budgets of model work
     own_classes.py   typed names, and the classes that teachers make of them
+    presence.py      who is in, at which question, or offline
     projector.py     the code and counts of answers, without any student
     sets.py          sets of questions and who has joined, with their actions
     set_tables.py    the questions and answers of a set as CSV

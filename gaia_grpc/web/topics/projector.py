@@ -22,6 +22,7 @@ from gaia_grpc.web.config import WebConfig, parse_base
 from gaia_grpc.web.feeds import Shape
 from gaia_grpc.web.join.codes import scan_path
 from gaia_grpc.web.messages import Request
+from gaia_grpc.web.topics.presence import Presence, count_presence
 from gaia_grpc.web.topics.sets import SetWatch, Students
 
 MAX_ADDRESS = 500
@@ -58,7 +59,7 @@ def read_screen(request: Request, config: WebConfig) -> Screen:
 class ProjectorFeed(SetWatch):
     """`door` says how to join. `set` has the questions of a set that is no draft."""
 
-    sections: ClassVar[Mapping[str, Shape]] = {"door": Shape.ONE, "set": Shape.ONE}
+    sections: ClassVar[Mapping[str, Shape]] = dict.fromkeys(("door", "presence", "set"), Shape.ONE)
 
     def __init__(self, client: Client, screen: Screen, pass_key: str) -> None:
         super().__init__(client, screen.classroom_id, screen.set_id)
@@ -86,6 +87,9 @@ class ProjectorFeed(SetWatch):
         }
         self.put("door", {"": door})
 
+    def _show_presence(self, students: Mapping[str, Presence]) -> None:
+        self.put("presence", {"": count_presence(students.values())})
+
     def _show_sets(self, view: SetView) -> None:
         found = next((each for each in view.sets if each.set_id == self._set_id), None)
         if found is None or found.state == answer_pb2.SET_STATE_DRAFT:
@@ -98,7 +102,7 @@ class ProjectorFeed(SetWatch):
         # A watch reads sets and questions one after the other, so one may be gone already.
         ids = [each for each in found.question_ids if each in by_id]
         questions = [self._count(by_id[each], answers[each], found.decimal_comma) for each in ids]
-        self.put("set", {"": {"title": found.title, "questions": questions}})
+        self.put("set", {"": {**_heading(found), "questions": questions}})
 
     def _count(
         self,
@@ -124,6 +128,16 @@ class ProjectorFeed(SetWatch):
             # In the order of the hand-ins they would tell who was quick.
             "texts": sorted({e.text for e in answers if e.answer_id in self._screen.answer_ids}),
         }
+
+
+def _heading(found: answer_pb2.QuestionSet) -> dict[str, Any]:
+    return {
+        "title": found.title,
+        "open": found.state == answer_pb2.SET_STATE_OPEN,
+        "paused": found.paused,
+        "paced_question_id": found.paced_question_id,
+        "revealed_question_ids": list(found.revealed_question_ids),
+    }
 
 
 def _wrong_numbers(

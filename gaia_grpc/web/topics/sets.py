@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from abc import abstractmethod
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import aclosing, suppress
 from typing import Any, ClassVar, NamedTuple
 
@@ -19,6 +19,7 @@ from gaia_grpc.web.feeds import Feed, Shape, insist
 from gaia_grpc.web.messages import MAX_TEXT, PlainRecords, Request, plain
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.own_classes import typed_names
+from gaia_grpc.web.topics.presence import Presence, read_presence
 
 ROSTER_INTERVAL_S = 5.0
 
@@ -41,12 +42,17 @@ class SetWatch(Feed):
         self._classroom_id = classroom_id
         self._set_id = set_id
         self._join_version = ""
+        self._members: Sequence[join_pb2.Member] = ()
+        self._places: Sequence[answer_pb2.Place] = ()
 
     @abstractmethod
     async def _show_students(self, students: Students) -> None: ...
 
     @abstractmethod
     def _show_sets(self, view: SetView) -> None: ...
+
+    @abstractmethod
+    def _show_presence(self, students: Mapping[str, Presence]) -> None: ...
 
     async def run(self) -> None:
         await insist(self._read_students)
@@ -56,9 +62,13 @@ class SetWatch(Feed):
                 await insist(self._read_students)
 
     async def _follow_sets(self) -> None:
-        async with aclosing(self._client.sets.watch(self._classroom_id, self._set_id)) as views:
+        watch = self._client.sets.watch(self._classroom_id, self._set_id, with_places=True)
+        async with aclosing(watch) as views:
             async for view in views:
                 self._show_sets(view)
+                if view.places != self._places:
+                    self._places = view.places
+                    self._show_presence(read_presence(self._members, self._places))
                 self.complete()
 
     async def _read_students(self) -> None:
@@ -69,12 +79,15 @@ class SetWatch(Feed):
                 self._classroom_id, known_version=known, wait=ROSTER_INTERVAL_S
             )
             roster = (await client.classrooms.get(self._classroom_id)).classroom
-            await self._show_students(Students(roster, join))
-            self._join_version = join.version
+            await self._take_students(Students(roster, join))
             return
         join = await client.joining.get(known_version=known, wait=ROSTER_INTERVAL_S)
-        await self._show_students(Students(None, join))
-        self._join_version = join.version
+        await self._take_students(Students(None, join))
+
+    async def _take_students(self, students: Students) -> None:
+        await self._show_students(students)
+        self._join_version, self._members = students.join.version, students.join.members
+        self._show_presence(read_presence(self._members, self._places))
 
 
 class SetFeed(SetWatch):
@@ -84,6 +97,7 @@ class SetFeed(SetWatch):
         "classroom": Shape.ONE,
         "names": Shape.BY_KEY,
         "join": Shape.ONE,
+        "presence": Shape.BY_KEY,
         "sets": Shape.LIST,
         "questions": Shape.LIST,
         "answers": Shape.LIST,
@@ -105,6 +119,9 @@ class SetFeed(SetWatch):
         self.replace("names", names)
         self.replace("classroom", {"": plain(roster)} if roster else {})
         self.put("join", {"": plain(join)})
+
+    def _show_presence(self, students: Mapping[str, Presence]) -> None:
+        self.replace("presence", {key: each._asdict() for key, each in students.items()})
 
     def _show_sets(self, view: SetView) -> None:
         for section, records in self._plain.items():
@@ -144,6 +161,20 @@ async def set_state(client: Client, visitor: Visitor, request: Request) -> dict[
     return {"set": plain(await client.sets.set_state(*subject_of(request), _state(request)))}
 
 
+async def lead_set(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Pauses a set, keeps devices at a question, or ends its tries. What is not named stays."""
+    pace = "paced_question_id"
+    led = await client.sets.lead(
+        *subject_of(request),
+        paused=request.flag("paused") if "paused" in request else None,
+        paced_question_id=request.text(pace) if pace in request else None,
+        reveal=request.text("reveal_question_id"),
+        unreveal=request.text("unreveal_question_id"),
+        request_id=request.text("request_id"),
+    )
+    return {"set": plain(led)}
+
+
 async def copy_set(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
     """Makes a draft of a set in a class."""
     target, request_id = request.text("to_classroom_id", required=True), request.text("request_id")
@@ -181,8 +212,18 @@ async def close_join(client: Client, visitor: Visitor, request: Request) -> dict
     return {}
 
 
+async def confirm_names(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Lets the devices that hold these names see the earlier answers."""
+    confirmed = await client.joining.confirm(
+        request.text("classroom_id", required=True),
+        request.records("members", join_pb2.Member),
+        request_id=request.text("request_id"),
+    )
+    return {"confirmed": confirmed}
+
+
 async def free_names(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
-    """Signs devices out."""
+    """Signs devices out, and forgets them."""
     freed = await client.joining.free(
         request.text("classroom_id", required=True),
         request.texts("student_ids"),

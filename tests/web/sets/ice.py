@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+import asyncio
 import secrets
-from dataclasses import dataclass
+from collections.abc import AsyncIterator, Sequence
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field
 
 from gaia.answer.v1 import answer_pb2
 from gaia.answer.v1.answer_pb2 import NumberRule, Question
 
 from gaia_grpc.client import Client
+from gaia_grpc.web.feeds import repeat
 
 SETTINGS = {"classroom.join_codes": "on", "classroom.own_classes": "on"}
+RENEW_S = 10
 NAMES = (
     "Anna Berg", "Anna Brandt", "Ben Özdemir", "Carla", "Dario", "Elif", "Finn", "Hugo", "Ida",
     "Jonas", "Lena", "Leon", "Mia", "Nora", "Omar", "Paul", "Rosa", "Sami", "Sofia", "Tariq",
@@ -55,6 +60,8 @@ class Room:
     """The students by name."""
     set_id: str
     question_ids: list[str]
+    keys: dict[str, str] = field(default_factory=dict)
+    """The last hold key of each student's device."""
 
     async def hand_in(self, name: str, number: int, text: str) -> None:
         who = self.classroom_id, self.ids[name], "gaia"
@@ -70,8 +77,37 @@ class Room:
     async def join(self, *names: str) -> None:
         code = (await self.client.joining.open(self.classroom_id)).code
         for name in names:
-            key = secrets.token_hex(16)
-            await self.client.joining.take(code, self.classroom_id, self.ids[name], key)
+            earlier, self.keys[name] = self.keys.get(name, ""), secrets.token_hex(16)
+            await self.client.joining.take(
+                code, self.classroom_id, self.ids[name], self.keys[name], earlier_key=earlier
+            )
+
+    async def put_place(
+        self, name: str, number: int, *, writing: Sequence[int] = (), online: bool = True
+    ) -> None:
+        place = answer_pb2.Place(
+            classroom_id=self.classroom_id,
+            student_id=self.ids[name],
+            question_id=self.question_ids[number - 1],
+            writing_question_ids=[self.question_ids[each - 1] for each in writing],
+            online=online,
+        )
+        report = answer_pb2.PlaceReport(place=place, hold_key=self.keys.get(name, ""))
+        await self.client.sets.report_places("door", [report])
+
+    @asynccontextmanager
+    async def reporting(self) -> AsyncIterator[None]:
+        """Keeps the places online, as a web process does."""
+
+        async def renew() -> None:
+            await self.client.sets.report_places("door", [])
+
+        task = asyncio.create_task(repeat(RENEW_S, renew))
+        try:
+            yield
+        finally:
+            task.cancel()
+            await asyncio.wait([task])
 
 
 async def make_room(client: Client, teacher_id: str, names=NAMES, questions=QUESTIONS) -> Room:
@@ -106,4 +142,8 @@ async def go_on(room: Room) -> None:
         await room.hand_in(name, 4, why[place % 4])
     for name, text in (("Carla", "The salt water"), ("Elif", "Dividing")):
         await room.hand_in(name, 5, text)
+    for at, name in enumerate(NAMES[:22]):
+        number = 3 if at > 17 or name in ("Ben Özdemir", "Jonas") else 5 if 0 < at < 9 else 4
+        await room.put_place(name, number, writing=[4] if name in ("Lena", "Omar") else [])
+    await room.put_place("Kofi", 2, online=False)
     await room.record("Ben Özdemir", "help_request")

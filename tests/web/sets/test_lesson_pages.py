@@ -39,7 +39,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
 
 WICKED = "<img src=x onerror=alert(1)>"
 PHONE = {"viewport": {"width": 360, "height": 700}}
-ANSWERS = "td:not(.score)"
+ANSWERS = "td:not(.score, .where)"
 FOLLOWS_MS = 2_000
 # Without a reload, so that axe stays. The old heading is marked.
 GO = """(address) => {
@@ -122,6 +122,9 @@ async def test_a_first_lesson_needs_only_the_pages(school):
                 await student.get_by_role("radio", name=choice).check()
                 await press(student, "Hand in")
                 await expect(cells(page, name).first).to_have_text(f"{mark}: {choice}")
+                await press(student, "Next question")
+            # With these places the grid also knows that neither is writing.
+            await expect(page.locator(".online .where")).to_have_text(["question 2"] * 2)
             await press(anna, "I need help")
             await expect(page.locator("tbody th:has(mark)")).to_have_text(["Anna Br. help"])
             await press(page, "Close the set")
@@ -168,7 +171,9 @@ async def test_a_hard_question_is_one_entry_and_the_projector_gets_no_student(sc
         await ice.record(name, *["error"] * 6, "help_request")
     await ice.hand_in("Carla", 5, "Ben Özdemir talked all the time")
     await ice.hand_in("Elif", 5, "Dividing")
-    async with school.teach(f"/class/{ice.classroom_id}", "ice") as kim:
+    for name, number in (("Finn", 2), ("Ida", 2), ("Omar", 2), ("Kofi", 3)):
+        await ice.put_place(name, number)
+    async with ice.reporting(), school.teach(f"/class/{ice.classroom_id}", "ice") as kim:
         page = kim.page
         await expect(page.locator(".next .hard h2")).to_have_text(["Question 2: 14 of 21 wrong"])
         await expect(page.locator(".next .hard")).to_contain_text("11 answered “It sinks”")
@@ -212,7 +217,7 @@ async def test_grid_board_projector_and_table_agree_on_how_the_class_did(school)
     both, laptop = f"{room.classroom_id}/{room.set_id}", {"width": 1366, "height": 768}
     async with school.teach(f"/sets/{both}", "totals", viewport=laptop) as kim:
         page = kim.page
-        await expect(page.get_by_role("status")).to_have_text("Open · 1 of 6 is in")
+        await expect(page.get_by_role("status")).to_have_text("Open · 1 of 6 is in · 1 done")
         await expect(page.locator("tr", has_text="not in")).to_have_count(5)
         await expect(page.locator("td.score")).to_have_text(["1/3", *["0/3"] * 4, ""])
         await expect(page.locator(".share")).to_have_text(["0% right", "20% right"])
@@ -237,10 +242,11 @@ async def test_grid_board_projector_and_table_agree_on_how_the_class_did(school)
         await page.evaluate(GO, f"/class/{room.classroom_id}")
         await expect(page.locator(".next .hard")).to_contain_text("Also hard: Question 2.")
         await expect(page.locator(".seat a")).to_contain_text(names)
-        await page.set_viewport_size(PHONE["viewport"])
         cut = """(all) => all.filter((each) => each.scrollWidth > each.clientWidth
             || each.scrollHeight > each.clientHeight + 5).length"""
-        assert await page.locator(".seat a").evaluate_all(cut) == 0
+        for size in (laptop, PHONE["viewport"]):
+            await page.set_viewport_size(size)
+            assert await page.locator(".seat a").evaluate_all(cut) == 0
 
         await page.evaluate(GO, f"/term/{room.classroom_id}")
         await expect(page.locator(".students tbody th")).to_contain_text(names[:5])
@@ -430,9 +436,8 @@ async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her
         await page.go_back()
         await press(page, "Start again")
         await press(page, "Free the name")
-        await expect(page.locator("td.score + td")).to_have_text(
-            ["not in", re.compile("no answer"), "not in"]
-        )
+        await expect(page.locator("td.where")).to_have_text(["not in", "in", "not in"])
+        await expect(cells(page, "Ana").first).to_contain_text("no answer")
         await press(page, "Sign all out")
         await expect(page.get_by_role("status")).to_have_text("Open · 0 of 3 are in")
 

@@ -56,6 +56,7 @@ async def test_a_field_of_a_wrong_type_is_named(pages):  # noqa: F811
         ("put_set", {"questions": ["Why?"]}),
         ("put_set", {"version": 1.5}),
         ("put_set", {"state": "ajar"}),
+        ("confirm_names", {"members": ["ana"]}),
         ("read_set", {"data": "ä"}),
         ("put_own_class", {"names": {"\ud83d": "Ana"}}),
     ]

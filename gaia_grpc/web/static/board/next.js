@@ -10,7 +10,7 @@ import { Ended, Ending, Outcome, Still } from "./end.js";
 import { nameOf } from "./names.js";
 import { arrange, isTogether, notSeen } from "./queue.js";
 import { reasons, sentence } from "./reasons.js";
-import { asksForHelp, isIn, isPresent, isWorking, NEEDS, worksAfter } from "./students.js";
+import { asksForHelp, isIn, isPresent, isWorking, NEEDS, usesOtherApp, worksAfter } from "./students.js";
 import { go, later, noNeed, noting, tellAll } from "./visits.js";
 import { Unsent, VisitOf } from "./visit.js";
 
@@ -19,7 +19,7 @@ const settled = stored(inCell("gaia.settled"), []); // hard questions that the t
 const keyOf = ({ questionId }) => `${room.value.classroomId} ${questionId}`;
 
 // Calls `onShown` with the rows, so that keys can mean the first one.
-export function Next({ socket, students, ended, stillAt, rowOf, hard, onShown }) {
+export function Next({ socket, students, ended, stillAt, rowOf, inLine, hard, onShown }) {
   const memory = useRef({ rows: [], touchedAt: -Infinity, isSplit: false }).current;
   const touch = () => (memory.touchedAt = time.value);
   const byId = new Map(students.map((each) => [each.id, each]));
@@ -66,7 +66,7 @@ export function Next({ socket, students, ended, stillAt, rowOf, hard, onShown })
               : html`<${First} key=${student.id} socket=${socket} student=${student} row=${rowOf(student.id)} />`,
           )}
         </ol>`
-      : !asOne && !question && !isOver && !own.length && html`<${Calm} students=${students} />`}
+      : !asOne && !question && !isOver && !own.length && html`<${Calm} students=${students} inLine=${inLine} />`}
     ${!isOver && html`<${Rest} students=${students} />`}
     ${ended ? html`<${Outcome} lesson=${ended} />` : html`<${Ending} socket=${socket} isStill=${stillAt > 0} />`}
   </section>`;
@@ -86,7 +86,7 @@ function First({ socket, student, row }) {
   </li>`;
 }
 
-const atOf = ({ place }) => (place ? [sets.atQuestion(place.number)] : []);
+const atOf = ({ place, standing }) => (place ? [sets.atQuestion(place.number)] : standing?.state === "offline" ? [sets.offline] : []);
 
 const Name = ({ id }) =>
   html`<a href=${studentAddress(room.value.classroomId, id)}><mark>${nameOf(id)}</mark></a>`;
@@ -139,14 +139,14 @@ function Hard({ socket, question, others, students }) {
   </div>`;
 }
 
-function Calm({ students }) {
+function Calm({ students, inLine }) {
   const working = students.filter((each) => isWorking(each, time.value)).length;
   const unseen = notSeen(students, time.value).map((each) => nameOf(each.id));
   const [title, text] = !students.length
     ? [words.noStudents, words.noStudentsHelp]
     : !students.some(isIn)
       ? [words.noStart, words.noStartHelp]
-      : [words.calm, working === students.length ? words.allAtWork(working) : words.someAtWork(working, students.length)];
+      : [words.calm, inLine && !students.some(usesOtherApp) ? `${inLine}.` : working === students.length ? words.allAtWork(working) : words.someAtWork(working, students.length)];
   return html`<div class="first">
     <h2 class="said">${title}</h2>
     <p class="why">${text} ${working > 0 && unseen.length > 0 && words.notVisited(unseen)}</p>
@@ -157,11 +157,14 @@ function Calm({ students }) {
 function Rest({ students }) {
   const inState = (state) => students.filter((each) => each.state === state).sort((a, b) => a.at - b.at);
   const quiet = inState("quiet").map((each) => [nameOf(each.id), time.value - each.at]);
-  const gone = inState("gone").map((each) => [nameOf(each.id), timeOf(wallOf(each.at))]);
+  const [gone, offline] = ["gone", "offline"].map((state) => inState(state).map((each) => [nameOf(each.id), timeOf(wallOf(each.at))]));
+  const done = students.filter((each) => each.standing?.isDone).map((each) => nameOf(each.id));
   const unseen = notSeen(students, time.value).map((each) => nameOf(each.id));
   const lines = [
     ["pause", words.quiet, quiet.length && words.quietFor(quiet)],
     ["off", words.gone, gone.length && words.goneSince(gone)],
+    ["off", sentence([sets.offline]), offline.length && words.goneSince(offline)],
+    ["flag", sentence([sets.done]), done.length && words.names(done)],
     ["clock", words.notSeen, unseen.length && words.names(unseen)],
   ].filter(([, , text]) => text);
   return (

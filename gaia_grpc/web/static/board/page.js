@@ -5,7 +5,10 @@ import { classAddress, pageAddress, termAddress } from "../cell.js";
 import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
 import { useSet } from "../sets/data.js";
-import { hardQuestions, placesOf } from "../sets/progress.js";
+import { Confirm } from "../sets/devices.js";
+import { restraintsOf } from "../sets/lead.js";
+import { classLine, standingsOf, usesOwnPage } from "../sets/presence.js";
+import { hardQuestions, triesOf } from "../sets/progress.js";
 import { board as words, byName, common, exactTimeOf, sets, term, timeOf } from "../words.js";
 import { Cover, covered, setCovered } from "./cover.js";
 import {
@@ -29,7 +32,7 @@ import { WhoAreYou } from "./who.js";
 
 const LOST_MS = 10000; // shorter breaks are no news
 const FRESH_MS = 300000; // a class has a lesson for so long after its last metric
-const AT_QUESTION_MS = 900000; // a hand-in says for so long where a student is
+const HARD_MS = 900000; // a question stays hard for so long after its last wrong first try
 
 export function Page({ parts: [classroomId, openId], socket, state, go }) {
   const dialog = useRef();
@@ -54,8 +57,9 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   useEffect(() => followRoom(socket, classroomId), [classroomId]);
   const found = useSet(socket, classroomId);
   const work = found?.sets ? found : null; // the open sets, if the cluster has sets
-  const places = useMemo(() => (work ? placesOf(work) : new Map()), [work]);
-  const hard = useMemo(() => (work ? hardQuestions(work) : []), [work]);
+  const tries = useMemo(() => work && triesOf(work.answers), [work]);
+  const hard = useMemo(() => (work ? hardQuestions(work, tries) : []), [work]);
+  const standingOf = work && usesOwnPage(work, classroomId) ? standingsOf(work, tries) : null;
   // One subscription feeds the counts of all tabs too, unless this class is somebody else's.
   const filter = isMine ? { teacher_id: me.value } : { classroom_id: classroomId };
   // A class that is new to the teacher may have alerts already, so it needs a new snapshot.
@@ -66,7 +70,7 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   // Nothing is said until all of it has come: a list that is missing would look like an empty one.
   const isKnown = Boolean(room.value?.classroomId === classroomId && alertsKnown.value.has(classroomId) && time.value);
   useEffect(() => void (isKnown && sharePlan(socket, classroomId)), [isKnown, classroomId]);
-  const students = isKnown ? read(classroomId).map((each) => ({ ...each, place: recent(places.get(each.id)) })) : [];
+  const students = isKnown ? read(classroomId, standingOf) : [];
   const ids = students.map((each) => each.id);
   useLayoutEffect(() => void (inRoom.value = ids), [ids.join("\n")]);
   const ended = isKnown ? endedLesson(room.value.record) : null;
@@ -95,6 +99,8 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   const rowOf = (id) =>
     seats?.length ? Math.floor(placeSeats(ids, { seats }).indexOf(id) / columnsFor(ids.length)) + 1 : 0;
   const silence = !ended && findSilence(students, time.value);
+  const inLine = standingOf && classLine(work, standingOf);
+  const restraints = [...new Set([...(work?.sets.values() ?? [])].flatMap(restraintsOf))];
   const lostAt = lostSince(state.value.liveAt);
   const isLive = state.value.live && !lostSince(state.value.writableAt); // peers without a quorum send no alerts
   return html`<div class="board">
@@ -112,31 +118,39 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
     </header>
     <${Notice} lostAt=${lostAt} savedAt=${state.value.writableAt} silence=${silence} />
     ${work?.join.ownClasses && html`<${MoveNames} key=${classroomId} socket=${socket} classroomId=${classroomId} found=${work} />`}
+    ${work && html`<${Confirm} socket=${socket} classroomId=${classroomId} found=${work} look="offer do" />`}
     <main>
       ${open
-        ? html`<${Panel} key=${openId} socket=${socket} classroomId=${classroomId} student=${open} row=${rowOf(openId)} setId=${places.get(openId)?.setId}
+        ? html`<${Panel} key=${openId} socket=${socket} classroomId=${classroomId} student=${open} row=${rowOf(openId)} setId=${open.place?.setId ?? lastSetOf(work, openId)}
             others=${students.filter((each) => each.id !== openId && NEEDS.includes(each.state)).length} />`
         : html`<${Next} key=${classroomId} socket=${socket} students=${students} ended=${ended} stillAt=${stillAt} rowOf=${rowOf}
-            hard=${hard.filter(recent)} onShown=${(rows) => (shown.current = rows)} />`}
-      <${Room} socket=${socket} classroomId=${classroomId} students=${students} openId=${openId} ended=${ended} stillAt=${stillAt} lostAt=${lostAt} />
+            inLine=${inLine} hard=${hard.filter(recent)} onShown=${(rows) => (shown.current = rows)} />`}
+      <${Room} socket=${socket} classroomId=${classroomId} students=${students} openId=${openId} ended=${ended} stillAt=${stillAt} lostAt=${lostAt}
+        inLine=${inLine} restraints=${restraints} />
     </main>
   </div>`;
 }
 
-function read(classroomId) {
+function read(classroomId, standingOf) {
   const { classroom, aggregates, lessons, visits } = room.value;
   const byStudent = groupBy(aggregates.values(), "studentId");
   const ids = [...new Set([...(classroom?.studentIds ?? []), ...byStudent.keys(), ...Object.keys(lessons)])].sort(byNumber);
   // The ids of an own class are random.
   if (classroomId.startsWith("own:")) ids.sort((a, b) => byName(fullNameOf(a), fullNameOf(b)));
   const here = [...alerts.value.values()].filter((each) => each.classroomId === classroomId);
-  const records = { aggregates: byStudent, lessons, visits, alerts: groupBy(here, "studentId") };
+  const records = { aggregates: byStudent, lessons, visits, alerts: groupBy(here, "studentId"), standingOf };
   const own = { me: me.value, away: new Set(ids.filter(isAway)), going: going.value, sending: sending.value };
   return readStudents(ids, records, own, time.value);
 }
 
+// Returns the open set of a student's last answer.
+function lastSetOf(work, id) {
+  const own = [...(work?.answers.values() ?? [])].filter((each) => each.studentId === id).sort((a, b) => b.submitMs - a.submitMs);
+  return work?.questions.get(own[0]?.questionId)?.setId;
+}
+
 // An open set may be of yesterday.
-const recent = (record) => (record && time.value - record.at < AT_QUESTION_MS ? record : null);
+const recent = (record) => time.value - record.at < HARD_MS;
 
 // pupil-2 comes before pupil-10.
 const byNumber = new Intl.Collator("en", { numeric: true }).compare;

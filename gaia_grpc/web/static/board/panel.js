@@ -2,6 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { classAddress, pageAddress, termAddress } from "../cell.js";
 import { html } from "../html.js";
+import { labelOf } from "../sets/presence.js";
 import { merge } from "../socket.js";
 import { board as words, dayOf, sets, term, timeOf } from "../words.js";
 import { away, isAway, joinVisits, me, time, today, wallOf } from "./data.js";
@@ -53,6 +54,7 @@ export function Panel({ socket, classroomId, student, row, others, setId }) {
 function stateText(student, row) {
   const since = time.value - student.at;
   if (NEEDS.includes(student.state)) return words.urgency[student.state](since, row);
+  if (student.byMetrics) return `${sentence([labelOf({ ...student.standing, place: null })[1]])}.`;
   const [text, more] = words.seat[student.state](since, student.who !== me.value && nameOf(student.who));
   return text ? `${sentence([text + more])}.` : words.atWork;
 }

@@ -2,13 +2,14 @@
 import { signal } from "@preact/signals";
 import { studentAddress } from "../cell.js";
 import { html } from "../html.js";
+import { labelOf } from "../sets/presence.js";
 import { rowsOf } from "../term/figures.js";
 import { board as words, timeOf } from "../words.js";
 import { me, options, time } from "./data.js";
 import { icon, strip } from "./draw.js";
 import { nameOf } from "./names.js";
 import { planOf, savePlan } from "./seats.js";
-import { isIn, isPresent, isWorking, worksAfter } from "./students.js";
+import { hasPage, isIn, isPresent, isWorking, usesOtherApp, worksAfter } from "./students.js";
 
 const SIGNS = { asked: "hand", quiet: "pause", gone: "off", with: "person", seen: "check", visited: "check", noted: "clock" };
 const SPARE = 6; // free places after the last seat, while seats are moved
@@ -26,7 +27,7 @@ export function placeSeats(ids, plan) {
 
 export const columnsFor = (count) => (count <= 8 ? 4 : count <= 30 ? 6 : 10);
 
-export function Room({ socket, classroomId, students, openId, ended, stillAt, lostAt }) {
+export function Room({ socket, classroomId, students, openId, ended, stillAt, lostAt, inLine, restraints }) {
   const plan = planOf(classroomId);
   const byId = new Map(students.map((each) => [each.id, each]));
   const seats = placeSeats([...byId.keys()], plan);
@@ -48,17 +49,21 @@ export function Room({ socket, classroomId, students, openId, ended, stillAt, lo
   const present = students.filter(isPresent).length;
   const tookPart = new Map(ended ? rowsOf(ended).filter((each) => each.minutes).map((each) => [each.id, each]) : []);
   const hasStrips = !options.value.namesOnly && !ended;
+  const atWork = words.room(students.filter((each) => isWorking(each, time.value)).length, students.length);
+  // Students come in before their work begins the next lesson, and the teacher looks for who is missing.
+  const areBack = students.some(hasPage);
   const title = lostAt
     ? words.roomThen(present, timeOf(lostAt))
-    : ended
+    : ended && !areBack
       ? words.tookPart(tookPart.size, new Set([...tookPart.keys(), ...byId.keys()]).size)
-      : words.room(students.filter((each) => isWorking(each, time.value)).length, students.length);
+      : [(!inLine || students.some(usesOtherApp)) && atWork, inLine].filter(Boolean).join(" · ");
   return html`<section class="room" aria-labelledby="room">
     <header>
       <h2 id="room">${title}</h2>
+      ${restraints.length > 0 && html`<b><mark>${restraints.join(" · ")}</mark></b>`}
       ${arranging.value
         ? html`<p>${words.arrangeHelp}</p><button onClick=${() => (arranging.value = false)}>${words.done}</button>`
-        : hasStrips && html`<p>${words.strip}</p>`}
+        : hasStrips && !restraints.length && html`<p>${words.strip}</p>`}
     </header>
     <ul class="seats" style=${{ "--cols": columns }}>
       ${seats.map((id, place) =>
@@ -71,7 +76,7 @@ export function Room({ socket, classroomId, students, openId, ended, stillAt, lo
                 classroomId=${classroomId}
                 student=${byId.get(id)}
                 isOpen=${id === openId}
-                state=${seatState(byId.get(id), ended, tookPart.get(id), stillAt > 0)}
+                state=${areBack && byId.get(id).byMetrics ? byId.get(id).state : seatState(byId.get(id), ended, tookPart.get(id), stillAt > 0)}
                 hasStrip=${hasStrips || (ended && !options.value.namesOnly && worksAfter(byId.get(id), ended))}
               />`,
       )}
@@ -84,13 +89,14 @@ function seatState(student, ended, row, isStill) {
   const { state } = student;
   if (ended && worksAfter(student, ended)) return state === "work" ? "alone" : state;
   if (ended && !row && state === "gone") return "over";
-  if (row && ["work", "seen", "quiet", "gone", "blank"].includes(state)) return row.inVain ? "waited" : row.visits.length ? "visited" : "over";
+  if (row && ["work", "seen", "quiet", "gone", "blank", "in", "out"].includes(state)) return row.inVain ? "waited" : row.visits.length ? "visited" : "over";
   return isStill && ["quiet", "gone"].includes(state) ? "still" : state;
 }
 
 function Seat({ classroomId, student, isOpen, state, hasStrip }) {
   const { id } = student;
-  const [text, more] = words.seat[state](time.value - student.at, student.who && student.who !== me.value && nameOf(student.who));
+  const [sign, told] = state === student.standing?.state ? labelOf(student.standing) : [SIGNS[state]];
+  const [text, more] = told ? [told] : words.seat[state](time.value - student.at, student.who && student.who !== me.value && nameOf(student.who));
   const marked = ["asked", "soon", "look", "waited"].includes(state);
   const address = studentAddress(classroomId, id);
   return html`<li class=${`seat ${state}`} aria-current=${isOpen ? "true" : null}>
@@ -98,7 +104,7 @@ function Seat({ classroomId, student, isOpen, state, hasStrip }) {
       ${marked ? html`<mark>${nameOf(id)}</mark>` : nameOf(id)}
       ${isIn(student) && html`<span class="unseen">${words.answers(student.right, student.wrong)}</span>`}
     </a>
-    ${text && html`<small>${SIGNS[state] && icon(SIGNS[state])} ${text}<span>${more}</span></small>`}
+    ${text && html`<small>${sign && icon(sign)} ${text}<span>${more}</span></small>`}
     ${isPresent(student) && hasStrip && strip(student.recent)}
   </li>`;
 }

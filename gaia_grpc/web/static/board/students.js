@@ -15,6 +15,7 @@ const LEAST_EARLIER = 10; // fewer answers are no past to compare with
 
 const ASKED = "asked_for_help"; // the pattern of such alerts
 const HAND_IN = "hand_in"; // the metric of a written answer
+const OWN_APP = "gaia"; // the students' page
 const URGENCY = { SEVERITY_CRITICAL: "now", SEVERITY_HIGH: "soon", SEVERITY_MEDIUM: "look" };
 
 // Most urgent first. Only these states stand in the list "Who next".
@@ -78,7 +79,7 @@ export function answersOverTime(aggregates, now) {
 
 // Returns one record a student: `state`, since when (`at`), and what the board says about it.
 //
-// records: { aggregates, lessons, visits, alerts } of this class, by student id
+// records: { aggregates, lessons, visits, alerts } of this class, by student id, and `standingOf` if it uses GAIA's own page
 // own: { me, away, going, sending }, what this browser knows
 export function readStudents(ids, records, own, now) {
   return ids.map((id) => {
@@ -90,8 +91,24 @@ export function readStudents(ids, records, own, now) {
     sum.signalAt ||= Math.min(Number(lesson?.last_ms ?? 0), now);
     const recent = answersOverTime(aggregates, now);
     const student = { id, alerts, visits, lesson, recent, earlier: earlierAnswers(lesson, now), ...sum, who: "" };
-    return Object.assign(student, stateOf(student, own, now));
+    Object.assign(student, stateOf(student, own, now));
+    const standing = records.standingOf?.(id);
+    return Object.assign(student, { standing, place: standing?.place }, standing && toldByPage(student, standing, now));
   });
+}
+
+export const usesOtherApp = ({ app }) => Boolean(app) && app !== OWN_APP;
+
+// Metrics only hint at whether a student is there, and GAIA's own page knows. `byMetrics` keeps what they say.
+function toldByPage(student, standing, now) {
+  const isSilent = ["quiet", "gone", "blank"].includes(student.state);
+  if (!isSilent && !["work", "seen"].includes(student.state)) return null;
+  if (usesOtherApp(student) && !(isSilent && standing.state === "online")) return null;
+  // Metrics that have left the window name no app, and she was never seen on the page.
+  if (student.signalAt && !student.app && standing.state === "out" && !standing.hasBegun) return null;
+  const visitedAt = timeOfRecord(student.visits[0]?.createTime);
+  if (standing.state === "online" && !standing.isDone && now - visitedAt < HELPED_MS) return { state: "seen", at: visitedAt };
+  return { state: standing.state, at: standing.sinceMs, byMetrics: student.state };
 }
 
 function stateOf(student, own, now) {
@@ -131,8 +148,11 @@ function stateOf(student, own, now) {
   return { state: "work", at: activeAt };
 }
 
-export const isPresent = (student) => !["away", "blank"].includes(student.state);
-export const isIn = (student) => isPresent(student) && student.state !== "gone";
+const isOnline = ({ standing }) => standing?.state === "online";
+// A name may be held for a week, so that alone does not show that a student is in the room.
+export const hasPage = ({ standing }) => ["online", "offline"].includes(standing?.state);
+export const isPresent = (student) => student.state !== "away" && (hasPage(student) || (student.byMetrics ?? student.state) !== "blank");
+export const isIn = (student) => isPresent(student) && (isOnline(student) || !["gone", "blank"].includes(student.byMetrics ?? student.state));
 export const isWorking = (student, now) => isPresent(student) && now - student.activeAt < QUIET_MS;
 
 // Returns the lesson of the cluster's `record` if it has ended. Only the cluster says when the next begins.
@@ -144,6 +164,7 @@ export const worksAfter = (student, ended) => isIn(student) && student.activeAt 
 // Returns when the last app sent something, if all are silent since; 0 otherwise. That may be the end,
 // a break or the network. A few students may all be thinking, so they get longer.
 export function findStill(students, now) {
+  if (students.some(isOnline)) return 0;
   const times = students.map((each) => each.signalAt).filter(Boolean);
   const last = Math.max(0, ...times);
   return now - last >= (times.length >= GROUP ? QUIET_MS : WINDOW_MS) ? last : 0;

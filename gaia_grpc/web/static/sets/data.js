@@ -63,6 +63,7 @@ export function useSet(socket, classroomId, setId = "") {
               : message.names
                 ? { ...known.names, ...message.names }
                 : known.names,
+          presence: { ...(message.type === "snapshot" ? {} : known.presence), ...message.presence },
           sets: merge(
             known.sets,
             message,
@@ -95,6 +96,15 @@ export function useSet(socket, classroomId, setId = "") {
  */
 export const questionsOf = (found, set) =>
   (set.questionIds ?? []).map((id) => found.questions.get(id)).filter((each) => each !== undefined);
+
+/** @param {Found} found */
+export const membersOf = (found) => found.join.members ?? [];
+
+/**
+ * The students of an LMS's course need no code.
+ * @param {string} classroomId
+ */
+export const isCourse = (classroomId) => /^(?!own:).*:/.test(classroomId);
 
 /**
  * Returns a refusal as a sentence. The cluster's own message is English, and names fields.

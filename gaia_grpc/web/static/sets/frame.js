@@ -8,9 +8,9 @@ import { classAddress, pageAddress } from "../cell.js";
 import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
 import { board, common, exactTimeOf, term, sets as words } from "../words.js";
-import { explain, useSet } from "./data.js";
+import { explain, isCourse, membersOf, useSet } from "./data.js";
 
-/** @import { Action, BodyProps, Children, Found, Refused, Shell } from "./types.js" */
+/** @import { Action, BodyProps, Children, Refused, Shell } from "./types.js" */
 
 const LOST_MS = 10000; // shorter breaks are no news
 
@@ -85,12 +85,6 @@ export const Gone = (props) =>
   html`<${Bar} ...${props} here="…" /><${Plain} title=${words.gone} text=${words.goneHelp} />`;
 
 /**
- * The students of an LMS's course need no code.
- * @param {string} classroomId
- */
-export const isCourse = (classroomId) => /^(?!own:).*:/.test(classroomId);
-
-/**
  * Opens the projector with a code. One that is open stays, since students may be typing it.
  * @param {BodyProps & { action: Action, isMain: boolean }} props
  */
@@ -103,11 +97,6 @@ export function LetJoin({ found, classroomId, setId, action, go, isMain }) {
   if (!found.join.joinCodes) return html`<p class="soft">${words.refusals.JOIN_CODES_OFF}</p>`;
   return html`<button class=${isMain ? "main" : null} disabled=${action.isBusy} onClick=${start}>${icon("code")} ${words.letJoin}</button>`;
 }
-
-/** @param {Found} found */
-export const membersOf = (found) => found.join.members ?? [];
-/** @param {Found} found */
-export const holdersOf = (found) => membersOf(found).filter((each) => each.hold);
 
 /**
  * Who has no name can't pick one.
@@ -125,17 +114,12 @@ export function Nameless({ found, classroomId }) {
   );
 }
 
-/** @param {{ found: Found, action: Action }} props */
-export const SignAllOut = ({ found, action }) =>
-  holdersOf(found).length > 0 &&
-  html`<button class="bare" onClick=${() => confirm(words.reallySignOut) && action.act("free_names", { everybody: true })}>${words.signAllOut}</button>`;
-
-/** @param {{ title: string, onClose: () => void, children: Children }} props */
-export function Dialog({ title, onClose, children }) {
+/** @param {{ title: string, dismiss?: string, onClose: () => void, children: Children }} props */
+export function Dialog({ title, dismiss = common.close, onClose, children }) {
   const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
   useEffect(() => dialog.current?.showModal(), []);
   return html`<dialog ref=${dialog} onClose=${onClose} aria-label=${title}>
-    <header><h2>${title}</h2><button class="bare" onClick=${() => dialog.current?.close()}>${common.close}</button></header>
+    <header><h2>${title}</h2><button class="bare" onClick=${() => dialog.current?.close()}>${dismiss}</button></header>
     ${children}
   </dialog>`;
 }

@@ -8,19 +8,11 @@ import { pageAddress } from "../cell.js";
 import { dialect, orderOf, saveCsv } from "../csv.js";
 import { html } from "../html.js";
 import { byName, term, sets as words } from "../words.js";
-import { CLOSED, OPEN, questionsOf, useAct } from "./data.js";
-import {
-  Bar,
-  Frame,
-  Gone,
-  holdersOf,
-  isCourse,
-  LetJoin,
-  membersOf,
-  Nameless,
-  Refusal,
-  SignAllOut,
-} from "./frame.js";
+import { membersOf, OPEN, questionsOf, useAct } from "./data.js";
+import { Confirm, SignAllOut } from "./devices.js";
+import { Bar, Frame, Gone, LetJoin, Nameless, Refusal } from "./frame.js";
+import { CloseSet, Leading, Pause } from "./lead.js";
+import { classLine, standingsOf, usesOwnPage } from "./presence.js";
 import { hardQuestions, triesOf } from "./progress.js";
 import { Sheet } from "./sheet.js";
 import { Student } from "./student.js";
@@ -63,20 +55,17 @@ function Grid(props) {
   const questions = questionsOf(found, set);
   const tries = triesOf(found.answers);
   const writers = new Set([...found.answers.values()].map((each) => each.studentId));
-  const present = new Set(holdersOf(found).map((each) => each.studentId));
   const ids = [...new Set([...membersOf(found).map((each) => each.studentId), ...writers])].sort(
     (a, b) => byName(nameOf(a), nameOf(b)),
   );
   const isOpen = set.state === OPEN;
-  // Only a code tells who is in.
-  const usesCodes = classroomId.startsWith("own:") || found.join.code || present.size > 0;
-  const isByCode = isOpen && found.join.joinCodes && usesCodes && !isCourse(classroomId);
-  const absent = new Set(isByCode ? ids.filter((id) => !present.has(id)) : []);
-  const hasBegun = present.size > 0 || (!isByCode && writers.size > 0);
-  const count = isByCode
-    ? words.areIn(present.size, membersOf(found).length)
+  const standingOf =
+    isOpen && usesOwnPage(found, classroomId) ? standingsOf(found, tries, set) : undefined;
+  const hasBegun = standingOf ? ids.some((id) => standingOf(id).state !== "out") : writers.size > 0;
+  const count = standingOf
+    ? classLine(found, standingOf)
     : words.answered(writers.size, ids.length);
-  const hard = hardQuestions(found);
+  const hard = hardQuestions(found, tries);
   /** @param {boolean} byStudent */
   const save = async (byStudent) => {
     const done = await action.act("export_set", {
@@ -98,12 +87,18 @@ function Grid(props) {
     <main class="two progress">
       <h1 dir="auto">${className} · ${set.title}</h1>
       <div class="stack side">
-        <header class="do">
-          <p role="status"><b>${words.states[set.state]}</b>${isOpen && ` · ${count}`}</p>
-          <button class=${isOpen ? null : "main"} onClick=${() => action.act("set_state", { set_id: setId, state: isOpen ? CLOSED : OPEN })}>${isOpen ? words.close : words.open}</button>
+        <header class="do state">
+          <p role="status"><b>${set.paused ? html`<mark>${words.paused}</mark>` : words.states[set.state]}</b>${isOpen && ` · ${count}`}</p>
+          ${
+            isOpen
+              ? html`<${Pause} setId=${setId} isPaused=${set.paused} action=${action} /><${CloseSet} found=${found} set=${set} tries=${tries} action=${action} />`
+              : html`<button class="main" onClick=${() => action.act("set_state", { set_id: setId, state: OPEN })}>${words.open}</button>`
+          }
         </header>
         <${Refusal} refusal=${action.refusal} />
         ${isOpen && html`<${LetJoin} ...${props} action=${action} isMain=${!hasBegun} /><${Nameless} ...${props} />`}
+        <${Confirm} ...${props} look="box stack" />
+        ${isOpen && html`<${Leading} set=${set} action=${action} />`}
         ${
           hard[0] &&
           html`<div class="box stack hard">
@@ -122,13 +117,13 @@ function Grid(props) {
           <button class="bare" onClick=${() => print()}>${icon("print")} ${term.print}</button>
           <button class="bare" onClick=${() => save(true)}>${icon("save")} CSV</button>
           <button class="bare" onClick=${() => save(false)}>${icon("save")} ${words.allTries}</button>
-          <${SignAllOut} found=${found} action=${action} />
+          <${SignAllOut} ...${props} action=${action} />
         </p>
       </div>
       <div class="stack">
         ${set.answersExpired && html`<p class="box">${words.expired} ${words.noScores}</p>`}
         <${Sheet} set=${set} questions=${questions} tries=${tries} ids=${ids} hardIds=${hard.map((each) => each.questionId)}
-          absent=${absent} asking=${asking} openId=${openId} />
+          standingOf=${standingOf} asking=${asking} openId=${openId} />
       </div>
     </main>`;
 }

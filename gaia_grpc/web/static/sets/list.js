@@ -1,23 +1,17 @@
 // /sets/CLASS: the sets of a class, and who has joined.
-import { icon } from "../board/draw.js";
 import { nameOf } from "../board/names.js";
 import { pageAddress } from "../cell.js";
 import { hasDecimalComma } from "../csv.js";
 import { html } from "../html.js";
 import { byName, dayOf, sets as words } from "../words.js";
-import { CHOICE, CLOSED, DRAFT, FREE, NUMBER, OPEN, TEXT, useAct } from "./data.js";
-import {
-  Bar,
-  Frame,
-  holdersOf,
-  LetJoin,
-  membersOf,
-  Nameless,
-  Refusal,
-  SignAllOut,
-} from "./frame.js";
+import { CHOICE, CLOSED, DRAFT, FREE, membersOf, NUMBER, OPEN, TEXT, useAct } from "./data.js";
+import { Confirm, SignAllOut } from "./devices.js";
+import { Bar, Frame, LetJoin, Nameless, Refusal } from "./frame.js";
+import { CloseSet, restraintsOf } from "./lead.js";
+import { classLine, Label, standingsOf, usesOwnPage } from "./presence.js";
+import { triesOf } from "./progress.js";
 
-/** @import { Action, BodyProps, PageProps, QuestionSet, Shell } from "./types.js" */
+/** @import { Action, BodyProps, PageProps, QuestionSet, TriesOf } from "./types.js" */
 
 const ORDER = [OPEN, DRAFT, CLOSED];
 
@@ -51,6 +45,7 @@ function List(props) {
       ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || Number(b.updateMs) - Number(a.updateMs),
   );
   const open = sets.find((each) => each.state === OPEN);
+  const tries = triesOf(found.answers);
   const tryExample = async () => {
     const done = await action.act("put_set", example());
     if (done) go(pageAddress("sets", classroomId, done.set.setId));
@@ -61,9 +56,10 @@ function List(props) {
       <section class="stack">
         <header class="do"><h1>${words.listTitle}</h1>${sets.length > 0 && create}</header>
         <${Refusal} refusal=${action.refusal} />
+        <${Confirm} ...${props} look="box stack" />
         ${
           sets.length
-            ? html`<ul class="box rows">${sets.map((each) => html`<${Row} key=${each.setId} set=${each} action=${action} go=${go} />`)}</ul>`
+            ? html`<ul class="box rows">${sets.map((each) => html`<${Row} key=${each.setId} ...${props} set=${each} tries=${tries} action=${action} />`)}</ul>`
             : html`<div class="box stack">
               <h2>${words.firstTitle}</h2>
               <ol class="steps">${words.firstSteps.map((/** @type {string} */ each) => html`<li>${each}</li>`)}</ol>
@@ -71,31 +67,34 @@ function List(props) {
             </div>`
         }
       </section>
-      <${Students} ...${props} action=${action} setId=${open?.setId} isMain=${Boolean(open)} />
+      <${Students} ...${props} tries=${tries} action=${action} setId=${open?.setId} isMain=${Boolean(open)} />
     </main>`;
 }
 
-/** @param {{ set: QuestionSet, action: Action, go: Shell["go"] }} props */
-function Row({ set, action, go }) {
+/** @param {BodyProps & { set: QuestionSet, tries: TriesOf, action: Action }} props */
+function Row({ found, set, tries, action, go }) {
   const { classroomId, setId, title, state, questionIds = [] } = set;
-  const [next, label] = state === OPEN ? [CLOSED, words.close] : [OPEN, words.open];
-  const change = async () =>
-    (await action.act("set_state", { set_id: setId, state: next })) &&
-    next === OPEN &&
+  const open = async () =>
+    (await action.act("set_state", { set_id: setId, state: OPEN })) &&
     go(pageAddress("sets", classroomId, setId));
   return html`<li>
     <div>
       <a href=${pageAddress(state === DRAFT ? "edit" : "sets", classroomId, setId)} id=${setId} dir="auto">${title}</a>
-      <p class="soft">${state === OPEN ? html`<mark>${words.states[state]}</mark>` : words.states[state]} · ${words.questions(questionIds.length)} · ${dayOf(Number(set.updateMs))}</p>
+      <p class="soft">${state === OPEN ? html`<mark>${[words.states[state], ...restraintsOf(set)].join(" · ")}</mark>` : words.states[state]} · ${words.questions(questionIds.length)} · ${dayOf(Number(set.updateMs))}</p>
     </div>
     <a class="button bare" href=${pageAddress("edit", classroomId, setId)} aria-describedby=${setId}>${words.edit}</a>
-    <button aria-describedby=${setId} disabled=${!questionIds.length} onClick=${change}>${label}</button>
+    ${
+      state === OPEN
+        ? html`<${CloseSet} found=${found} set=${set} tries=${tries} action=${action} describedBy=${setId} />`
+        : html`<button aria-describedby=${setId} disabled=${!questionIds.length} onClick=${open}>${words.open}</button>`
+    }
   </li>`;
 }
 
-/** @param {BodyProps & { action: Action, isMain: boolean }} props */
+/** @param {BodyProps & { tries: TriesOf, action: Action, isMain: boolean }} props */
 function Students(props) {
-  const { found, classroomId, action } = props;
+  const { found, classroomId, tries, action } = props;
+  const standingOf = standingsOf(found, tries);
   const members = [...membersOf(found)].sort((a, b) =>
     byName(nameOf(a.studentId), nameOf(b.studentId)),
   );
@@ -103,20 +102,22 @@ function Students(props) {
     found.classroom &&
     (found.join.ownClasses || classroomId.startsWith("own:") || members.some((each) => each.name));
   return html`<section class="box stack" aria-labelledby="students">
-    <header class="do"><h2 id="students">${words.students}</h2><span class="soft">${found.join.joinCodes ? words.areIn(holdersOf(found).length, members.length) : members.length}</span></header>
+    <header class="do"><h2 id="students">${words.students}</h2><span class="soft">${usesOwnPage(found, classroomId) ? classLine(found, standingOf) : members.length}</span></header>
     ${members.length ? html`<${LetJoin} ...${props} />` : html`<p>${words.noStudents}</p>`}
     <${Nameless} ...${props} />
     <p class="do links">
       ${mayEdit && html`<a class="button bare" href=${pageAddress("names", classroomId)}>${words.editClass}</a>`}
-      <${SignAllOut} found=${found} action=${action} />
+      <${SignAllOut} ...${props} />
     </p>
     <ul class="members">
-      ${members.map(
-        ({ studentId, hold }) => html`<li key=${studentId} class=${hold ? "in" : null}>
-        <span dir="auto">${hold && icon("check")} ${nameOf(studentId)}</span>
+      ${members.map(({ studentId, hold }) => {
+        const standing = standingOf(studentId);
+        const isIn = standing.state !== "out";
+        return html`<li key=${studentId} class=${isIn ? "in" : null}>
+        <span><bdi>${nameOf(studentId)}</bdi> ${isIn && html`<small><${Label} standing=${standing} /></small>`}</span>
         ${hold && html`<button class="bare" onClick=${() => action.act("free_names", { student_ids: [studentId] })}>${words.free}<span class="unseen"> ${nameOf(studentId)}</span></button>`}
-      </li>`,
-      )}
+      </li>`;
+      })}
     </ul>
   </section>`;
 }

@@ -7,8 +7,8 @@ import { inCell, pageAddress } from "../cell.js";
 import { html } from "../html.js";
 import { entryOf } from "../stored.js";
 import { answers, board, byName, common, sets as words } from "../words.js";
-import { useAct } from "./data.js";
-import { Bar, Frame, membersOf, NotYet, Refusal } from "./frame.js";
+import { membersOf, useAct } from "./data.js";
+import { Bar, Frame, NotYet, Refusal } from "./frame.js";
 import { Pasted, useNames } from "./pasted.js";
 
 /** @import { BodyProps, FieldEvent, FormEvent, Member, Shell } from "./types.js" */

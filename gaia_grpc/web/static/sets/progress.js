@@ -1,7 +1,7 @@
 // How far a class is in its sets, from the answers. Nothing here draws or stores.
 import { verdictOf } from "../answers/data.js";
 
-/** @import { Answer, Found, Tries, TriesOf } from "./types.js" */
+/** @import { Answer, Found, QuestionSet, Tries, TriesOf } from "./types.js" */
 
 const LEAST_WRONG = 5;
 const LONGEST_USUAL = 80; // characters of a wrong answer that a sentence can quote
@@ -53,41 +53,15 @@ export function triesOf(answers) {
 }
 
 /**
- * @param {Found} found
+ * @param {Iterable<QuestionSet>} sets
  * @param {string} questionId
  */
-function placeOf({ sets, questions }, questionId) {
-  const set = sets.get(questions.get(questionId)?.setId ?? "");
-  const number = (set?.questionIds?.indexOf(questionId) ?? -1) + 1;
-  return set && number ? { setId: set.setId, questionId, number } : null;
-}
-
-/**
- * Returns student -> { setId, questionId, number, at }: the question of her last mark if that is "wrong",
- * or else the first one after her last hand-in that she has not tried. `at` is the time of that hand-in.
- * @param {Found} found
- */
-export function placesOf(found) {
-  const answers = inOrder(found.answers);
-  const tries = triesOf(found.answers);
-  const marked = new Map(
-    answers.filter((each) => each.mark.verdict).map((each) => [each.studentId, each]),
-  );
-  const places = [...new Map(answers.map((each) => [each.studentId, each]))].map(([id, last]) => {
-    const { setId = "", number } = placeOf(found, last.questionId) ?? {};
-    const next = found.sets
-      .get(setId)
-      ?.questionIds?.slice(number)
-      .find((each) => !tries(each).has(id));
-    const lastMarked = marked.get(id);
-    const questionId =
-      lastMarked && isWrong(lastMarked) ? lastMarked.questionId : (next ?? last.questionId);
-    return /** @type {const} */ ([
-      id,
-      { ...placeOf(found, questionId), at: Number(last.submitMs) },
-    ]);
-  });
-  return new Map(places.filter(([, place]) => place.number));
+export function placeOf(sets, questionId) {
+  for (const { setId, questionIds = [] } of sets) {
+    const number = questionIds.indexOf(questionId) + 1;
+    if (number) return { setId, questionId, number };
+  }
+  return null;
 }
 
 /**
@@ -95,12 +69,11 @@ export function placesOf(found) {
  * `usual` is the most frequent wrong text, `at` the last wrong first try.
  * @param {Found} found
  */
-export function hardQuestions(found) {
-  const tries = triesOf(found.answers);
+export function hardQuestions(found, tries = triesOf(found.answers)) {
   const hard = [...found.questions.keys()].map((questionId) => {
     const marked = [...tries(questionId).values()].filter(([first]) => first.mark.verdict);
     const wrong = marked.map(([first]) => first).filter(isWrong);
-    const place = placeOf(found, questionId);
+    const place = placeOf(found.sets.values(), questionId);
     if (!place || wrong.length < Math.max(LEAST_WRONG, marked.length / 2)) return null;
     /** @type {Map<string, number>} */
     const counts = new Map();

@@ -6,10 +6,11 @@ import { answersAddress, pageAddress } from "../cell.js";
 import { html } from "../html.js";
 import { sets as words } from "../words.js";
 import { CHOICE, FREE, NUMBER } from "./data.js";
+import { Label } from "./presence.js";
 import { countedTry, countOutcomes, outcomeOf } from "./progress.js";
 import { Sign } from "./student.js";
 
-/** @import { Question, QuestionSet, Tries, TriesOf } from "./types.js" */
+/** @import { Question, QuestionSet, Standing, Tries, TriesOf } from "./types.js" */
 
 /**
  * @typedef {object} SheetProps
@@ -18,7 +19,7 @@ import { Sign } from "./student.js";
  * @property {TriesOf} tries
  * @property {string[]} ids The students, in order.
  * @property {string[]} hardIds The hard questions.
- * @property {Set<string>} absent
+ * @property {(id: string) => Standing} [standingOf] Missing if nothing tells who is in.
  * @property {Set<string>} asking
  * @property {string} [openId]
  */
@@ -28,12 +29,13 @@ const widthOf = ({ kind }) => (kind === CHOICE || kind === NUMBER ? "brief" : "l
 
 /** @param {SheetProps} props */
 export function Sheet(props) {
-  const { set, questions, ids } = props;
+  const { set, questions, ids, standingOf } = props;
   // Without the deleted answers, a score would be too low.
   const most = set.answersExpired ? 0 : questions.filter(({ kind }) => kind !== FREE).length;
   return html`<div class="sheet" role="group" aria-label=${set.title} tabindex="0"><table>
     <thead><tr>
       <th scope="col">${words.columns.name}</th>
+      ${standingOf && html`<th scope="col" class="where">${words.now}</th>`}
       ${most > 0 && html`<th scope="col" class="score">${words.columns.score}</th>`}
       ${questions.map((each, at) => html`<${Heading} key=${each.questionId} ...${props} question=${each} number=${at + 1} />`)}
     </tr></thead>
@@ -58,27 +60,24 @@ function Heading({ set, tries, ids, hardIds, question, number }) {
 }
 
 /** @param {SheetProps & { id: string, most: number }} props */
-function Row({ set, questions, tries, absent, asking, openId, id, most }) {
+function Row({ set, questions, tries, standingOf, asking, openId, id, most }) {
   const own = questions.map(({ questionId }) => tries(questionId).get(id));
-  const hasCells = own.some(Boolean) || set.answersExpired || !absent.has(id);
-  return html`<tr class=${absent.has(id) ? "out" : null} aria-current=${id === openId}>
+  const standing = standingOf?.(id);
+  return html`<tr class=${standing?.state} aria-current=${id === openId}>
     <th scope="row"><div><a href=${pageAddress("sets", set.classroomId, set.setId, id === openId ? "" : id)} dir="auto">${nameOf(id)}</a>
-      ${asking.has(id) && html` <mark>${icon("hand")} ${words.help}</mark>`}
-      ${hasCells && absent.has(id) && html` <small>${words.notIn}</small>`}</div></th>
+      ${asking.has(id) && html` <mark>${icon("hand")} ${words.help}</mark>`}</div></th>
+    ${standing && html`<td class="where"><${Label} standing=${standing} setId=${set.setId} /></td>`}
     ${most > 0 && html`<td class="score">${own.some(Boolean) && html`<b>${countOutcomes(own).correct}</b>/${most}`}</td>`}
-    ${
-      hasCells
-        ? questions.map(
-            (each, at) =>
-              html`<${Cell} key=${each.questionId} width=${widthOf(each)} tries=${own[at]} isExpired=${set.answersExpired} />`,
-          )
-        : html`<td colspan=${questions.length}>${words.notIn}</td>`
-    }
+    ${questions.map(
+      (each, at) =>
+        html`<${Cell} key=${each.questionId} width=${widthOf(each)} tries=${own[at]} isExpired=${set.answersExpired} isWriting=${standing?.writing.includes(each.questionId)} />`,
+    )}
   </tr>`;
 }
 
-/** @param {{ width: string, tries?: Tries, isExpired?: boolean }} props */
-function Cell({ width, tries, isExpired }) {
+/** @param {{ width: string, tries?: Tries, isExpired?: boolean, isWriting?: boolean }} props */
+function Cell({ width, tries, isExpired, isWriting }) {
+  if (!tries && isWriting) return html`<td><i>${words.writing}</i></td>`;
   if (!tries)
     return html`<td>${isExpired ? words.outcomes.deleted : html`<span aria-hidden="true">–</span><span class="unseen">${words.noAnswer}</span>`}</td>`;
   const counted = countedTry(tries);

@@ -7,8 +7,8 @@ import { fullNameOf } from "../board/names.js";
 import { studentAddress } from "../cell.js";
 import { html } from "../html.js";
 import { answers, dayOf, sets as words } from "../words.js";
-import { CHOICE, setShown, shownIds } from "./data.js";
-import { membersOf } from "./frame.js";
+import { CHOICE, membersOf, setShown, shownIds } from "./data.js";
+import { FreeName } from "./devices.js";
 import { outcomeOf } from "./progress.js";
 
 /** @import { Action, Answer, BodyProps, Question, QuestionSet, TriesOf } from "./types.js" */
@@ -28,7 +28,8 @@ export function Sign({ answer }) {
 export function Student({ id, found, set, classroomId, questions, tries, isAsking, action }) {
   const panel = useRef(/** @type {HTMLElement | null} */ (null));
   useEffect(() => panel.current?.scrollIntoView({ block: "nearest" }), []);
-  const hold = membersOf(found).find((each) => each.studentId === id)?.hold;
+  const member = membersOf(found).find((each) => each.studentId === id);
+  const hold = member?.hold;
   const written = questions
     .map((question, at) => ({ question, at, all: tries(question.questionId).get(id) }))
     .filter((each) => each.all);
@@ -53,7 +54,7 @@ export function Student({ id, found, set, classroomId, questions, tries, isAskin
     }
     <p class="do">
       ${written.length > 0 && html`<button onClick=${again}>${words.startAgain}</button>`}
-      ${hold && html`<button onClick=${() => action.act("free_names", { student_ids: [id] })}>${words.free}</button>`}
+      ${member && html`<${FreeName} found=${found} classroomId=${classroomId} member=${member} action=${action} />`}
     </p>
   </section>`;
 }

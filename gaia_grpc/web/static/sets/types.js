@@ -17,6 +17,9 @@
  * @property {string[]} [questionIds]
  * @property {boolean} [decimalComma]
  * @property {boolean} [answersExpired]
+ * @property {boolean} [paused]
+ * @property {string} [pacedQuestionId]
+ * @property {string[]} [revealedQuestionIds]
  */
 /**
  * @typedef {object} Question
@@ -47,18 +50,26 @@
  * @property {{ state: string, verdict?: string }} mark
  */
 /**
- * @typedef {{ studentId: string, name?: string, hold?: { startMs: string } }} Member
+ * @typedef {{ studentId: string, name?: string, hold?: { startMs: string }, waits?: boolean }} Member
  * @typedef {{ classroomId: string, name?: string, studentIds?: string[] }} Classroom
  * @typedef {{ code?: object, members?: Member[], joinCodes?: boolean, ownClasses?: boolean }} Join
  */
 
 // What the socket sends.
 /**
+ * @typedef {object} Presence
+ * @property {"out" | "in" | "online" | "offline"} state Plain "in" is a held name whose page tells nothing.
+ * @property {string} question_id
+ * @property {string[]} writing
+ * @property {number} since_ms
+ */
+/**
  * @typedef {object} Found What is known of one set of a class, or of its open ones.
  * @property {string} key Differs for each class and set.
  * @property {Classroom | null} [classroom]
  * @property {Record<string, { name: string, short: string }>} names
  * @property {Join} join
+ * @property {Record<string, Presence>} presence
  * @property {Map<string, QuestionSet>} sets
  * @property {Map<string, Question>} questions
  * @property {Map<string, Answer>} answers
@@ -98,6 +109,8 @@
  * @property {{ csv: string }} export_set
  * @property {{ classroom_id: string }} put_own_class
  * @property {object} set_state
+ * @property {object} lead_set
+ * @property {object} confirm_names
  * @property {object} delete_set
  * @property {object} delete_own_class
  * @property {object} open_join
@@ -130,8 +143,26 @@
  * @property {string[]} texts
  * @property {[string, number][]} wrong_numbers
  */
+/**
+ * @typedef {object} Projected A set, for the projector.
+ * @property {Tally[]} questions
+ * @property {boolean} [open]
+ * @property {boolean} [paused]
+ * @property {string} [paced_question_id]
+ * @property {string[]} [revealed_question_ids]
+ */
+/** @typedef {Record<"states" | "at" | "writing", Record<string, number>>} Crowd Numbers of students, by state or question. */
 
 // What the pages hold and hand on.
+/**
+ * @typedef {object} Standing One student in a set.
+ * @property {Presence["state"]} state
+ * @property {{ setId: string, questionId: string, number: number } | null} place The question on her screen.
+ * @property {string[]} writing The questions with text that she can still hand in.
+ * @property {boolean} hasBegun
+ * @property {boolean} isDone
+ * @property {number} sinceMs
+ */
 /**
  * @typedef {object} Edited A question in the editor.
  * @property {string} [questionId]

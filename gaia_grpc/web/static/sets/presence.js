@@ -1,0 +1,88 @@
+// Who is in, at which question, done or offline. The web process tells the state; "done" needs the answers.
+import { icon } from "../board/draw.js";
+import { html } from "../html.js";
+import { entryOf } from "../stored.js";
+import { sets as words } from "../words.js";
+import { isCourse, OPEN } from "./data.js";
+import { placeOf } from "./progress.js";
+
+/** @import { Found, Presence, QuestionSet, Standing, TriesOf } from "./types.js" */
+
+/** @type {Presence} */
+const OUT = { state: "out", question_id: "", writing: [], since_ms: 0 };
+
+/**
+ * Returns whether "not in" means something. A class may also answer through an app of its own.
+ * @param {Found} found
+ * @param {string} classroomId
+ */
+export const usesOwnPage = (found, classroomId) =>
+  Object.values(found.presence).some((each) => each.state !== "out") ||
+  (Boolean(found.join.joinCodes && (classroomId.startsWith("own:") || found.join.code)) &&
+    !isCourse(classroomId) &&
+    found.sets.size > 0);
+
+/**
+ * Returns how each student stands in `set`. Without one it is the set on her screen, or else all open ones.
+ * @param {Found} found
+ * @param {TriesOf} tries
+ * @param {QuestionSet} [set]
+ * @returns {(id: string) => Standing}
+ */
+export function standingsOf(found, tries, set) {
+  const open = [...found.sets.values()].filter((each) => each.state === OPEN);
+  return (id) => {
+    const { state, question_id, writing, since_ms } = entryOf(found.presence, id) ?? OUT;
+    const place = placeOf(open, question_id);
+    const sets = set ? [set] : open.filter((each) => !place || each.setId === place.setId);
+    const asked = sets.flatMap((each) => each.questionIds ?? []);
+    const ended = sets.flatMap((each) => each.revealedQuestionIds ?? []);
+    const left = asked.filter((each) => !tries(each).has(id));
+    const typed = asked.filter((each) => writing.includes(each) && !ended.includes(each));
+    const hasBegun = left.length < asked.length;
+    const hasAll = hasBegun && left.every((each) => ended.includes(each));
+    const isDone = state !== "out" && hasAll && !typed.length;
+    return { state, place, writing: typed, hasBegun, isDone, sinceMs: since_ms };
+  };
+}
+
+/**
+ * Returns the line that all pages show, such as "22 of 24 are in (1 offline)".
+ * @param {Partial<Record<Presence["state"], number>>} states
+ */
+export function countLine({ out = 0, in: held = 0, online = 0, offline = 0 }) {
+  const count = held + online + offline;
+  return words.areIn(count, count + out) + (offline ? ` (${words.areOffline(offline)})` : "");
+}
+
+/**
+ * @param {Found} found
+ * @param {(id: string) => Standing} standingOf
+ */
+export function classLine(found, standingOf) {
+  const all = Object.keys(found.presence).map(standingOf);
+  const states = { out: 0, in: 0, online: 0, offline: 0 };
+  for (const { state } of all) states[state] += 1;
+  const done = all.filter((each) => each.isDone).length;
+  return countLine(states) + (done ? ` · ${words.areDone(done)}` : "");
+}
+
+/**
+ * Returns the icon and the few words for a seat or a row.
+ * @param {Standing} standing
+ * @param {string} [setId] The set that the teacher looks at.
+ * @returns {[sign: string, text: string]}
+ */
+export function labelOf({ state, place, isDone }, setId) {
+  if (state === "out") return ["", words.notIn];
+  if (state === "offline") return ["off", isDone ? words.doneOffline : words.offline];
+  if (isDone) return ["flag", words.done];
+  if (!place) return ["", words.isIn];
+  return ["", setId && place.setId !== setId ? words.inOtherSet : words.onQuestion(place.number)];
+}
+
+/** @param {{ standing: Standing, setId?: string }} props */
+export function Label({ standing, setId }) {
+  const [sign, text] = labelOf(standing, setId);
+  return html`${sign && icon(sign)} ${text}`;
+}
