@@ -107,7 +107,9 @@ class GrpcTransport:
         self._channels = PeerChannels(self._options, security)
         self._snapshot_channels = PeerChannels(for_snapshots(self._options), security)
         self._counters: dict[NodeId, Counters] = {}
-        self._servicer = RaftServicer(node_id, self._addresses, self._counters, self._options)
+        self._servicer = RaftServicer(
+            node_id, self._addresses, self._counters, self._options, self._end_backoffs
+        )
         self._inbound: InboundHandler | None = None
         self._links: dict[NodeId, _Link] = {}
         self._retiring = TaskSet()
@@ -163,6 +165,18 @@ class GrpcTransport:
                 self._links[peer] = self._open_link(peer, link.address, link.inbound)
                 await self._retire(link)
                 link.inbound.on_stream_broken(peer)  # answers on the old one were ignored
+
+    def _end_backoffs(self, lost_leader: NodeId) -> None:
+        """Connects anew where a channel waits after a failure, which grpcio can't cut short.
+
+        Its peer may be back, and the election needs it now.
+        """
+        for peer, link in [] if self._closed else list(self._links.items()):
+            waits = link.channel.get_state() is grpc.ChannelConnectivity.TRANSIENT_FAILURE
+            if waits and peer != lost_leader:
+                self._links[peer] = self._open_link(peer, link.address, link.inbound)
+                link.appends.close()
+                self._retiring.spawn(self._retire(link), f"retire-link-to-{peer}")
 
     def _open_links(self, inbound: InboundHandler) -> None:
         for peer, address in self._addresses.items():

@@ -11,7 +11,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 from collections import deque
-from collections.abc import Coroutine, Mapping
+from collections.abc import Callable, Coroutine, Mapping
 from typing import Any, Never
 
 import grpc
@@ -72,10 +72,12 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
         addresses: Mapping[NodeId, str],
         counters: Mapping[NodeId, Counters],
         options: TransportOptions,
+        before_election: Callable[[NodeId], None],
     ) -> None:
         """`addresses` and `counters` are the transport's own, and change with the members."""
         self._node_id = node_id
         self._addresses = addresses
+        self._before_election = before_election
         self._options = options
         self._inbound: InboundHandler | None = None
         self._counters = counters
@@ -286,6 +288,7 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
     async def _probe(self, inbound: InboundHandler, peer: NodeId, term: Term) -> None:
         address = self._addresses.get(peer)
         if address is not None and await refuses_connections(address):
+            self._before_election(peer)
             inbound.on_leader_gone(peer, term)
 
 

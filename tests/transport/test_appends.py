@@ -13,6 +13,7 @@ import pytest
 from gaia.raft.v1 import raft_pb2 as pb
 from gaia.raft.v1 import raft_pb2_grpc
 
+from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.raft.messages import AppendRequest, AppendResponse, Envelope
 from gaia_grpc.raft.types import Index, NodeId, Term
 from gaia_grpc.transport import servicer
@@ -21,6 +22,7 @@ from gaia_grpc.transport.links import end_task
 from gaia_grpc.transport.options import TransportOptions, server_arguments
 from gaia_grpc.transport.port_probe import refuses_connections
 from gaia_grpc.transport.wire import hello_to_proto
+from tests.support.served_peer import eventually
 from tests.transport.peers import WAIT_S, Cluster, Peer
 
 A, B = NodeId("a"), NodeId("b")
@@ -92,6 +94,27 @@ async def test_an_end_without_closing_is_reported_with_its_term(cluster: Cluster
     assert a.transport is not None
     await a.transport._links[B].channel.close(None)
     await b.recorder.until(lambda: b.recorder.gone == [(A, 3)])
+
+
+async def test_an_election_does_not_wait_for_the_backoff_to_a_peer_that_is_back(
+    cluster, monkeypatch
+):
+    hour = {f"grpc.{each}_reconnect_backoff_ms": 3_600_000 for each in ("initial", "max")}
+    given = tuple((dict(CONNECT_OPTIONS) | hour).items())
+    monkeypatch.setattr("gaia_grpc.transport.options.CONNECT_OPTIONS", given)
+    a, b, c = await cluster(3)
+    await c.stop()
+    channel = b.transport._links[c.node_id].channel
+    await eventually(lambda: channel.get_state(try_to_connect=True).name == "TRANSIENT_FAILURE")
+    c.bind()
+    await c.start()
+    nobody_listens_at(a, b)
+    a.append("b")
+    await a.recorder.until(lambda: a.recorder.payloads(AppendResponse))
+    await a.transport._links[B].channel.close(None)
+    await b.recorder.until(lambda: b.recorder.gone)
+    b.append("c", round_number=7)
+    await c.recorder.until(lambda: rounds(c) == [7])
 
 
 async def test_a_lost_leader_is_reported_although_grpc_cancels_the_handler_late(
