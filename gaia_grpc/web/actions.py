@@ -21,7 +21,8 @@ from gaia_grpc.errors import (
     PermissionDeniedError,
 )
 from gaia_grpc.web.access import OPERATOR, Visitor
-from gaia_grpc.web.messages import MAX_TEXT, Request, plain
+from gaia_grpc.web.json_form import plain
+from gaia_grpc.web.messages import MAX_TEXT, Request
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics import imports, own_classes, set_tables, sets
 from gaia_grpc.web.topics.answers import delete_question, mark_answers, put_question

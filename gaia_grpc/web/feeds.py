@@ -13,7 +13,8 @@ from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Awaitable, Callable, Hashable, Mapping
 from contextlib import asynccontextmanager
 from enum import Enum, auto
-from typing import Any, ClassVar, NoReturn, cast
+from itertools import count, takewhile
+from typing import Any, ClassVar, NamedTuple, NoReturn, cast
 
 import structlog
 
@@ -46,6 +47,14 @@ class Shape(Enum):
     """The section is one record."""
 
 
+class _Record(NamedTuple):
+    rank: int
+    """Messages have the records in the order in which they first came."""
+    version: int
+    key: str
+    value: Any
+
+
 class Feed(ABC):
     """The newest records, in named sections."""
 
@@ -54,7 +63,9 @@ class Feed(ABC):
     """Shortest time between two messages to one reader."""
 
     def __init__(self) -> None:
-        self._records: dict[str, dict[str, tuple[int, Any]]] = {name: {} for name in self.sections}
+        self._records: dict[str, dict[str, _Record]] = {name: {} for name in self.sections}
+        """In the order of their versions, so that a reader finds the new ones at the end."""
+        self._ranks = count()
         self._version = 0
         self._removed_at = 0
         self._ready = False
@@ -71,11 +82,13 @@ class Feed(ABC):
         changed = {
             key: value
             for key, value in records.items()
-            if key not in known or known[key][1] != value
+            if key not in known or known[key].value != value
         }
         if changed:
             self._version += 1
-            known.update({key: (self._version, value) for key, value in changed.items()})
+            for key, value in changed.items():
+                rank = known.pop(key).rank if key in known else next(self._ranks)
+                known[key] = _Record(rank, self._version, key, value)
             self._tell()
 
     def replace(self, section: str, records: Mapping[str, Any]) -> None:
@@ -94,7 +107,7 @@ class Feed(ABC):
     def forget(self, section: str, is_old: Callable[[Any], bool]) -> None:
         """Drops records that readers drop by themselves, so that nobody gets a new snapshot."""
         known = self._records[section]
-        for key in [key for key, (_, value) in known.items() if is_old(value)]:
+        for key in [key for key, each in known.items() if is_old(each.value)]:
             del known[key]
 
     def complete(self) -> None:
@@ -128,11 +141,9 @@ class Feed(ABC):
         whole = after < max(self._removed_at, 1)
         message: dict[str, Any] = {"type": "snapshot" if whole else "changed"}
         for name, shape in self.sections.items():
-            found = {
-                key: value
-                for key, (version, value) in self._records[name].items()
-                if whole or version > after
-            }
+            newest_first = reversed(self._records[name].values())
+            newer = takewhile(lambda each: whole or each.version > after, newest_first)
+            found = {each.key: each.value for each in sorted(newer)}
             if shape is Shape.ONE:
                 if found or whole:
                     message[name] = next(iter(found.values()), None)

@@ -6,8 +6,9 @@ import pytest
 from gaia.answer.v1 import answer_pb2
 from gaia.answer.v1.answer_pb2 import Proposal
 
-from gaia_grpc.client import Client
+from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.errors import InvalidArgumentError, OverloadedError, ResourceExhaustedError
+from gaia_grpc.services import ingress
 from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import eventually
 
@@ -112,3 +113,35 @@ async def test_bad_input_is_refused_with_its_field(client):
             await call
         assert [each.field for each in refused.value.violations] == [field]
     await submit(*IDS, "q", "🧊" * 1_990 + "\r\n\t\x1b[2J")
+
+
+@pytest.mark.twin_only
+async def test_a_watch_reads_no_earlier_answer_again_however_many_come_at_once(client, monkeypatch):
+    ids = [f"q{each:02d}" for each in range(25)]
+    for each in ids:
+        await client.questions.put("5b", each, "Why?", ["so"])
+    watch = client.answers.watch("5b", "q24")
+    await anext(watch)
+    monkeypatch.delattr("gaia_grpc.services.answers.watch._read_all")
+    await asyncio.gather(*(client.answers.submit("5b", each, "math", each, "hm") for each in ids))
+    async with asyncio.timeout(PATIENCE_S):
+        async for view in watch:
+            if sum(each.counts.waiting for each in view.questions) == len(ids):
+                break
+    assert [each.student_id for each in view.answers] == ["q24"]
+    await watch.aclose()
+
+
+@pytest.mark.twin_only
+async def test_a_local_wait_asks_the_leader_only_before_it_ends_at_once(peer, client, monkeypatch):
+    asked, read = [], ingress.read
+
+    def noting(log, query, consistency, timeout_s):
+        asked.extend([consistency.name] * query.HasField("get_join"))
+        return read(log, query, consistency, timeout_s)
+
+    known = (await client.joining.get()).version
+    monkeypatch.setattr(ingress, "read", noting)
+    for version in (known, "newer"):
+        await client.joining.get(known_version=version, wait=0.01, consistency=LOCAL)
+        assert ("LINEARIZABLE" in asked) == (version != known)

@@ -100,9 +100,10 @@ class Browser(asyncio.Protocol):
             else:
                 self._answer.set_exception(GaiaError(f"a call was refused: {body!r}"))
 
-    async def post(self, path: str, body: str) -> bytes:
+    async def post(self, path: str, body: str, headers: str = "") -> bytes:
         """Returns the body of the answer. Like the SDK, it tries again if the server says so."""
         head = HEAD.format(path=path, token=self.token, length=len(body))
+        head = head.replace("\r\n", f"\r\n{headers}", 1)
         while True:
             self._answer = asyncio.get_running_loop().create_future()
             self.transport.write((head + body).encode())

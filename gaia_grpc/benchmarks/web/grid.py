@@ -11,6 +11,7 @@ import time
 from collections.abc import Sequence
 from contextlib import AsyncExitStack
 from pathlib import Path
+from typing import Any
 
 from gaia.answer.v1 import answer_pb2
 
@@ -28,6 +29,7 @@ QUESTIONS = 10
 ANSWERS = 4
 """Answers that each student hands in."""
 ANSWER_EVERY_S = 15.0
+READS_MARK_S = 1.0
 WAIT_S = 60.0
 API = "/api/gaia.answer.v1.AnswerService/"
 SWITCHES = {"classroom.join_codes": "on", "classroom.own_classes": "on"}
@@ -42,6 +44,8 @@ class Lesson:
     def __init__(self, bed: Bed, stack: AsyncExitStack, web: WebProcess, teacher: str) -> None:
         self._bed, self._stack, self._web, self._teacher = bed, stack, web, teacher
         self._pressed_s: dict[Cell, float] = {}
+        self._places: dict[str, dict[str, Any]] = {}
+        """By pass."""
         self.delays_s: asyncio.Queue[float] = asyncio.Queue()
 
     async def open_class(self, size: int) -> tuple[answer_pb2.QuestionSet, str]:
@@ -102,31 +106,49 @@ class Lesson:
         async def follow(work: bytes) -> None:
             while True:
                 asked = {"knownVersion": json.loads(work)["version"], "wait": "25s"}
-                work = await browser.post(f"{API}GetWork", json.dumps(asked))
+                body = json.dumps(asked | {"withClosed": True})
+                header = f"Gaia-Place: {self._tell(browser.token)}\r\n"
+                work = await browser.post(f"{API}GetWork", body, header)
 
-        first = await browser.post(f"{API}GetWork", "{}")
+        first = await browser.post(f"{API}GetWork", '{"withClosed":true}')
         self._stack.callback(asyncio.create_task(follow(first)).cancel)
         return browser.token
 
+    def _tell(self, token: str, **changes: str) -> str:
+        """Returns a page's next message about its place."""
+        place = self._places.setdefault(token, {"tab": "a", "serial": 0})
+        place.update(changes, serial=place["serial"] + 1)
+        return json.dumps(place)
+
     async def work(self, made: answer_pb2.QuestionSet, token: str, number: int, count: int) -> None:
-        """Answers at random moments, one in five wrongly."""
+        """Answers at random moments, one in five wrongly, and then moves on."""
         draw = random.Random(f"{made.set_id}/{number}")
+        reads_s = self._bed.seconds(READS_MARK_S)
         for place in range(count):
             pause_s = self._bed.seconds(ANSWER_EVERY_S)
-            await asyncio.sleep(draw.uniform(0, 2 * pause_s if place else pause_s))
+            thinks_s = draw.uniform(0, 2 * pause_s if place else pause_s)
+            await asyncio.sleep(thinks_s - (reads_s if place else 0))
             text = f"{7 * (draw.random() < 0.2)}.{place}{number:02d}1"
             self._pressed_s[made.classroom_id, text] = time.perf_counter()
             browser = await self._connect()
             browser.token = token
             body = {"questionId": made.question_ids[place], "answerKey": text, "text": text}
             await browser.post(f"{API}SubmitAnswer", json.dumps(body))
+            await asyncio.sleep(reads_s)
+            moved = self._tell(token, questionId=made.question_ids[place + 1])
+            await browser.post("/join/place", moved)
             browser.transport.close()
 
 
-async def grid(bed: Bed) -> list[Figure]:
+async def large_grid(bed: Bed) -> list[Figure]:
+    """Measures `grid` with 1,000 students."""
+    return await grid(bed, 2 * CLASSES, 500.0)
+
+
+async def grid(bed: Bed, classes: int = CLASSES, goal_ms: float = 200.0) -> list[Figure]:
     """Measures the time from a student's press to the grid, and a class that joins at once."""
     raise_limit()
-    classes, size, answers = (1, 5, 2) if bed.quick else (CLASSES, CLASS_SIZE, ANSWERS)
+    classes, size, answers = (1, 5, 2) if bed.quick else (classes, CLASS_SIZE, ANSWERS)
     async with AsyncExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gaia-bench-")))
         await bed.client.cluster.update_settings(SWITCHES)
@@ -161,17 +183,19 @@ async def grid(bed: Bed) -> list[Figure]:
         for who, cpu_s in (("the web process", web_s), ("all peers", sum(peers_s)))
         for count in [len(delays_s)]
     ]
-    return [*_figures(delays_s, joined_s, rush, how), *costs]
+    return [*_figures(delays_s, joined_s, rush, how, goal_ms), *costs]
 
 
-def _figures(delays_s: Sequence[float], joined_s: float, rush: int, how: str) -> list[Figure]:
+def _figures(
+    delays_s: Sequence[float], joined_s: float, rush: int, how: str, goal_ms: float
+) -> list[Figure]:
     return [
         Figure(
             "from a student's press to the grid, p99",
             quantile(delays_s, 99) * 1e3,
             "ms",
             how,
-            first=500.0,
+            first=goal_ms,
             samples=len(delays_s),
             p50=quantile(delays_s, 50) * 1e3,
         ),

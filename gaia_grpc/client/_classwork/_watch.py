@@ -4,17 +4,14 @@ from __future__ import annotations
 
 from collections.abc import AsyncGenerator, Callable, Sequence
 from contextlib import aclosing
-from typing import Any, Final, NamedTuple
+from typing import Any, NamedTuple
 
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
+from gaia_grpc.client.calls.answer_changes import RECORDS, watch_changes
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.peer import Peer
-from gaia_grpc.client.streams import ResumableStream
-
-SILENCE_S: Final = 16.0
-"""A healthy peer sends a message every 5 s."""
 
 
 class AnswerView(NamedTuple):
@@ -69,47 +66,17 @@ async def watch_sets(
     connection: Connection, request: answer_pb2.WatchAnswersRequest
 ) -> AsyncGenerator[SetView, None]:
     """Yields each picture that differs from the one before, over all reconnects."""
-    sets: dict[str, answer_pb2.QuestionSet] = {}
-    questions: dict[str, answer_pb2.Question] = {}
-    answers: dict[str, answer_pb2.Answer] = {}
-    places: dict[str, answer_pb2.Place] = {}
-
-    def begin() -> answer_pb2.WatchAnswersRequest:
-        # Each call begins with all that there is.
-        sets.clear()
-        questions.clear()
-        answers.clear()
-        places.clear()
-        return request
-
-    stream = ResumableStream(
-        connection, lambda peer: peer.answers.WatchAnswers, begin, silence=SILENCE_S
-    )
+    known: dict[str, dict[str, Any]] = {name: {} for name in RECORDS}
     last = None
-    try:
-        while (message := await stream.next()) is not None:
-            sets.update({each.set_id: each for each in message.sets})
-            questions.update({each.question_id: each for each in message.questions})
-            answers.update({each.answer_id: each for each in message.answers})
-            places.update({each.student_id: each for each in message.places})
-            for set_id in message.removed_set_ids:
-                del sets[set_id]
-            for question_id in message.removed_question_ids:
-                del questions[question_id]
-            for answer_id in message.removed_answer_ids:
-                del answers[answer_id]
-            for student_id in message.removed_place_ids:
-                del places[student_id]
-            if message.more:
-                continue
-            view = SetView(
-                [sets[key] for key in sorted(sets)],
-                [questions[key] for key in sorted(questions)],
-                [answers[key] for key in sorted(answers)],
+    async with aclosing(watch_changes(connection, request)) as updates:
+        async for update in updates:
+            for name, records in known.items():
+                update.apply(name, records)
+            sets, questions, answers, places = (
+                [records[key] for key in sorted(records)] for records in known.values()
             )
-            view.places = [places[key] for key in sorted(places)]
+            view = SetView(sets, questions, answers)
+            view.places = places
             if last is None or view != last or view.places != last.places:
                 last = view
                 yield view
-    finally:
-        await stream.close()

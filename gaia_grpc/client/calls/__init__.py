@@ -1,5 +1,6 @@
 """Parts of calls: their arguments, their way and their responses.
 
+answer_changes.py  the stream of changed sets, answers and places
 groups.py       names of version 0.2.0
 pages.py        one list over many RPCs
 _right_or_wrong.py  right and wrong answers among the metrics that an app records

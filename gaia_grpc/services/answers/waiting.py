@@ -8,9 +8,9 @@ from contextlib import suppress
 from typing import Any, Final
 
 from gaia.command.v1 import query_pb2
-from gaia.common.v1.common_pb2 import CONSISTENCY_LOCAL
+from gaia.common.v1.common_pb2 import CONSISTENCY_LINEARIZABLE, CONSISTENCY_LOCAL
 
-from gaia_grpc.errors import OverloadedError
+from gaia_grpc.errors import DomainError, OverloadedError
 from gaia_grpc.services.ingress import Ingress
 from gaia_grpc.services.port.deadlines import Context, milliseconds, wait_timeout_s
 
@@ -43,8 +43,8 @@ class WaitingReads:
         request = getattr(query, name)
         ends = ends or (lambda found: found.version != request.known_version)
         versions = [ingress.log.topic_version(each) for each in topics]
-        found = getattr(await ingress.query(context, query, request.consistency), name)
         wait_ms = milliseconds(request.wait)
+        found = await self._read_first(context, query, name, waits=bool(wait_ms))
         if not wait_ms or ends(found) or self._stopped:
             return found
         if len(self._waits) * share >= ingress.limits.max_concurrent_calls:
@@ -66,6 +66,20 @@ class WaitingReads:
                 finally:
                     self._waits.discard(timeout)
         return found
+
+    async def _read_first(
+        self, context: Context, query: query_pb2.Query, name: str, *, waits: bool
+    ) -> Any:
+        """A local wait that ends at once asks the leader: this peer may be behind the caller."""
+        ingress, request = self._ingress, getattr(query, name)
+        consistency = request.consistency
+        if waits and request.known_version and consistency == CONSISTENCY_LOCAL:
+            with suppress(DomainError):
+                found = getattr(await ingress.query(context, query, consistency), name)
+                if found.version == request.known_version:
+                    return found
+            consistency = CONSISTENCY_LINEARIZABLE
+        return getattr(await ingress.query(context, query, consistency), name)
 
     async def _any_change(self, topics: Sequence[str], versions: list[int], wait_s: float) -> None:
         log = self._ingress.log

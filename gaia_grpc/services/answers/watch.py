@@ -1,18 +1,17 @@
-"""WatchAnswers: reads a classroom's sets and questions and some answers, and sends what differs.
+"""WatchAnswers: sends a classroom's sets and questions and some answers, and then what changes.
 
-A question has about as many answers as its class has students, so reading them all again is cheap.
-It also follows rosters and deletions, which a list of changes would have to know about. Of a set it
-first reads the questions whose counts have changed; all are read at least every 5 s.
+After hand-ins and marks it reads only those. After rarer changes, such as an edit, a deletion or a
+new roster, it reads all again and sends what differs.
 """
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Iterator, Mapping
+from collections.abc import AsyncIterator, Iterator
+from copy import deepcopy
 from typing import Any, Final, NamedTuple
 
 from gaia.answer.v1 import answer_pb2
-from gaia.answer.v1.answer_pb2 import SET_STATE_OPEN
 from gaia.command.v1 import query_pb2
 
 from gaia_grpc.errors import NotFoundError
@@ -21,15 +20,20 @@ from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.listing import CHUNKS
 from gaia_grpc.services.progress import Progress
+from gaia_grpc.state.answers.queries import is_watched
 from gaia_grpc.state.base.commands import SETS_LEVEL
-from gaia_grpc.state.base.topics import classroom_answers
+from gaia_grpc.state.base.topics import ACCESS, CLASSROOMS, SCHOOLS, classroom_answers
 
 INTERVAL_S: Final = 5.0
-LEAST_PAUSE_S: Final = 0.050
+LEAST_PAUSE_S: Final = 0.020
 PAUSE_A_RECORD_S: Final = 0.000_5
 """A watch of many answers reads less often: it takes at most a twentieth of the peer's time."""
 
-Records = Mapping[str, Any]
+SIGHT_TOPICS: Final = (ACCESS, CLASSROOMS, SCHOOLS)
+"""They tell of all schools, so a watch follows them only once in an interval."""
+READ_ALL: Final = -1
+
+Records = dict[str, Any]
 """Messages by their ids."""
 
 
@@ -45,44 +49,60 @@ async def watch_answers(
     ingress: Ingress, request: answer_pb2.WatchAnswersRequest
 ) -> AsyncIterator[answer_pb2.WatchAnswersResponse]:
     """Yields the messages of a watch, without end."""
-    topic = classroom_answers(request.classroom_id)
-    progress = Progress(ingress.log, topic, round(INTERVAL_S * 1000))
-    loop = asyncio.get_running_loop()
-    sent, whole_s = Picture({}, {}, {}), 0.0
+    log, now_s = ingress.log, asyncio.get_running_loop().time
+    progress = Progress(log, classroom_answers(request.classroom_id), round(INTERVAL_S * 1000))
+    timeout_s = ingress.consensus.default_timeout_ms / 1000
+    asked = query_pb2.AnswerChangesQuery(watch=request, after=READ_ALL)
+    query = signed(query_pb2.Query(answer_changes=asked))
+    sent, is_owed = Picture({}, {}, {}), True
+    sight, sight_s, restored_index = [*map(log.topic_version, SIGHT_TOPICS)], 0.0, 0
     # The first picture holds all that the caller has written.
     consistency = ReadConsistency.LINEARIZABLE
     while True:
-        if is_whole := loop.time() >= whole_s:
-            whole_s = loop.time() + INTERVAL_S
-        found, count = await _read_all(ingress, request, consistency, None if is_whole else sent)
-        messages = list(_changes(sent, found))
-        begins_empty = consistency is ReadConsistency.LINEARIZABLE and not messages
-        if progress.is_due(has_news=bool(messages)) or begins_empty:
+        # A snapshot that replaces the state touches all topics.
+        if (versions := [*map(log.topic_version, SIGHT_TOPICS)]) != sight:
+            before, restored_index = restored_index, log.status().restored_index
+            if now_s() >= sight_s or restored_index != before:
+                sight, sight_s = versions, now_s() + INTERVAL_S
+                query.answer_changes.after = READ_ALL
+        news = (await read(log, query, consistency, timeout_s)).answer_changes
+        query.answer_changes.after, consistency = news.position, ReadConsistency.LOCAL
+        if news.HasField("changes"):
+            messages, count = _take(sent, news.changes), 0
+        else:
+            found = await _read_all(ingress, request)
+            messages, count, sent = [*_changes(sent, found)], sum(map(len, found)), found
+        has_more = news.changes.more
+        if progress.is_due(has_news=bool(messages)) or (is_owed and not messages):
             messages.append(answer_pb2.WatchAnswersResponse())
         for place, message in enumerate(messages, 1):
-            message.more = place < len(messages)
+            message.more = has_more or place < len(messages)
             yield message
-        sent, consistency = found, ReadConsistency.LOCAL
-        await progress.wait(max(LEAST_PAUSE_S, PAUSE_A_RECORD_S * count))
+        if not (is_owed := has_more):
+            await progress.wait(max(LEAST_PAUSE_S, PAUSE_A_RECORD_S * count))
 
 
-async def _read_all(
-    ingress: Ingress,
-    request: answer_pb2.WatchAnswersRequest,
-    consistency: ReadConsistency,
-    known: Picture | None,
-) -> tuple[Picture, int]:
-    """Returns the picture, and how many records were read. What does not exist has no answers.
+def _take(
+    sent: Picture, changes: answer_pb2.WatchAnswersResponse
+) -> list[answer_pb2.WatchAnswersResponse]:
+    """Adds changes to the picture; returns the message with those that it lacked, if any."""
+    questions = [at for at in changes.questions if sent.questions.get(at.question_id) != at]
+    answers = [at for at in changes.answers if sent.answers.get(at.answer_id) != at]
+    sent.questions.update({each.question_id: each for each in questions})
+    # A part of a message keeps all of it in memory.
+    sent.answers.update({each.answer_id: deepcopy(each) for each in answers})
+    if not questions and not answers:
+        return []
+    return [answer_pb2.WatchAnswersResponse(questions=questions, answers=answers)]
 
-    With `known` it reads only the answers to questions whose counts differ, if there are such.
-    """
+
+async def _read_all(ingress: Ingress, request: answer_pb2.WatchAnswersRequest) -> Picture:
+    """A question that does not exist has no answers."""
 
     async def listed(name: str, **fields: str) -> list[Any]:
-        nonlocal consistency
         body: Any = {name: {"classroom_id": request.classroom_id, **fields}}
-        fresh, consistency = consistency, ReadConsistency.LOCAL
         try:
-            return await _read(ingress, query_pb2.Query(**body), fresh)
+            return await _read(ingress, query_pb2.Query(**body))
         except NotFoundError as error:
             if "classroom" in error.metadata:
                 raise
@@ -91,11 +111,7 @@ async def _read_all(
     of_sets = bool(request.set_id or request.open_sets)
     has_sets = of_sets or ingress.has_level(SETS_LEVEL)
     sets = {each.set_id: each for each in await listed("list_sets")} if has_sets else {}
-    chosen = [
-        set_id
-        for set_id, each in sets.items()
-        if set_id == request.set_id or (request.open_sets and each.state == SET_STATE_OPEN)
-    ]
+    chosen = [set_id for set_id, each in sets.items() if is_watched(request, each)]
     questions = {
         each.question_id: each
         for set_id in (chosen if of_sets else [""])
@@ -103,31 +119,24 @@ async def _read_all(
     }
     wanted = [each for each in questions if of_sets or each == request.question_id]
     answers: dict[str, Any] = {}
-    if known and (changed := [at for at in wanted if known.questions.get(at) != questions[at]]):
-        same = set(wanted) - set(changed)
-        answers = {key: each for key, each in known.answers.items() if each.question_id in same}
-        wanted = changed
-    read_count = len(sets) + len(questions) - len(answers)
     for question_id in wanted:
         found = await listed("list_answers", question_id=question_id)
         answers.update({each.answer_id: each for each in found})
-    return Picture(sets, questions, answers), read_count + len(answers)
+    return Picture(sets, questions, answers)
 
 
-async def _read(
-    ingress: Ingress, query: query_pb2.Query, consistency: ReadConsistency
-) -> list[Any]:
+async def _read(ingress: Ingress, query: query_pb2.Query) -> list[Any]:
     name = query.WhichOneof("body") or ""
     body = getattr(signed(query), name)
     body.page_size, field = CHUNKS[name]
     timeout_s = ingress.consensus.default_timeout_ms / 1000
     records: list[Any] = []
     while True:
-        page = getattr(await read(ingress.log, query, consistency, timeout_s), name)
+        page = getattr(await read(ingress.log, query, ReadConsistency.LOCAL, timeout_s), name)
         records += getattr(page, field)
         if not page.next_page_token:
             return records
-        body.page_token, consistency = page.next_page_token, ReadConsistency.LOCAL
+        body.page_token = page.next_page_token
         await asyncio.sleep(0)
 
 

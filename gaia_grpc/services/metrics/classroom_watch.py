@@ -23,6 +23,7 @@ from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.port.answer_size import divide
 from gaia_grpc.services.progress import Progress
 from gaia_grpc.state.base.topics import classroom_metrics
+from gaia_grpc.state.metrics.queries import KEY_SEPARATOR
 
 LEAST_PAUSE_S = 0.002
 """Pause between updates, so that changes of one moment are sent together."""
@@ -32,9 +33,6 @@ what they have read costs as much again."""
 BURST_S = 0.25
 WINDOWS_PER_READ = 20
 """Limits one read, since reads can't be interrupted."""
-
-_Key = tuple[str, str]
-"""(student_id, app_name)."""
 
 
 class ReadBudget:
@@ -72,7 +70,7 @@ class ClassroomWatch:
         self._budget = budget
         topic = classroom_metrics(request.timeline_id, request.classroom_id)
         self._progress = Progress(ingress.log, topic, request.interval_ms)
-        self._sent: dict[_Key, int] | None = None
+        self._sent: dict[str, int] | None = None
         self._restored_index = 0
         self._applied_index = 0
         """Index of the last complete update."""
@@ -105,19 +103,23 @@ class ClassroomWatch:
         Returns all windows and True if one is gone or the state was replaced.
         """
         sent = self._sent or {}
-        windows = await self._windows()
-        now = {(window.student_id, window.app_name): window.version for window in windows}
-        self._sent = now
-        if replaced or not sent.keys() <= now.keys():
-            return windows, True
-        return [
-            window
-            for window in windows
-            if sent.get((window.student_id, window.app_name)) != window.version
-        ], False
+        is_whole = replaced or self._sent is None
+        windows, unchanged = await self._windows(0 if is_whole else self._applied_index + 1)
+        if unchanged and not unchanged <= sent.keys() <= unchanged | windows.keys():
+            windows, unchanged = await self._windows(0)  # one has come into sight, or is gone
+        now = {key: window.version for key, window in windows.items()}
+        if not unchanged and (replaced or not sent.keys() <= now.keys()):
+            self._sent = now
+            return [*windows.values()], True
+        self._sent = sent | now
+        return [windows[key] for key in now if sent.get(key) != now[key]], False
 
-    async def _windows(self) -> list[metrics_pb2.Aggregate]:
-        windows: list[metrics_pb2.Aggregate] = []
+    async def _windows(
+        self, least_version: int
+    ) -> tuple[dict[str, metrics_pb2.Aggregate], set[str]]:
+        """Returns the windows from this version on by their keys, and the keys of the others."""
+        windows: dict[str, metrics_pb2.Aggregate] = {}
+        unchanged: set[str] = set()
         timeout_s = self._ingress.consensus.default_timeout_ms / 1000
         page_token = ""
         while True:
@@ -128,12 +130,16 @@ class ClassroomWatch:
                 page_token=page_token,
                 with_answers=self._request.with_answers,
             )
-            query = signed(query_pb2.Query(list_aggregates=request))
+            asked = query_pb2.WindowChangesQuery(page=request, least_version=least_version)
+            query = signed(query_pb2.Query(window_changes=asked))
             begin_s = time.perf_counter()
-            page = await read(self._ingress.log, query, ReadConsistency.LOCAL, timeout_s)
+            result = await read(self._ingress.log, query, ReadConsistency.LOCAL, timeout_s)
             self._budget.spend(time.perf_counter() - begin_s)
-            windows.extend(page.list_aggregates.aggregates)
-            page_token = page.list_aggregates.next_page_token
+            found = result.window_changes
+            for each in found.page.aggregates:
+                windows[each.student_id + KEY_SEPARATOR + each.app_name] = each
+            unchanged.update(found.unchanged[:])
+            page_token = found.page.next_page_token
             if not page_token:
-                return windows
+                return windows, unchanged
             await asyncio.sleep(0)

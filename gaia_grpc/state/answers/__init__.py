@@ -7,6 +7,7 @@
     effects.py   what hand-ins and marks do to metrics, lessons and alerts
     record.py    one question and one answer in memory
     store.py     all of them, with their indexes, their size and their snapshot
+    changes.py   the answers that changed last, for watches
     grading.py   the tasks that ask workers for proposals
     queries.py   what teachers, apps and workers read
 

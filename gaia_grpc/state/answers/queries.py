@@ -20,6 +20,9 @@ from gaia_grpc.state.tasks.table import TaskTable
 
 MOST_SEARCHED: Final = 5_000
 """Answers that one read looks at: about 5 ms."""
+MOST_CHANGED_QUESTIONS: Final = 10
+MOST_CHANGED_ANSWERS: Final = 100
+"""In one message of a watch. A question may have 180 KB, and an answer 10 KB."""
 MOST_REGRADED: Final = 200
 MOST_EXAMPLES: Final = 60
 
@@ -47,6 +50,14 @@ def with_counts(context: Context, question: Question) -> answer_pb2.Question:
     return question.message(counts)
 
 
+def is_watched(watch: answer_pb2.WatchAnswersRequest, found: answer_pb2.QuestionSet | None) -> bool:
+    """Returns whether a watch of sets has the questions and answers of this one."""
+    if found is None:
+        return False
+    is_open = found.state == answer_pb2.SET_STATE_OPEN
+    return found.set_id == watch.set_id or (watch.open_sets and is_open)
+
+
 class AnswerQueries:
     """Answers the queries."""
 
@@ -61,6 +72,7 @@ class AnswerQueries:
             "list_questions": self.list_questions,
             "list_question_texts": self.list_texts,
             "list_answers": self.list_answers,
+            "answer_changes": self.changes,
             "get_mark": self.get_mark,
             "get_grading_work": self.get_work,
         }
@@ -119,6 +131,36 @@ class AnswerQueries:
                     break
                 page.answers.append(answer.message())
         return query_pb2.QueryResult(list_answers=page)
+
+    def changes(self, body: query_pb2.AnswerChangesQuery, now_ms: int) -> query_pb2.QueryResult:
+        """Returns what a watch has not seen, if that is only new and changed answers."""
+        del now_ms
+        watch, room = body.watch, self._room(body.watch.classroom_id)
+        result = query_pb2.QueryResult()
+        found = result.answer_changes
+        found.position = room.changes.newest
+        changed = room.changes.after(body.after)
+        if changed is None or not (room.questions or room.sets):  # an emptied room has no notes
+            return result
+        found.changes.SetInParent()
+        of_sets, answers = watch.set_id or watch.open_sets, found.changes.answers
+        counted: list[Question] = []
+        for number, position in changed:
+            answer = self._store.answers[number]
+            question = answer.question
+            if of_sets and not is_watched(watch, self._store.set_of(question)):
+                continue
+            if not self._context.sees(watch.classroom_id, answer.student_id):
+                continue
+            if len(counted) == MOST_CHANGED_QUESTIONS or len(answers) == MOST_CHANGED_ANSWERS:
+                found.position, found.changes.more = position - 1, True
+                break
+            if question not in counted:
+                counted.append(question)
+                found.changes.questions.append(with_counts(self._context, question))
+            if of_sets or question.content.question_id == watch.question_id:
+                answers.append(answer.message())
+        return result
 
     # --- for apps
 

@@ -12,6 +12,7 @@ from typing import Any, TypeAlias
 from gaia.answer.v1.answer_pb2 import SET_STATE_DRAFT, SET_STATE_OPEN, ClosedSet, QuestionSet
 from gaia.command.v1 import answer_record_pb2
 
+from gaia_grpc.state.answers.changes import RecentChanges
 from gaia_grpc.state.answers.record import (
     ID_DIGITS,
     NO_FORM,
@@ -56,6 +57,7 @@ class Room:
     by_key: dict[HandIn, Answer] = field(default_factory=dict)
     size_bytes: int = 0
     """Size of the answers."""
+    changes: RecentChanges = field(default_factory=RecentChanges, compare=False)
     proposals: int = 0
     waiting: Counter[str] = field(default_factory=Counter)
     """By student: answers that wait for a worker."""
@@ -82,6 +84,7 @@ class AnswerStore:
         self.proposals = 0
         """Answers that have a worker's proposal."""
         self._last = answer_record_pb2.AnswerCounters()
+        self._position = 0
         self._frozen_questions = FrozenInOrder(self.questions, lambda _, each: each.encode())
         self._frozen_answers = FrozenInOrder(self.answers, lambda _, each: each.encode())
         self.parts: Sequence[Part] = (
@@ -165,7 +168,7 @@ class AnswerStore:
         self.on_lead_end(record, record.lead_end_ms)
 
     def _touch_set(self, record: QuestionSet, before: QuestionSet | None = None) -> None:
-        self._context.touch(topics.classroom_answers(record.classroom_id))
+        self._touch_room(record.classroom_id)
         if {record.state, (before or record).state} != {SET_STATE_DRAFT}:
             self._context.touch(topics.classroom_sets(record.classroom_id))
 
@@ -194,7 +197,7 @@ class AnswerStore:
             self.size_bytes -= question.size_bytes
             question.content, question.form, question.update_ms = content, form, context.now_ms
             self.size_bytes += question.size_bytes
-        context.touch(topics.classroom_answers(body.classroom_id))
+        self._touch_room(body.classroom_id)
         return question
 
     def set_regrades(self, question: Question, task_ids: tuple[str, ...]) -> None:
@@ -212,7 +215,7 @@ class AnswerStore:
         del self._rooms[question.classroom_id].questions[question.content.question_id]
         self._drop_if_empty(question.classroom_id)
         self.size_bytes -= question.size_bytes
-        self._context.touch(topics.classroom_answers(question.classroom_id))
+        self._touch_room(question.classroom_id)
 
     def _insert_question(self, question: Question) -> None:
         self.questions[question.number] = question
@@ -330,8 +333,18 @@ class AnswerStore:
             self.in_sets(answer.question.classroom_id, answer.student_id).summaries.pop(
                 set_id, None
             )
-        self._context.touch(topics.classroom_answers(answer.question.classroom_id))
+        self._touch_room(answer.question.classroom_id, self.answers.get(answer.number))
         self._context.touch(topics.student_marks(answer.student_id))
+
+    def _touch_room(self, classroom_id: str, answer: Answer | None = None) -> None:
+        """Wakes the watches. `answer` is a new or changed one, if nothing else has changed."""
+        self._position += 1
+        changes = self.room(classroom_id).changes
+        if answer is None:
+            changes.note_other(self._position)
+        else:
+            changes.note_answer(self._position, answer.number)
+        self._context.touch(topics.classroom_answers(classroom_id))
 
     # --- snapshots
 

@@ -242,6 +242,7 @@ QUERIES: Final[Mapping[str, Query]] = {
     "get_aggregate": Query(1, Check.SIGHT),
     # It computes quantiles.
     "list_aggregates": Query(1, Check.SIGHT, chunk=(20, "aggregates")),
+    "window_changes": Query(1, Check.SIGHT),
     # These unpack records, and sum up metrics that are not packed yet.
     "get_history": Query(3, Check.SIGHT, chunk=(20, "windows")),
     "detector_inputs": Query(3, Check.SIGHT),
@@ -260,6 +261,7 @@ QUERIES: Final[Mapping[str, Query]] = {
     # A question may have 180 KB.
     "list_questions": Query(18, Check.SIGHT, chunk=(10, "questions")),
     "list_answers": Query(18, Check.SIGHT, chunk=(100, "answers")),
+    "answer_changes": Query(18, Check.SIGHT),
     "list_question_texts": Query(18, Check.CLASSROOM, chunk=(100, "questions")),
     "get_mark": Query(18, Check.STUDENT),
     "get_grading_work": Query(18, Check.READS_SESSION),

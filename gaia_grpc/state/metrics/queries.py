@@ -31,6 +31,7 @@ class WindowQueries:
         self.handlers: Mapping[str, QueryHandler] = {
             "get_aggregate": self.get_aggregate,
             "list_aggregates": self.list_aggregates,
+            "window_changes": self.changes,
         }
 
     def get_aggregate(
@@ -66,12 +67,23 @@ class WindowQueries:
         self, body: metrics_pb2.ListAggregatesRequest, now_ms: int
     ) -> query_pb2.QueryResult:
         """The windows of a classroom by student and app; none if the classroom is unknown."""
+        return query_pb2.QueryResult(list_aggregates=self._page(body, now_ms, 0).page)
+
+    def changes(self, body: query_pb2.WindowChangesQuery, now_ms: int) -> query_pb2.QueryResult:
+        """The same for a watch, which needs no figures of the windows that it has sent."""
+        found = self._page(body.page, now_ms, body.least_version)
+        return query_pb2.QueryResult(window_changes=found)
+
+    def _page(
+        self, body: metrics_pb2.ListAggregatesRequest, now_ms: int, least_version: int
+    ) -> query_pb2.WindowChanges:
         if not body.classroom_id:
             raise invalid("classroom_id", "classroom_id is empty")
         size = page_tokens.page_size(body.page_size)
         student_id, _, app_name = page_tokens.decode(body, body.page_token).partition(KEY_SEPARATOR)
         last = (student_id, app_name)
-        answer = metrics_pb2.ListAggregatesResponse()
+        found = query_pb2.WindowChanges()
+        answer, aggregates, unchanged = found.page, found.page.aggregates, found.unchanged
         timeline = self._timelines.get(body.timeline_id)
         sight = self._context.sight
         if timeline is not None and (sight is None or sight.sees(body.classroom_id, "")):
@@ -81,17 +93,21 @@ class WindowQueries:
                 if sight is not None and not sight.sees(body.classroom_id, key[0]):
                     continue
                 # Only now, so that a token neither names a hidden window nor tells of one.
-                if len(answer.aggregates) == size or room <= 0:
+                if len(aggregates) == size or room <= 0:
                     answer.next_page_token = page_tokens.encode(body, KEY_SEPARATOR.join(last))
                     break
                 last = key
-                aggregate = answer.aggregates.add()
+                if timeline.windows[key].version < least_version:
+                    unchanged.append(KEY_SEPARATOR.join(key))
+                    room -= 1
+                    continue
+                aggregate = aggregates.add()
                 self._fill(aggregate, timeline, key, timeline.windows[key], end_ms)
                 if body.with_answers:
                     start_ms = aggregate.window_start_ms
                     read_answers(timeline.windows[key], start_ms, end_ms, aggregate.answers)
                 room -= len(aggregate.metrics)
-        return query_pb2.QueryResult(list_aggregates=answer)
+        return found
 
     def _window_ms(self) -> int:
         return self._context.settings.milliseconds("metrics.window")

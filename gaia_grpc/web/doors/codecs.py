@@ -1,7 +1,7 @@
 """Messages as JSON and binary, in the form of `connectrpc`.
 
-protobuf's JSON is written in Python and would be the largest part of a browser's call. So the two
-messages of PublishMetrics, whose fields are all simple, have a short way that gives the same.
+protobuf's JSON is written in Python and would be the largest part of a browser's call. So the
+request of PublishMetrics, whose fields are all simple, has a short way that gives the same.
 """
 
 from __future__ import annotations
@@ -15,8 +15,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final, TypeVar
 
-from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest, PublishMetricsResponse
-from google.protobuf import json_format
+from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest
 from google.protobuf.descriptor import FieldDescriptor
 from google.protobuf.message import DecodeError, Message
 
@@ -24,6 +23,7 @@ from gaia_grpc.common.json_requests import parse_request
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.web.doors.exchange import SMALL_BODY_BYTES
 from gaia_grpc.web.doors.refusals import too_large
+from gaia_grpc.web.json_form import plain
 
 MAX_VALUES: Final = 400_000
 """4 MiB of metrics have 280,000. Each takes up to 160 bytes of memory, however short it is sent."""
@@ -90,8 +90,7 @@ class JsonCodec(BinaryCodec):
         return "json"
 
     def encode(self, message: Message) -> bytes:
-        simple = isinstance(message, PublishMetricsResponse)
-        return _ENCODE(_to_dict(message) if simple else json_format.MessageToDict(message)).encode()
+        return _ENCODE(plain(message)).encode()
 
     def parse(self, data: bytes, kind: Any) -> Any:
         check_json_size(data)
@@ -162,29 +161,6 @@ def _fields(described: Any) -> Iterator[Any]:
             yield from _fields(field.message_type)
 
 
-def _converter(field: Any) -> Callable[[Any], Any]:
-    """Returns what gives a field's value its JSON form. A new kind of field fails at the start."""
-    if field.type == FieldDescriptor.TYPE_ENUM:
-        names = {each.number: each.name for each in field.enum_type.values}
-        return lambda number: names.get(number, number)
-    kinds: dict[tuple[int, bool], Callable[[Any], Any]] = {
-        (FieldDescriptor.TYPE_MESSAGE, True): lambda items: [_to_dict(each) for each in items],
-        (FieldDescriptor.TYPE_STRING, False): str,
-        (FieldDescriptor.TYPE_INT64, False): str,
-        (FieldDescriptor.TYPE_INT32, False): int,
-        (FieldDescriptor.TYPE_BOOL, False): bool,
-    }
-    return kinds[field.type, field.is_repeated]
-
-
-def _to_dict(message: Message) -> dict[str, Any]:
-    found = {}
-    for field, value in message.ListFields():
-        name, convert = _ANSWER_FIELDS[field]
-        found[name] = convert(value)
-    return found
-
-
 def _rename(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     """Returns an object with protobuf's names. Raises `KeyError` for an unusual name or type."""
     return {_REQUEST_NAMES[name, type(value)]: value for name, value in pairs}
@@ -211,10 +187,6 @@ def _usual_types(field: Any) -> tuple[type, ...]:
     return usual.get(field.type, ())
 
 
-_ANSWER_FIELDS: Final = {
-    field: (field.json_name, _converter(field))
-    for field in _fields(PublishMetricsResponse.DESCRIPTOR)
-}
 _REQUEST_NAMES: Final = {
     (field.json_name, kind): field.name
     for field in _fields(PublishMetricsRequest.DESCRIPTOR)

@@ -124,14 +124,18 @@ class Entrance:
             if caller.pass_ is not None:
                 if time.time() >= caller.pass_.end_s:
                     raise UnauthenticatedError("the pass has ended", reason="PASS_EXPIRED")
+                shows_key = call in permits.SHOW_THE_KEY
+                check = partial(
+                    self.holds.check, caller.connection, caller.pass_, shows_key=shows_key
+                )
                 # First, so that a freed device uses nothing of the next holder's limits.
-                await self.holds.check(caller.connection, caller.pass_)
+                await check()
                 own = HolderCall(self._holders, caller.pass_.holder, large=not exchange.is_short)
                 exchange.on_bytes, exchange.on_release = own.count_body, own.end
                 exchange.most_bytes = MAX_PASS_BODY_BYTES
                 await own.begin(metrics=metrics)
                 permits.check_call(caller.pass_, call)
-                await self.holds.check(caller.connection, caller.pass_)  # it may have waited
+                await check()  # it may have waited
                 if any(key[1:]):
                     say_ignored(exchange, filter(exchange.header, permits.IGNORED_HEADERS))
                 return Caller(

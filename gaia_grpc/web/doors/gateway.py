@@ -25,6 +25,7 @@ from connectrpc.errors import ConnectError
 from connectrpc.method import IdempotencyLevel, MethodInfo, StreamType
 from connectrpc.request import RequestContext
 from connectrpc.server import ConnectASGIApplication, Endpoint
+from gaia.common.v1.common_pb2 import CONSISTENCY_LOCAL
 from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest
 from google.protobuf.descriptor import MethodDescriptor
 from google.protobuf.message_factory import GetMessageClass
@@ -205,11 +206,16 @@ class _Rpc:
             if wait_s:
                 caller.call.count_wait("work" if self._path == permits.GET_WORK else "a mark")
             own, count = partial(call, self._own_stub, request), Attempts(caller.call).count
-            is_page = wait_s and self._path == permits.GET_WORK
             answer: Awaitable[Any]
-            answer = _until_an_outage(own, count) if is_page else own(before_attempt=count)
-            if is_page and self._entrance.attend:
-                answer = self._entrance.attend(caller, exchange, answer)
+            if wait_s and self._path == permits.GET_WORK:
+                if request.known_version and not request.consistency:
+                    # Or each answer would cost the peers a further round, and JetStream a write.
+                    request.consistency = CONSISTENCY_LOCAL
+                answer = self._entrance.holds.follow(caller.pass_, _until_an_outage(own, count))
+                if self._entrance.attend:
+                    answer = self._entrance.attend(caller, exchange, answer)
+            else:
+                answer = own(before_attempt=count)
             response = await (_while_connected(exchange, answer) if wait_s else answer)
             if self._path == permits.LEAVE_NAME:
                 self._entrance.holds.forget(caller.pass_)

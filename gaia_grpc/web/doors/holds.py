@@ -15,6 +15,8 @@ from gaia_grpc.errors import FailedPreconditionError, GaiaError, UnavailableErro
 from gaia_grpc.web.doors.passes import Pass
 
 REMEMBERED_S: Final = 2.0
+NEXT_WAIT_S: Final = 1.0
+"""Within this time after a response, a page begins its next wait."""
 ASK_TIMEOUT_S: Final = 4.0
 """With the 10 s of the call that follows, less than the JavaScript SDK waits."""
 NAME_FREED: Final = "NAME_FREED"
@@ -46,19 +48,24 @@ class Recent(Generic[Answer]):
 
 
 class Holds:
-    """Asks for the hold of a pass, at most once in `REMEMBERED_S`."""
+    """Asks for the hold of a pass, at most once in `REMEMBERED_S`.
+
+    A page that waits for its work hears of the end of its hold at once. So while it waits, a call
+    that shows the cluster the key anyway needs no question.
+    """
 
     def __init__(self, now_s: Callable[[], float] = time.monotonic) -> None:
         self._recent: Recent[GaiaError | None] = Recent(REMEMBERED_S, now_s)
+        self._waits: dict[Pass, object] = {}
 
-    async def check(self, connection: Connection, found: Pass) -> None:
+    async def check(self, connection: Connection, found: Pass, *, shows_key: bool) -> None:
         """Returns if the pass has its hold, or needs none.
 
         Raises:
             FailedPreconditionError: the hold has ended, and the page must forget all.
             UnavailableError: the cluster does not say. The page keeps all, and tries again.
         """
-        if not found.hold_key:
+        if not found.hold_key or (shows_key and found in self._waits):
             return
         error = await self._recent.get(found, lambda: _ask(connection, found))
         if error is None:
@@ -71,6 +78,23 @@ class Holds:
     def forget(self, found: Pass) -> None:
         """Forgets the answer for a pass whose hold has just ended."""
         self._recent.forget(found)
+        self._waits.pop(found, None)
+
+    async def follow(self, found: Pass, work: Awaitable[Answer]) -> Answer:
+        """Returns the response of a GetWork that waits."""
+        own = self._waits[found] = object()
+
+        def end() -> None:
+            if self._waits.get(found) is own:
+                del self._waits[found]
+
+        try:
+            response = await work
+        except BaseException:
+            self._waits.pop(found, None)
+            raise
+        asyncio.get_running_loop().call_later(NEXT_WAIT_S, end)
+        return response
 
 
 async def _ask(connection: Connection, found: Pass) -> GaiaError | None:

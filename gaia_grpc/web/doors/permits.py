@@ -141,6 +141,8 @@ CALLS: Final = {
     ),
     LEAVE_NAME: Permit(LeaveNameRequest.DESCRIPTOR, _HOLD),
 }
+SHOW_THE_KEY: Final = (GET_WORK, f"{ANSWERS}SubmitAnswer")
+"""For these calls the cluster checks the hold itself."""
 FOR_OWN_APP: Final = (GET_WORK, LEAVE_NAME)
 """No other app may read a student's sets and answers, or end her hold."""
 MAX_AGE_MS: Final = 55 * 60_000

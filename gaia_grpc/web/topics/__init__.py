@@ -10,6 +10,7 @@
     failures.py      why tasks of one type failed
     lessons.py       the records of a class: one lesson, a term, and their export
     limits.py        limits and budgets of model work
+    marks.py         reads a feed's sums again when marks change
     own_classes.py   typed names, and the classes that teachers make of them
     presence.py      who is in, at which question, or offline
     projector.py     the code and counts of answers, without any student

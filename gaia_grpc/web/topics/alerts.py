@@ -17,7 +17,8 @@ from gaia_grpc.errors import (
     OverloadedError,
     UnavailableError,
 )
-from gaia_grpc.web.messages import Request, plain, plain_all
+from gaia_grpc.web.json_form import plain
+from gaia_grpc.web.messages import Request, plain_all
 from gaia_grpc.web.pulse import Pulse
 
 Send = Callable[[Mapping[str, Any]], Awaitable[None]]

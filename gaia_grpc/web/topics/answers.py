@@ -7,11 +7,15 @@ from collections.abc import Mapping
 from contextlib import aclosing
 from typing import Any, ClassVar
 
+from gaia.answer.v1.answer_pb2 import WatchAnswersRequest
+
 from gaia_grpc.client import LOCAL, Client
+from gaia_grpc.client.calls.answer_changes import Changes, watch_changes
 from gaia_grpc.errors import InvalidArgumentError, NotFoundError
 from gaia_grpc.web.access import Visitor
 from gaia_grpc.web.feeds import Feed, Shape, insist, repeat
-from gaia_grpc.web.messages import MAX_TEXT, PlainRecords, Request, plain
+from gaia_grpc.web.json_form import plain
+from gaia_grpc.web.messages import MAX_TEXT, Request
 from gaia_grpc.web.signin.names import Names
 
 ROSTER_INTERVAL_S = 30.0
@@ -42,12 +46,12 @@ class AnswersFeed(Feed):
             await repeat(ROSTER_INTERVAL_S, self._read_classroom)
 
     async def _follow(self) -> None:
-        questions, answers = PlainRecords("question_id"), PlainRecords("answer_id")
-        views = self._client.answers.watch(self._classroom_id, self._question_id)
-        async with aclosing(views):
-            async for view in views:
-                self.replace("questions", questions.of(view.questions))
-                self.replace("answers", answers.of(view.answers))
+        request = WatchAnswersRequest(
+            classroom_id=self._classroom_id, question_id=self._question_id
+        )
+        async with aclosing(watch_changes(self._client.connection, request)) as updates:
+            async for update in updates:
+                show_changes(self, update, "questions", "answers")
                 self.complete()
 
     async def _read_classroom(self) -> None:
@@ -60,6 +64,14 @@ class AnswersFeed(Feed):
         roster = found.classroom
         self.replace("names", await self._names.of(roster.teacher_ids, roster.student_ids))
         self.replace("classroom", {self._classroom_id: plain(roster)})
+
+
+def show_changes(feed: Feed, update: Changes, *sections: str) -> None:
+    """Puts changes into the sections that are named like their kinds."""
+    for section in sections:
+        records = {key: plain(each) for key, each in sorted(update.changed(section).items())}
+        (feed.replace if update.is_whole else feed.put)(section, records)
+        feed.remove(section, *update.removed(section))
 
 
 async def put_question(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:

@@ -14,11 +14,12 @@ from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.common.metric_kinds import metric_kind
 from gaia_grpc.errors import FailedPreconditionError, NotFoundError
 from gaia_grpc.web.feeds import Feed, Shape, insist, poll, repeat
-from gaia_grpc.web.messages import plain
+from gaia_grpc.web.json_form import plain
 from gaia_grpc.web.pulse import LogClock
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.classrooms import closed_schools
-from gaia_grpc.web.topics.lessons import is_running, on_marks, read_last_work, read_latest
+from gaia_grpc.web.topics.lessons import is_running, read_last_work, read_latest
+from gaia_grpc.web.topics.marks import on_marks
 from gaia_grpc.web.topics.seats import read_seats
 
 WATCH_INTERVAL_S = 2.0
@@ -68,7 +69,6 @@ class ClassroomFeed(Feed):
         self._roster: Sequence[str] = ()
         self._has_roster = False
         self._lessons: dict[str, dict[str, Any]] = {}
-        self._updates = 0
         self._may_begin = False
         """Whether new work might begin a lesson."""
 
@@ -84,7 +84,7 @@ class ClassroomFeed(Feed):
             self.complete()
             group.create_task(repeat(POLL_INTERVAL_S, *often))
             group.create_task(repeat(LESSON_INTERVAL_S, self._read_lessons))
-            marked = (self._read_windows, self._read_record, self._read_lessons)
+            marked = (self._read_record, self._read_lessons)
             group.create_task(on_marks(self._client, self._classroom_id, *marked))
 
     async def _follow_windows(self, first: asyncio.Event) -> None:
@@ -94,7 +94,6 @@ class ClassroomFeed(Feed):
         async for update in updates:
             for each in update.aggregates:
                 self._clock.observe(each.window_end_ms)
-            self._updates += 1
             records = _by_window(update.aggregates)
             if update.complete or update.resync:
                 self.replace("aggregates", records)
@@ -103,16 +102,6 @@ class ClassroomFeed(Feed):
                 if records and self._may_begin:
                     await poll(self._read_record)
                 self.put("aggregates", records)
-
-    async def _read_windows(self) -> None:
-        """Reads the windows before the watch is due."""
-        updates = self._updates
-        request = metrics_pb2.ListAggregatesRequest(
-            classroom_id=self._classroom_id, page_size=1_000, with_answers=True, consistency=LOCAL
-        )
-        page = await self._client.call(lambda peer: peer.metrics.ListAggregates, request)
-        if updates == self._updates:  # or the watch may have brought newer ones
-            self.put("aggregates", _by_window(page.aggregates))
 
     async def _read_classroom(self) -> None:
         try:

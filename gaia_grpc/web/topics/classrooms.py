@@ -9,7 +9,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.web.feeds import Feed, Shape, repeat
-from gaia_grpc.web.messages import plain
+from gaia_grpc.web.json_form import plain
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.lessons import is_running, read_latest
 from gaia_grpc.web.topics.own_classes import read_join

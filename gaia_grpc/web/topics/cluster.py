@@ -14,7 +14,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.client import Client
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.web.feeds import Feed, Shape, repeat
-from gaia_grpc.web.messages import plain
+from gaia_grpc.web.json_form import plain
 from gaia_grpc.web.topics.hour import HOUR_MS, Hour, leads
 
 LOOK_INTERVAL_S = 1.0

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from abc import abstractmethod
-from collections.abc import Awaitable, Callable, Mapping
-from contextlib import suppress
+from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from gaia.lesson.v1.lesson_pb2 import (
@@ -19,48 +17,19 @@ from gaia.lesson.v1.lesson_pb2 import (
 
 from gaia_grpc.client import LINEARIZABLE, LOCAL, Client
 from gaia_grpc.client.resources import Consistency
-from gaia_grpc.errors import FailedPreconditionError, GaiaError, NotFoundError, UnimplementedError
+from gaia_grpc.errors import FailedPreconditionError, NotFoundError, UnimplementedError
 from gaia_grpc.files.lesson_tables import in_words, student_table
 from gaia_grpc.files.spreadsheets import csv_text
 from gaia_grpc.files.zones import find_zone
-from gaia_grpc.web.feeds import Feed, Shape, insist, poll, repeat
-from gaia_grpc.web.messages import Request, plain
+from gaia_grpc.web.feeds import Feed, Shape, insist, repeat
+from gaia_grpc.web.json_form import plain
+from gaia_grpc.web.messages import Request
 from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.topics.marks import on_marks
 
 MOST_ROWS = 50_000
 """Most records of students in a term: 330 school days of 25 students with 6 lessons a day."""
 DAY_MS = 86_400_000
-MARKS_PAUSE_S = 0.5
-PAUSE_A_READ = 4
-"""After a read that a mark has caused, the feed rests so many times as long as the read took."""
-WATCH_AGAIN_S = 30.0
-
-
-async def on_marks(
-    client: Client, classroom_id: str, *reads: Callable[[], Awaitable[None]]
-) -> None:
-    """Reads after each hand-in and mark in a class, so that a teacher need not wait for a poll."""
-    news = asyncio.Event()
-
-    async def watch() -> None:
-        while True:
-            # Who may not read answers, or has an older cluster, is left with the polls.
-            with suppress(GaiaError):
-                async for update in client.answers.watch(classroom_id):
-                    if update.questions:
-                        news.set()
-            await asyncio.sleep(WATCH_AGAIN_S)
-
-    watching = asyncio.create_task(watch())
-    try:
-        while await news.wait():
-            news.clear()
-            begin_s = time.monotonic()
-            for read in reads:
-                await poll(read)
-            await asyncio.sleep(max(MARKS_PAUSE_S, PAUSE_A_READ * (time.monotonic() - begin_s)))
-    finally:
-        watching.cancel()
 
 
 async def _read_page(client: Client, **selection: Any) -> ListLessonsResponse:

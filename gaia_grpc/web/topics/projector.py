@@ -14,7 +14,8 @@ import segno
 from gaia.answer.v1 import answer_pb2
 from gaia.join.v1 import join_pb2
 
-from gaia_grpc.client import Client, SetView
+from gaia_grpc.client import Client
+from gaia_grpc.client.calls.answer_changes import Changes
 from gaia_grpc.common.written_numbers import read_number
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
 from gaia_grpc.files.answer_tables import counted_try, outcome_of
@@ -66,6 +67,12 @@ class ProjectorFeed(SetWatch):
         self._screen = screen
         self._pass_key = pass_key
         self._square: tuple[str, list[str] | None] = "", None
+        self._presence: dict[str, Presence] = {}
+        self._sets: dict[str, answer_pb2.QuestionSet] = {}
+        self._questions: dict[str, answer_pb2.Question] = {}
+        self._answers: defaultdict[str, dict[str, answer_pb2.Answer]] = defaultdict(dict)
+        """By question and id."""
+        self._counted: dict[str, dict[str, Any]] = {}
 
     async def _show_students(self, students: Students) -> None:
         roster, join = students
@@ -87,21 +94,39 @@ class ProjectorFeed(SetWatch):
         }
         self.put("door", {"": door})
 
-    def _show_presence(self, students: Mapping[str, Presence]) -> None:
-        self.put("presence", {"": count_presence(students.values())})
+    def _show_presence(self, students: Mapping[str, Presence], *, are_all: bool) -> None:
+        self._presence = {**students} if are_all else {**self._presence, **students}
+        self.put("presence", {"": count_presence(self._presence.values())})
 
-    def _show_sets(self, view: SetView) -> None:
-        found = next((each for each in view.sets if each.set_id == self._set_id), None)
+    def _take(self, update: Changes) -> None:
+        """Forgets the counts of the questions that the changes concern."""
+        update.apply("sets", self._sets)
+        update.apply("questions", self._questions)
+        if update.is_whole:
+            self._answers.clear()
+        for key, each in update.changed("answers").items():
+            self._answers[each.question_id][key] = each
+            self._counted.pop(each.question_id, None)
+        for key in update.changed("questions"):
+            self._counted.pop(key, None)
+        if (removed := set(update.removed("answers"))) or update.message.sets:
+            self._counted.clear()
+            for answers in self._answers.values():
+                for key in answers.keys() & removed:
+                    del answers[key]
+
+    def _show_sets(self, update: Changes) -> None:
+        self._take(update)
+        found = self._sets.get(self._set_id)
         if found is None or found.state == answer_pb2.SET_STATE_DRAFT:
             self.replace("set", {})
             return
-        answers = defaultdict(list)
-        for each in view.answers:
-            answers[each.question_id].append(each)
-        by_id = {each.question_id: each for each in view.questions}
         # A watch reads sets and questions one after the other, so one may be gone already.
-        ids = [each for each in found.question_ids if each in by_id]
-        questions = [self._count(by_id[each], answers[each], found.decimal_comma) for each in ids]
+        ids = [each for each in found.question_ids if each in self._questions]
+        for key in {*ids} - self._counted.keys():
+            answers = [each for _, each in sorted(self._answers[key].items())]
+            self._counted[key] = self._count(self._questions[key], answers, found.decimal_comma)
+        questions = [self._counted[each] for each in ids]
         self.put("set", {"": {**_heading(found), "questions": questions}})
 
     def _count(

@@ -9,7 +9,7 @@ from gaia.session.v1 import session_pb2
 
 from gaia_grpc.client import Client
 from gaia_grpc.web.feeds import Feed, Shape
-from gaia_grpc.web.messages import plain
+from gaia_grpc.web.json_form import plain
 
 
 class SessionsFeed(Feed):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from abc import abstractmethod
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping
 from contextlib import aclosing, suppress
 from typing import Any, ClassVar, NamedTuple
 
@@ -12,12 +12,15 @@ from gaia.answer.v1 import answer_pb2
 from gaia.classroom.v1 import classroom_pb2
 from gaia.join.v1 import join_pb2
 
-from gaia_grpc.client import Client, SetView
+from gaia_grpc.client import LINEARIZABLE, LOCAL, Client
+from gaia_grpc.client.calls.answer_changes import Changes, watch_changes
 from gaia_grpc.errors import InvalidArgumentError, NotFoundError
 from gaia_grpc.web.access import Visitor
 from gaia_grpc.web.feeds import Feed, Shape, insist
-from gaia_grpc.web.messages import MAX_TEXT, PlainRecords, Request, plain
+from gaia_grpc.web.json_form import plain
+from gaia_grpc.web.messages import MAX_TEXT, Request
 from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.topics.answers import show_changes
 from gaia_grpc.web.topics.own_classes import typed_names
 from gaia_grpc.web.topics.presence import Presence, read_presence
 
@@ -34,7 +37,7 @@ class Students(NamedTuple):
 class SetWatch(Feed):
     """Follows the students of a class and one of its sets, or the open ones."""
 
-    pause_s = 0.1
+    pause_s = 0.05
 
     def __init__(self, client: Client, classroom_id: str, set_id: str) -> None:
         super().__init__()
@@ -42,17 +45,17 @@ class SetWatch(Feed):
         self._classroom_id = classroom_id
         self._set_id = set_id
         self._join_version = ""
-        self._members: Sequence[join_pb2.Member] = ()
-        self._places: Sequence[answer_pb2.Place] = ()
+        self._members: dict[str, join_pb2.Member] = {}
+        self._places: dict[str, answer_pb2.Place] = {}
 
     @abstractmethod
     async def _show_students(self, students: Students) -> None: ...
 
     @abstractmethod
-    def _show_sets(self, view: SetView) -> None: ...
+    def _show_sets(self, update: Changes) -> None: ...
 
     @abstractmethod
-    def _show_presence(self, students: Mapping[str, Presence]) -> None: ...
+    def _show_presence(self, students: Mapping[str, Presence], *, are_all: bool) -> None: ...
 
     async def run(self) -> None:
         await insist(self._read_students)
@@ -62,32 +65,51 @@ class SetWatch(Feed):
                 await insist(self._read_students)
 
     async def _follow_sets(self) -> None:
-        watch = self._client.sets.watch(self._classroom_id, self._set_id, with_places=True)
-        async with aclosing(watch) as views:
-            async for view in views:
-                self._show_sets(view)
-                if view.places != self._places:
-                    self._places = view.places
-                    self._show_presence(read_presence(self._members, self._places))
+        request = answer_pb2.WatchAnswersRequest(
+            classroom_id=self._classroom_id,
+            set_id=self._set_id,
+            open_sets=not self._set_id,
+            with_places=True,
+        )
+        async with aclosing(watch_changes(self._client.connection, request)) as updates:
+            async for update in updates:
+                self._show_sets(update)
+                update.apply("places", self._places)
+                if update.is_whole:
+                    self._follow_presence(self._members)
+                elif moved := [*update.changed("places"), *update.removed("places")]:
+                    self._follow_presence(moved)
                 self.complete()
+
+    def _follow_presence(self, student_ids: Collection[str]) -> None:
+        members = [self._members[each] for each in student_ids if each in self._members]
+        places = [self._places[each] for each in student_ids if each in self._places]
+        self._show_presence(read_presence(members, places), are_all=student_ids is self._members)
 
     async def _read_students(self) -> None:
         """After the first time it waits for a change. Titles and names of a file make none."""
         client, known = self._client, self._join_version
+        consistency = LOCAL if known else LINEARIZABLE
         with suppress(NotFoundError):
             join = await client.joining.get(
-                self._classroom_id, known_version=known, wait=ROSTER_INTERVAL_S
+                self._classroom_id,
+                known_version=known,
+                wait=ROSTER_INTERVAL_S,
+                consistency=consistency,
             )
-            roster = (await client.classrooms.get(self._classroom_id)).classroom
-            await self._take_students(Students(roster, join))
+            consistency = LOCAL if join.version == known else LINEARIZABLE
+            found = await client.classrooms.get(self._classroom_id, consistency=consistency)
+            await self._take_students(Students(found.classroom, join))
             return
         join = await client.joining.get(known_version=known, wait=ROSTER_INTERVAL_S)
         await self._take_students(Students(None, join))
 
     async def _take_students(self, students: Students) -> None:
         await self._show_students(students)
-        self._join_version, self._members = students.join.version, students.join.members
-        self._show_presence(read_presence(self._members, self._places))
+        if students.join.version != self._join_version:
+            self._join_version = students.join.version
+            self._members = {each.student_id: each for each in students.join.members}
+            self._follow_presence(self._members)
 
 
 class SetFeed(SetWatch):
@@ -106,11 +128,6 @@ class SetFeed(SetWatch):
     def __init__(self, client: Client, classroom_id: str, set_id: str, names: Names) -> None:
         super().__init__(client, classroom_id, set_id)
         self._names = names
-        self._plain = {
-            "sets": PlainRecords("set_id"),
-            "questions": PlainRecords("question_id"),
-            "answers": PlainRecords("answer_id"),
-        }
 
     async def _show_students(self, students: Students) -> None:
         roster, join = students
@@ -120,12 +137,12 @@ class SetFeed(SetWatch):
         self.replace("classroom", {"": plain(roster)} if roster else {})
         self.put("join", {"": plain(join)})
 
-    def _show_presence(self, students: Mapping[str, Presence]) -> None:
-        self.replace("presence", {key: each._asdict() for key, each in students.items()})
+    def _show_presence(self, students: Mapping[str, Presence], *, are_all: bool) -> None:
+        records = {key: each._asdict() for key, each in students.items()}
+        (self.replace if are_all else self.put)("presence", records)
 
-    def _show_sets(self, view: SetView) -> None:
-        for section, records in self._plain.items():
-            self.replace(section, records.of(getattr(view, section)))
+    def _show_sets(self, update: Changes) -> None:
+        show_changes(self, update, "sets", "questions", "answers")
 
 
 def subject_of(request: Request) -> tuple[str, str]:

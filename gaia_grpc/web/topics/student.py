@@ -7,7 +7,7 @@ from typing import ClassVar
 
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.web.feeds import Feed, Shape, repeat
-from gaia_grpc.web.messages import plain
+from gaia_grpc.web.json_form import plain
 
 POLL_INTERVAL_S = 30.0
 MOST_VISITS = 10

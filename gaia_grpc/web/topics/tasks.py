@@ -11,7 +11,7 @@ from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.common.durations import is_same_value
 from gaia_grpc.errors import InvalidArgumentError, NotFoundError
 from gaia_grpc.web.feeds import Feed, Shape, repeat
-from gaia_grpc.web.messages import plain
+from gaia_grpc.web.json_form import plain
 
 TASKS_INTERVAL_S = 2.0
 SETTINGS_INTERVAL_S = 5.0

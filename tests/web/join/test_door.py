@@ -149,6 +149,21 @@ async def test_an_outage_signs_nobody_out_and_a_hold_is_asked_for_once_in_2_s(do
         assert answer["results"][0]["acceptedCount"] == 1
 
 
+async def test_a_page_that_waits_hands_in_without_a_question_for_its_hold(door, monkeypatch):
+    monkeypatch.setattr(holds, "NEXT_WAIT_S", 3_600)
+    room = await open_room(door.client)
+    ben, number = await Device(door.http).join(room.code, "Ben"), room.set.question_ids[1]
+    await ben.work(knownVersion="old", wait="60s")
+    asked, ask = [], holds._ask
+    monkeypatch.setattr(holds, "_ask", lambda *given: asked.append(1) or ask(*given))
+    door.clock.now_s += 2
+    assert "answerId" in await ben.hand_in(number, "1")
+    await door.client.joining.free(room.id, everybody=True)
+    assert await ben.hand_in(number, "2") == "NAME_FREED"
+    assert (await ben.work(knownVersion="old", wait="60s"), asked) == ("NAME_FREED", [])
+    assert (await ben.hand_in(number, "3"), asked) == ("NAME_FREED", [1])
+
+
 @pytest.mark.parametrize("wrong", [101, 1_000])
 async def test_wrong_codes_keep_no_scan_out_and_students_outlast_their_code(door, wrong):
     names = [f"Child{number}" for number in range(30)]

@@ -80,6 +80,8 @@ class Query(_message.Message):
     GET_MARK_FIELD_NUMBER: _builtins.int
     GET_GRADING_WORK_FIELD_NUMBER: _builtins.int
     GET_SET_FIELD_NUMBER: _builtins.int
+    ANSWER_CHANGES_FIELD_NUMBER: _builtins.int
+    WINDOW_CHANGES_FIELD_NUMBER: _builtins.int
     LIST_SETS_FIELD_NUMBER: _builtins.int
     GET_WORK_FIELD_NUMBER: _builtins.int
     GET_JOIN_FIELD_NUMBER: _builtins.int
@@ -247,6 +249,14 @@ class Query(_message.Message):
         """GetSet."""
 
     @_builtins.property
+    def answer_changes(self) -> Global___AnswerChangesQuery:
+        """The next update of a WatchAnswers."""
+
+    @_builtins.property
+    def window_changes(self) -> Global___WindowChangesQuery:
+        """The next update of a WatchClassroom."""
+
+    @_builtins.property
     def list_sets(self) -> _answer_pb2.ListSetsRequest:
         """ListSets."""
 
@@ -329,6 +339,8 @@ class Query(_message.Message):
         get_mark: _answer_pb2.GetMarkRequest | None = ...,
         get_grading_work: _answer_pb2.GetGradingWorkRequest | None = ...,
         get_set: _answer_pb2.GetSetRequest | None = ...,
+        answer_changes: Global___AnswerChangesQuery | None = ...,
+        window_changes: Global___WindowChangesQuery | None = ...,
         list_sets: _answer_pb2.ListSetsRequest | None = ...,
         get_work: _answer_pb2.GetWorkRequest | None = ...,
         get_join: _join_pb2.GetJoinRequest | None = ...,
@@ -340,15 +352,129 @@ class Query(_message.Message):
         list_limits: _task_pb2.ListLimitsRequest | None = ...,
         list_budgets: _task_pb2.ListBudgetsRequest | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "credential", b"credential", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "credential", b"credential", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_lessons", "export_student_data", "list_limits", "list_budgets"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "answer_changes", "window_changes", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_lessons", "export_student_data", "list_limits", "list_budgets"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
 Global___Query: _TypeAlias = Query  # noqa: Y015
+
+@_typing.final
+class AnswerChangesQuery(_message.Message):
+    """AnswerChangesQuery asks which watched answers are new or changed."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    WATCH_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    after: _builtins.int
+    """The position of an earlier result of the same peer and state; -1 asks only for the position."""
+    @_builtins.property
+    def watch(self) -> _answer_pb2.WatchAnswersRequest:
+        """The watch."""
+
+    def __init__(
+        self,
+        *,
+        watch: _answer_pb2.WatchAnswersRequest | None = ...,
+        after: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["watch", b"watch"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "watch", b"watch"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AnswerChangesQuery: _TypeAlias = AnswerChangesQuery  # noqa: Y015
+
+@_typing.final
+class AnswerChanges(_message.Message):
+    """AnswerChanges has these answers, and their questions with the new counts."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CHANGES_FIELD_NUMBER: _builtins.int
+    POSITION_FIELD_NUMBER: _builtins.int
+    position: _builtins.int
+    """The position to go on from."""
+    @_builtins.property
+    def changes(self) -> _answer_pb2.WatchAnswersResponse:
+        """Absent if more may have changed, so that the watch must read all."""
+
+    def __init__(
+        self,
+        *,
+        changes: _answer_pb2.WatchAnswersResponse | None = ...,
+        position: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["changes", b"changes"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changes", b"changes", "position", b"position"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AnswerChanges: _TypeAlias = AnswerChanges  # noqa: Y015
+
+@_typing.final
+class WindowChangesQuery(_message.Message):
+    """WindowChangesQuery asks for a page of windows, and for the figures only of changed ones."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PAGE_FIELD_NUMBER: _builtins.int
+    LEAST_VERSION_FIELD_NUMBER: _builtins.int
+    least_version: _builtins.int
+    """Windows with a lower version are unchanged."""
+    @_builtins.property
+    def page(self) -> _metrics_pb2.ListAggregatesRequest:
+        """The page."""
+
+    def __init__(
+        self,
+        *,
+        page: _metrics_pb2.ListAggregatesRequest | None = ...,
+        least_version: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["page", b"page"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["least_version", b"least_version", "page", b"page"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WindowChangesQuery: _TypeAlias = WindowChangesQuery  # noqa: Y015
+
+@_typing.final
+class WindowChanges(_message.Message):
+    """WindowChanges is that page."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PAGE_FIELD_NUMBER: _builtins.int
+    UNCHANGED_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def page(self) -> _metrics_pb2.ListAggregatesResponse:
+        """The changed windows."""
+
+    @_builtins.property
+    def unchanged(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Student and app of each other one, with a newline between them."""
+
+    def __init__(
+        self,
+        *,
+        page: _metrics_pb2.ListAggregatesResponse | None = ...,
+        unchanged: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["page", b"page"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["page", b"page", "unchanged", b"unchanged"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WindowChanges: _TypeAlias = WindowChanges  # noqa: Y015
 
 @_typing.final
 class CountRecordsQuery(_message.Message):
@@ -1044,6 +1170,8 @@ class QueryResult(_message.Message):
     GET_MARK_FIELD_NUMBER: _builtins.int
     GET_GRADING_WORK_FIELD_NUMBER: _builtins.int
     GET_SET_FIELD_NUMBER: _builtins.int
+    ANSWER_CHANGES_FIELD_NUMBER: _builtins.int
+    WINDOW_CHANGES_FIELD_NUMBER: _builtins.int
     LIST_SETS_FIELD_NUMBER: _builtins.int
     GET_WORK_FIELD_NUMBER: _builtins.int
     GET_JOIN_FIELD_NUMBER: _builtins.int
@@ -1212,6 +1340,14 @@ class QueryResult(_message.Message):
         """GetSet."""
 
     @_builtins.property
+    def answer_changes(self) -> Global___AnswerChanges:
+        """The next update of a WatchAnswers."""
+
+    @_builtins.property
+    def window_changes(self) -> Global___WindowChanges:
+        """The next update of a WatchClassroom."""
+
+    @_builtins.property
     def list_sets(self) -> _answer_pb2.ListSetsResponse:
         """ListSets."""
 
@@ -1297,6 +1433,8 @@ class QueryResult(_message.Message):
         get_mark: _answer_pb2.GetMarkResponse | None = ...,
         get_grading_work: _answer_pb2.GetGradingWorkResponse | None = ...,
         get_set: _answer_pb2.GetSetResponse | None = ...,
+        answer_changes: Global___AnswerChanges | None = ...,
+        window_changes: Global___WindowChanges | None = ...,
         list_sets: _answer_pb2.ListSetsResponse | None = ...,
         get_work: _answer_pb2.GetWorkResponse | None = ...,
         get_join: _join_pb2.GetJoinResponse | None = ...,
@@ -1309,11 +1447,11 @@ class QueryResult(_message.Message):
         list_budgets: _task_pb2.ListBudgetsResponse | None = ...,
         audited_student_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "audited_student_ids", b"audited_student_ids", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "audited_student_ids", b"audited_student_ids", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_lessons", "export_student_data", "list_limits", "list_budgets"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "answer_changes", "window_changes", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_lessons", "export_student_data", "list_limits", "list_budgets"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
