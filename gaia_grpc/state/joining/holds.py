@@ -287,6 +287,16 @@ class HoldTable:
 
     # --- changing
 
+    def note_left(self, classroom_id: str, student_id: str) -> None:
+        """Keeps a hold of 7 days from standing for a student who is present."""
+        holds = self._room(classroom_id).holds
+        if student_id in holds and not holds[student_id].hold.has_left:
+            self._frozen.changing(classroom_id)
+            record = HoldRecord(hold=join_pb2.Hold(has_left=True))
+            record.MergeFrom(holds[student_id])
+            holds[student_id] = record
+            self._context.touch(topics.joining(classroom_id))
+
     def _due(self, key: int | str) -> None:
         room, now_ms = self._rooms[str(key)], self._context.now_ms
         room.timer = None

@@ -230,6 +230,7 @@ class PlaceTable:
             self._release((classroom_id, student_id))
             del self._places[classroom_id, student_id]
             room.remove(student_id)
+            self._holds.note_left(classroom_id, student_id)
             self._context.touch(topics.places(classroom_id))
         if not room:
             self._rooms.pop(classroom_id, None)

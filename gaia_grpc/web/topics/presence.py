@@ -29,7 +29,7 @@ def read_presence(
 
 def _of(member: join_pb2.Member, place: answer_pb2.Place | None) -> Presence:
     if place is None:
-        return Presence("in" if member.HasField("hold") else "out")
+        return Presence("in" if member.HasField("hold") and not member.hold.has_left else "out")
     writing = tuple(place.writing_question_ids)
     if place.online:
         return Presence("online", place.question_id, writing, place.since_ms)

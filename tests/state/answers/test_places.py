@@ -7,6 +7,7 @@ from gaia.classroom.v1.student_data_pb2 import StudentData
 from gaia_grpc.cli.schools.student_page import page_of
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.joining import places
+from gaia_grpc.web.topics.presence import read_presence
 from tests.state.answers.sets import OwnClass
 from tests.state.answers.test_joining import DAY_MS, ENDS, MINUTE_MS, as_operator
 
@@ -58,6 +59,22 @@ def test_one_lease_keeps_all_online_and_an_offline_place_goes_after_45_minutes(r
     room.snapshot()
     room.advance(45 * MINUTE_MS)
     assert online(room) == {"Ana": False}
+
+
+def test_a_name_that_is_held_for_a_week_is_absent_on_the_next_day(room):
+    def state():
+        return read_presence([room.member()], shown(room))[room.ids["Ana"]].state
+
+    room.do(open_join={**room.room, "code": "WEEK", "stay": "STAY_WEEK"})
+    assert (room.take(code="WEEK"), state()) == ("", "in")
+    room.report(room.place(key="key"))
+    room.advance(45_000)
+    assert state() == "offline"
+    room.advance(45 * MINUTE_MS)
+    room.snapshot()
+    assert (room.holds(), state()) == (True, "out")
+    room.report(room.place(key="key"))
+    assert state() == "online"
 
 
 def test_an_outage_of_the_cluster_turns_nobody_offline(room):
