@@ -350,11 +350,13 @@ class MetricsApi:
         timeline_id: str = "",
         interval: Seconds = 5.0,
         with_answers: bool = False,
+        pause: Seconds = 0.0,
         address: str | None = None,
     ) -> AsyncGenerator[metrics_pb2.WatchClassroomResponse, None]:
         """Yields windows when they change, and every `interval` seconds; all after a reconnect.
 
-        With `with_answers` each window also has its answers over time.
+        With `with_answers` each window also has its answers over time. With `pause` (at most 5 s)
+        the peer gathers the changes that follow an update, which costs both sides less.
         """
         interval = to_seconds(interval)
         return watch(
@@ -364,6 +366,7 @@ class MetricsApi:
                 classroom_id=classroom_id,
                 timeline_id=timeline_id,
                 interval_ms=round(interval * 1000),
+                pause_ms=round(to_seconds(pause) * 1000),
                 with_answers=with_answers,
             ),
             silence=3 * interval + 1,

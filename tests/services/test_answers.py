@@ -7,8 +7,10 @@ from gaia.answer.v1 import answer_pb2
 from gaia.answer.v1.answer_pb2 import Proposal
 
 from gaia_grpc.client import LOCAL, Client
+from gaia_grpc.client.calls.answer_changes import watch_changes
 from gaia_grpc.errors import InvalidArgumentError, OverloadedError, ResourceExhaustedError
 from gaia_grpc.services import ingress
+from gaia_grpc.services.progress import Progress
 from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import eventually
 
@@ -145,3 +147,23 @@ async def test_a_local_wait_asks_the_leader_only_before_it_ends_at_once(peer, cl
     for version in (known, "newer"):
         await client.joining.get(known_version=version, wait=0.01, consistency=LOCAL)
         assert ("LINEARIZABLE" in asked) == (version != known)
+
+
+@pytest.mark.twin_only
+async def test_a_watch_pauses_as_asked_after_a_change_but_not_before(client, monkeypatch):
+    pauses, wait = [], Progress.wait
+    monkeypatch.setattr(Progress, "wait", lambda own, pause_s: pauses.append(pause_s) or wait(own))
+    request = answer_pb2.WatchAnswersRequest(classroom_id="5b", pause_ms=4_000)
+    watches = (
+        watch_changes(client.connection, request),
+        client.metrics.watch_classroom("5b", pause=3),
+    )
+    for each in watches:
+        await anext(each)
+    await eventually(lambda: len(pauses) >= 2)
+    assert not {3, 4} & {*pauses}
+    sent = await client.answers.submit(*IDS, "q", "cold")
+    await client.answers.mark("5b", sent.answer_id, correct=True)
+    await eventually(lambda: {3, 4} <= {*pauses})
+    for each in watches:
+        await each.aclose()

@@ -68,10 +68,12 @@ async def watch_answers(
         news = (await read(log, query, consistency, timeout_s)).answer_changes
         query.answer_changes.after, consistency = news.position, ReadConsistency.LOCAL
         if news.HasField("changes"):
-            messages, count = _take(sent, news.changes), 0
+            messages = _take(sent, news.changes)
+            pause_s = request.pause_ms / 1000 if messages else 0.0
         else:
             found = await _read_all(ingress, request)
-            messages, count, sent = [*_changes(sent, found)], sum(map(len, found)), found
+            messages, sent = [*_changes(sent, found)], found
+            pause_s = PAUSE_A_RECORD_S * sum(map(len, found))
         has_more = news.changes.more
         if progress.is_due(has_news=bool(messages)) or (is_owed and not messages):
             messages.append(answer_pb2.WatchAnswersResponse())
@@ -79,7 +81,7 @@ async def watch_answers(
             message.more = has_more or place < len(messages)
             yield message
         if not (is_owed := has_more):
-            await progress.wait(max(LEAST_PAUSE_S, PAUSE_A_RECORD_S * count))
+            await progress.wait(max(LEAST_PAUSE_S, pause_s))
 
 
 def _take(

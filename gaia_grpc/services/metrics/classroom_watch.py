@@ -72,6 +72,7 @@ class ClassroomWatch:
         self._progress = Progress(ingress.log, topic, request.interval_ms)
         self._sent: dict[str, int] | None = None
         self._restored_index = 0
+        self._pause_s = 0.0
         self._applied_index = 0
         """Index of the last complete update."""
 
@@ -80,11 +81,12 @@ class ClassroomWatch:
         first = self._sent is None
         while True:
             if not first:
-                await self._progress.wait(self._budget.pause_s())
+                await self._progress.wait(max(self._budget.pause_s(), self._pause_s))
             status = self._ingress.log.status()
             replaced = not first and status.restored_index != self._restored_index
             self._restored_index = status.restored_index
             changed, resync = await self._changed(replaced)
+            self._pause_s = self._request.pause_ms / 1000 if changed and not first else 0.0
             has_news = first or resync or bool(changed)
             if self._progress.is_due(has_news=has_news) or has_news:
                 break

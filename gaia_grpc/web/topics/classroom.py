@@ -89,7 +89,7 @@ class ClassroomFeed(Feed):
 
     async def _follow_windows(self, first: asyncio.Event) -> None:
         updates = self._client.metrics.watch_classroom(
-            self._classroom_id, interval=WATCH_INTERVAL_S, with_answers=True
+            self._classroom_id, interval=WATCH_INTERVAL_S, with_answers=True, pause=self.pause_s
         )
         async for update in updates:
             for each in update.aggregates:

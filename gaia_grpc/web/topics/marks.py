@@ -20,6 +20,7 @@ from gaia_grpc.common.rate import Rate
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.web.feeds import poll
 
+GATHER_MS: Final = 1_000
 PAUSE_S: Final = 0.5
 PAUSE_A_READ: Final = 4
 """After a read, the feed rests so many times as long as the read took."""
@@ -56,7 +57,7 @@ async def on_marks(
 async def _watch(
     client: Client, classroom_id: str, news: asyncio.Event, urgent: asyncio.Event
 ) -> None:
-    request = WatchAnswersRequest(classroom_id=classroom_id)
+    request = WatchAnswersRequest(classroom_id=classroom_id, pause_ms=GATHER_MS)
     known: dict[str, Question] = {}
     while True:
         # Who may not read answers, or has an older cluster, is left with the polls.

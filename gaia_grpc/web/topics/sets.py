@@ -21,6 +21,7 @@ from gaia_grpc.web.json_form import plain
 from gaia_grpc.web.messages import MAX_TEXT, Request
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.answers import show_changes
+from gaia_grpc.web.topics.marks import GATHER_MS
 from gaia_grpc.web.topics.own_classes import typed_names
 from gaia_grpc.web.topics.presence import Presence, read_presence
 
@@ -70,6 +71,7 @@ class SetWatch(Feed):
             set_id=self._set_id,
             open_sets=not self._set_id,
             with_places=True,
+            pause_ms=0 if self._set_id else GATHER_MS,  # only a grid shows each answer
         )
         async with aclosing(watch_changes(self._client.connection, request)) as updates:
             async for update in updates:

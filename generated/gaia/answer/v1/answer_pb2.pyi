@@ -1430,6 +1430,7 @@ class WatchAnswersRequest(_message.Message):
     SET_ID_FIELD_NUMBER: _builtins.int
     OPEN_SETS_FIELD_NUMBER: _builtins.int
     WITH_PLACES_FIELD_NUMBER: _builtins.int
+    PAUSE_MS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     question_id: _builtins.str
@@ -1440,6 +1441,8 @@ class WatchAnswersRequest(_message.Message):
     """The same for all sets that are open."""
     with_places: _builtins.bool
     """Also sends the places of the students."""
+    pause_ms: _builtins.int
+    """After new answers or marks, further changes are gathered for so many milliseconds; at most 5,000."""
     def __init__(
         self,
         *,
@@ -1448,10 +1451,11 @@ class WatchAnswersRequest(_message.Message):
         set_id: _builtins.str = ...,
         open_sets: _builtins.bool = ...,
         with_places: _builtins.bool = ...,
+        pause_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "open_sets", b"open_sets", "question_id", b"question_id", "set_id", b"set_id", "with_places", b"with_places"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "open_sets", b"open_sets", "pause_ms", b"pause_ms", "question_id", b"question_id", "set_id", b"set_id", "with_places", b"with_places"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1093,6 +1093,7 @@ class WatchClassroomRequest(_message.Message):
     TIMELINE_ID_FIELD_NUMBER: _builtins.int
     INTERVAL_MS_FIELD_NUMBER: _builtins.int
     WITH_ANSWERS_FIELD_NUMBER: _builtins.int
+    PAUSE_MS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom; required."""
     timeline_id: _builtins.str
@@ -1103,6 +1104,8 @@ class WatchClassroomRequest(_message.Message):
     """
     with_answers: _builtins.bool
     """Whether to add answers over time."""
+    pause_ms: _builtins.int
+    """After changed windows, further changes are gathered for so many milliseconds; at most 5,000."""
     def __init__(
         self,
         *,
@@ -1110,10 +1113,11 @@ class WatchClassroomRequest(_message.Message):
         timeline_id: _builtins.str = ...,
         interval_ms: _builtins.int = ...,
         with_answers: _builtins.bool = ...,
+        pause_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "interval_ms", b"interval_ms", "timeline_id", b"timeline_id", "with_answers", b"with_answers"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "interval_ms", b"interval_ms", "pause_ms", b"pause_ms", "timeline_id", b"timeline_id", "with_answers", b"with_answers"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
