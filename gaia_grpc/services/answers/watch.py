@@ -7,7 +7,7 @@ new roster, it reads all again and sends what differs.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import AsyncIterator, Iterator, Sequence
 from copy import deepcopy
 from typing import Any, Final, NamedTuple
 
@@ -20,7 +20,6 @@ from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.listing import CHUNKS
 from gaia_grpc.services.progress import Progress
-from gaia_grpc.state.answers.queries import is_watched
 from gaia_grpc.state.base.commands import SETS_LEVEL
 from gaia_grpc.state.base.topics import ACCESS, CLASSROOMS, SCHOOLS, classroom_answers
 
@@ -71,7 +70,7 @@ async def watch_answers(
             messages = _take(sent, news.changes)
             pause_s = request.pause_ms / 1000 if messages else 0.0
         else:
-            found = await _read_all(ingress, request)
+            found = await _read_all(ingress, request, news.set_ids)
             messages, sent = [*_changes(sent, found)], found
             pause_s = PAUSE_A_RECORD_S * sum(map(len, found))
         has_more = news.changes.more
@@ -98,7 +97,9 @@ def _take(
     return [answer_pb2.WatchAnswersResponse(questions=questions, answers=answers)]
 
 
-async def _read_all(ingress: Ingress, request: answer_pb2.WatchAnswersRequest) -> Picture:
+async def _read_all(
+    ingress: Ingress, request: answer_pb2.WatchAnswersRequest, set_ids: Sequence[str]
+) -> Picture:
     """A question that does not exist has no answers."""
 
     async def listed(name: str, **fields: str) -> list[Any]:
@@ -113,10 +114,9 @@ async def _read_all(ingress: Ingress, request: answer_pb2.WatchAnswersRequest) -
     of_sets = bool(request.set_id or request.open_sets)
     has_sets = of_sets or ingress.has_level(SETS_LEVEL)
     sets = {each.set_id: each for each in await listed("list_sets")} if has_sets else {}
-    chosen = [set_id for set_id, each in sets.items() if is_watched(request, each)]
     questions = {
         each.question_id: each
-        for set_id in (chosen if of_sets else [""])
+        for set_id in (set_ids if of_sets else [""])
         for each in await listed("list_questions", set_id=set_id)
     }
     wanted = [each for each in questions if of_sets or each == request.question_id]

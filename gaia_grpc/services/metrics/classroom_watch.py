@@ -23,7 +23,6 @@ from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.port.answer_size import divide
 from gaia_grpc.services.progress import Progress
 from gaia_grpc.state.base.topics import classroom_metrics
-from gaia_grpc.state.metrics.queries import KEY_SEPARATOR
 
 LEAST_PAUSE_S = 0.002
 """Pause between updates, so that changes of one moment are sent together."""
@@ -139,7 +138,7 @@ class ClassroomWatch:
             self._budget.spend(time.perf_counter() - begin_s)
             found = result.window_changes
             for each in found.page.aggregates:
-                windows[each.student_id + KEY_SEPARATOR + each.app_name] = each
+                windows[f"{each.student_id}\n{each.app_name}"] = each
             unchanged.update(found.unchanged[:])
             page_token = found.page.next_page_token
             if not page_token:

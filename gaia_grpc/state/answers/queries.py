@@ -50,7 +50,9 @@ def with_counts(context: Context, question: Question) -> answer_pb2.Question:
     return question.message(counts)
 
 
-def is_watched(watch: answer_pb2.WatchAnswersRequest, found: answer_pb2.QuestionSet | None) -> bool:
+def _is_watched(
+    watch: answer_pb2.WatchAnswersRequest, found: answer_pb2.QuestionSet | None
+) -> bool:
     """Returns whether a watch of sets has the questions and answers of this one."""
     if found is None:
         return False
@@ -141,6 +143,7 @@ class AnswerQueries:
         found.position = room.changes.newest
         changed = room.changes.after(body.after)
         if changed is None or not (room.questions or room.sets):  # an emptied room has no notes
+            found.set_ids[:] = [key for key, each in room.sets.items() if _is_watched(watch, each)]
             return result
         found.changes.SetInParent()
         of_sets, answers = watch.set_id or watch.open_sets, found.changes.answers
@@ -148,7 +151,7 @@ class AnswerQueries:
         for number, position in changed:
             answer = self._store.answers[number]
             question = answer.question
-            if of_sets and not is_watched(watch, self._store.set_of(question)):
+            if of_sets and not _is_watched(watch, self._store.set_of(question)):
                 continue
             if not self._context.sees(watch.classroom_id, answer.student_id):
                 continue

@@ -398,21 +398,27 @@ class AnswerChanges(_message.Message):
 
     CHANGES_FIELD_NUMBER: _builtins.int
     POSITION_FIELD_NUMBER: _builtins.int
+    SET_IDS_FIELD_NUMBER: _builtins.int
     position: _builtins.int
     """The position to go on from."""
     @_builtins.property
     def changes(self) -> _answer_pb2.WatchAnswersResponse:
         """Absent if more may have changed, so that the watch must read all."""
 
+    @_builtins.property
+    def set_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Without changes: the sets whose questions and answers the watch reads."""
+
     def __init__(
         self,
         *,
         changes: _answer_pb2.WatchAnswersResponse | None = ...,
         position: _builtins.int = ...,
+        set_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["changes", b"changes"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["changes", b"changes", "position", b"position"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changes", b"changes", "position", b"position", "set_ids", b"set_ids"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
