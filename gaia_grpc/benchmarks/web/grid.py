@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import json
 import random
 import secrets
@@ -161,6 +162,8 @@ async def grid(bed: Bed, classes: int = CLASSES, goal_ms: float = 200.0) -> list
             made, code = await lesson.open_class(size)
             passes = await asyncio.gather(*(lesson.join(code, each) for each in range(size)))
             students += [(made, token, number) for number, token in enumerate(passes)]
+        gc.freeze()  # a pause of these simulated pages would count as GAIA's
+        stack.callback(gc.unfreeze)
         used = stopwatch([web.process.pid, *bed.pids])
         working = asyncio.gather(*(lesson.work(*each, answers) for each in students))
         stack.callback(working.cancel)

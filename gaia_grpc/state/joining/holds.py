@@ -162,6 +162,8 @@ class HoldTable:
             join_codes=settings.is_on("classroom.join_codes"),
             own_classes=settings.is_on("classroom.own_classes"),
         )
+        if body.classroom_id and not is_limited and self._context.feature_level >= LEADING_LEVEL:
+            found.roster_ms = self._classrooms.visible(body.classroom_id).update_ms
         for member in found.members if self._context.feature_level >= LEADING_LEVEL else ():
             held = self.hold_on(body.classroom_id, member.student_id, now_ms)
             member.waits = held is not None and self.devices.waits(body.classroom_id, held)

@@ -16,7 +16,7 @@ from gaia_grpc.client import LINEARIZABLE, LOCAL, Client
 from gaia_grpc.client.calls.answer_changes import Changes, watch_changes
 from gaia_grpc.errors import InvalidArgumentError, NotFoundError
 from gaia_grpc.web.access import Visitor
-from gaia_grpc.web.feeds import Feed, Shape, insist
+from gaia_grpc.web.feeds import Feed, Shape, insist, repeat
 from gaia_grpc.web.json_form import plain
 from gaia_grpc.web.messages import MAX_TEXT, Request
 from gaia_grpc.web.signin.names import Names
@@ -26,6 +26,7 @@ from gaia_grpc.web.topics.own_classes import typed_names
 from gaia_grpc.web.topics.presence import Presence, read_presence
 
 ROSTER_INTERVAL_S = 5.0
+LONG_WAIT_S = 50.0
 
 
 class Students(NamedTuple):
@@ -45,7 +46,8 @@ class SetWatch(Feed):
         self._client = client
         self._classroom_id = classroom_id
         self._set_id = set_id
-        self._join_version = ""
+        self._students = Students(None, join_pb2.GetJoinResponse())
+        self._showing = asyncio.Lock()
         self._members: dict[str, join_pb2.Member] = {}
         self._places: dict[str, answer_pb2.Place] = {}
 
@@ -62,6 +64,7 @@ class SetWatch(Feed):
         await insist(self._read_students)
         async with asyncio.TaskGroup() as group:
             group.create_task(self._follow_sets())
+            group.create_task(repeat(ROSTER_INTERVAL_S, self._show_newest))  # a file's names
             while True:
                 await insist(self._read_students)
 
@@ -89,14 +92,14 @@ class SetWatch(Feed):
         self._show_presence(read_presence(members, places), are_all=student_ids is self._members)
 
     async def _read_students(self) -> None:
-        """After the first time it waits for a change. Titles and names of a file make none."""
-        client, known = self._client, self._join_version
+        """After the first time it waits for a change."""
+        client, known = self._client, self._students.join.version
         consistency = LOCAL if known else LINEARIZABLE
         with suppress(NotFoundError):
             join = await client.joining.get(
                 self._classroom_id,
                 known_version=known,
-                wait=ROSTER_INTERVAL_S,
+                wait=LONG_WAIT_S if self._students.join.roster_ms else ROSTER_INTERVAL_S,
                 consistency=consistency,
             )
             consistency = LOCAL if join.version == known else LINEARIZABLE
@@ -107,11 +110,14 @@ class SetWatch(Feed):
         await self._take_students(Students(None, join))
 
     async def _take_students(self, students: Students) -> None:
-        await self._show_students(students)
-        if students.join.version != self._join_version:
-            self._join_version = students.join.version
-            self._members = {each.student_id: each for each in students.join.members}
-            self._follow_presence(self._members)
+        self._students = students
+        await self._show_newest()
+        self._members = {each.student_id: each for each in students.join.members}
+        self._follow_presence(self._members)
+
+    async def _show_newest(self) -> None:
+        async with self._showing:
+            await self._show_students(self._students)
 
 
 class SetFeed(SetWatch):

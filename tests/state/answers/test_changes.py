@@ -64,3 +64,10 @@ def test_only_a_changed_window_has_figures():
     found = room.ask(window_changes=asked).window_changes
     assert [each.student_id for each in found.page.aggregates] == [room.ids["Ben"]]
     assert found.unchanged == [f"{room.ids['Ana']}\ngaia"]
+
+
+def test_a_wait_for_the_students_follows_the_title_of_their_class():
+    room = OwnClass()
+    before = room.ask(get_join=room.room).get_join.version
+    room.do(put_own_class=room.room | {"name": "6b"})
+    assert room.ask(get_join=room.room).get_join.version != before

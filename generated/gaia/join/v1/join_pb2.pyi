@@ -330,12 +330,17 @@ class GetJoinResponse(_message.Message):
     JOIN_CODES_FIELD_NUMBER: _builtins.int
     OWN_CLASSES_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
+    ROSTER_MS_FIELD_NUMBER: _builtins.int
     join_codes: _builtins.bool
     """The setting classroom.join_codes."""
     own_classes: _builtins.bool
     """The setting classroom.own_classes."""
     version: _builtins.str
     """Changes when the rest of this message does."""
+    roster_ms: _builtins.int
+    """Time of the roster's last change, so that a wait follows its title too. It is 0 below feature
+    level 25, and for a teacher of only some groups.
+    """
     @_builtins.property
     def code(self) -> Global___Code:
         """Absent if nobody can join now."""
@@ -352,10 +357,11 @@ class GetJoinResponse(_message.Message):
         join_codes: _builtins.bool = ...,
         own_classes: _builtins.bool = ...,
         version: _builtins.str = ...,
+        roster_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["code", b"code"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "join_codes", b"join_codes", "members", b"members", "own_classes", b"own_classes", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "join_codes", b"join_codes", "members", b"members", "own_classes", b"own_classes", "roster_ms", b"roster_ms", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
