@@ -45,8 +45,10 @@ class StudentWork:
     def get(self, body: answer_pb2.GetWorkRequest, now_ms: int) -> query_pb2.QueryResult:
         """Returns the picture of now; the service does the waiting."""
         classroom_id, student_id, edges = body.classroom_id, body.student_id, ALL_ANSWERS
+        waits = False
         if body.hold_key:
-            edges = edges_of(self._holds.held(classroom_id, student_id, body.hold_key, now_ms))
+            held = self._holds.held(classroom_id, student_id, body.hold_key, now_ms)
+            edges, waits = edges_of(held), self._holds.devices.waits(classroom_id, held)
         sets = visible_room(self._context, self._store, classroom_id).sets
         chosen = [each for each in sets.values() if each.state == SET_STATE_OPEN]
         reads_closed = self._context.feature_level >= LEADING_LEVEL
@@ -60,6 +62,7 @@ class StudentWork:
         work = answer_pb2.GetWorkResponse(
             sets=[self._set(each, student_id, edges) for each in _newest_first(chosen)],
             closed_sets=[self._summary(each, student_id, edges) for each in listed],
+            waits=waits and reads_closed,
         )
         if self._classrooms.names(classroom_id, "", ""):
             work.classroom_name = self._classrooms.visible(classroom_id).name

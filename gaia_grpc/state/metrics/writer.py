@@ -21,6 +21,7 @@ from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import (
     HISTORY_LEVEL,
+    LEADING_LEVEL,
     RECORD_RIGHTS_LEVEL,
     RECORDS_LEVEL,
 )
@@ -156,7 +157,10 @@ class WindowWriter:
                 self._catch_up(live, target)
                 content, plan, cost_us = self._plan(live, target, content)
                 context.work.spent_us += cost_us
-                self._store(live, target, content, plan)
+                # A teacher who has ended the lesson marks the rest in an empty room.
+                is_late = not moves and context.feature_level >= LEADING_LEVEL
+                is_late = is_late and self._lessons.was_ended(classroom_id, time_ms)
+                self._store(live, target, content, plan, observed=not is_late)
             else:
                 self._lessons.note_batch(classroom_id, key[0], columns, None)
         self._lessons.store.tidy()
@@ -254,7 +258,13 @@ class WindowWriter:
         return self._history.late_work.takes(past, target.key, target.base_ms, offsets_ms)
 
     def _store(
-        self, timeline: Timeline, target: Target, content: Content, plan: LatePlan
+        self,
+        timeline: Timeline,
+        target: Target,
+        content: Content,
+        plan: LatePlan,
+        *,
+        observed: bool = True,
     ) -> Counts:
         """Stores the metrics in the window and its past."""
         context, columns, base_ms = self._context, content.columns, target.base_ms
@@ -304,7 +314,7 @@ class WindowWriter:
             self._lessons.note_batch(
                 window.classroom_id, target.key[0], columns, None if late else touched
             )
-        if touched:
+        if touched and observed:
             self._alerts.observe(timeline, target.key, window, touched)
         return count - late, late, expired, content.dropped
 

@@ -215,3 +215,17 @@ def test_an_older_cluster_refuses():
         assert old.refuse(**{name: body}).reason == "FEATURE_LEVEL"
     for name in ("list_sets", "get_work", "get_join", "get_hold"):
         assert old.query(**{name: body}).refusal.reason == "FEATURE_LEVEL"
+
+
+@pytest.mark.parametrize("is_ended", [False, True])
+def test_marks_after_the_end_of_the_lesson_raise_no_alert(is_ended):
+    room = OwnClass(questions=[TEXT])
+    for name in ["Ben", *["Ana"] * 5]:
+        room.hand_in("cold", name=name)
+    if is_ended:
+        room.do(end_lesson=room.room)
+    ids = [each.answer_id for each in room.ask(list_answers=room.room).list_answers.answers]
+    room.do(mark_answers={**room.room, "answer_ids": ids, "verdict": "VERDICT_WRONG"})
+    room.advance(30_000)
+    assert bool(room.ask(list_alerts={}).list_alerts.alerts) != is_ended
+    assert room.totals() == (0, 6)

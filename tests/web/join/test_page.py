@@ -196,6 +196,9 @@ async def test_without_a_network_no_text_and_no_try_is_lost(school):
         await expect(page.locator(".refusal")).to_contain_text("It is saved here")
         await until_forgotten(page, "gaia.answer")
         await pick(page, "Ben")
+        await expect(page.get_by_role("textbox")).to_have_value("")  # it may be another child
+        members = (await school.client.joining.get(room.id)).members
+        await school.client.joining.confirm(room.id, [each for each in members if each.waits])
         await expect(page.get_by_role("textbox")).to_have_value("It has air")
         await expect(page.locator(".refusal")).to_contain_text("You can hand it in now")
 
@@ -312,6 +315,30 @@ async def test_the_teacher_leads_and_typed_text_outlasts_each_of_her_steps(schoo
         await page.get_by_text("Not handed in (1)").click()
         await press(page, "Delete this text")
         assert "thought" not in await stored(page)
+
+
+async def test_an_answer_that_arrives_during_a_pause_counts_after_it(school):
+    room = await open_room(school.client, [NUMBER])
+    async with phone(school) as page:
+        await join_in(page, room.code, "Ben")
+        await page.route("**/SubmitAnswer", lambda route: route.abort())
+        await hand_in(page, "0.92")
+        await school.client.sets.lead(room.id, room.set.set_id, paused=True)
+        await page.unroute("**/SubmitAnswer")
+        await expect(page.locator(".unsent")).to_contain_text("0.92")
+        await school.client.sets.lead(room.id, room.set.set_id, paused=False)
+        await expect(page.locator(".outcome")).to_contain_text("Right")
+        assert len(await room.answers()) == 1
+
+
+@pytest.mark.parametrize(("second", "offered"), [("Mia", 2), ("Mia Kurz", 1)])
+async def test_a_name_for_a_week_opens_at_a_tap_only_for_the_same_name(school, second, offered):
+    async with phone(school) as page:
+        for name in ("Mia", second):
+            room = await open_room(school.client, [FREE], [name], week=True)
+            await join_in(page, room.code, "Mia")
+            await press(page, "Other class")
+        await expect(page.locator(".seat small")).to_have_count(offered)
 
 
 async def until_forgotten(page, pattern):

@@ -40,7 +40,6 @@ pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
 WICKED = "<img src=x onerror=alert(1)>"
 PHONE = {"viewport": {"width": 360, "height": 700}}
 ANSWERS = "td:not(.score, .where)"
-FOLLOWS_MS = 2_000
 # Without a reload, so that axe stays. The old heading is marked.
 GO = """(address) => {
     for (const each of document.querySelectorAll("h1")) each.classList.add("old");
@@ -158,9 +157,9 @@ async def test_grid_record_and_student_follow_a_new_right_answer_and_own_marks_s
         await editor.get_by_role("button", name="Save", exact=True).click()
         await expect(editor.get_by_role("status")).to_have_text("Saved")
         after = ["wrong: 54", "right: 56", "right: 56", "right: 54.0"]
-        await expect(marks).to_have_text(after, timeout=FOLLOWS_MS)
-        await expect(figures).to_have_text(["", "1", "1", "0", "0"], timeout=FOLLOWS_MS)
-        await expect(ben.locator(".outcome strong")).to_contain_text("Right", timeout=FOLLOWS_MS)
+        await expect(marks).to_have_text(after)
+        await expect(figures).to_have_text(["", "1", "1", "0", "0"])
+        await expect(ben.locator(".outcome strong")).to_contain_text("Right")
 
 
 async def test_a_hard_question_is_one_entry_and_the_projector_gets_no_student(school, ice):

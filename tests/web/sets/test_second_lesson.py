@@ -38,6 +38,9 @@ async def test_all_pages_agree_on_who_is_where_and_closing_names_who_may_still_a
         page = kim.page
         await expect(page.locator(".seat small")).to_have_text(told)
         await expect(page.locator("#room")).to_have_text(f"{count} · 1 done")
+        await press(page, "End the lesson")
+        warned = ["Still writing: Ben and Eli.", "Offline: Cem."]
+        await expect(page.locator(".ending b")).to_have_text(warned)
         await press(page, "Sets")
         await expect(page.locator(".members small")).to_have_text(told[:5])
         await page.evaluate(GO, f"/projector/{room.classroom_id}/{room.set_id}")
@@ -60,6 +63,17 @@ async def test_all_pages_agree_on_who_is_where_and_closing_names_who_may_still_a
         for button in ("Not yet", "Close the set", "Close it now"):
             await press(page, button)
         await expect(page.get_by_role("status")).to_have_text("Closed")
+
+
+async def test_names_and_a_pause_can_be_ended_while_no_lesson_is_on_record(school):
+    room = await make_room(school.client, "talk", ["Ana", "Ben"], QUESTIONS[:1])
+    await room.join("Ana")
+    await school.client.sets.lead(room.classroom_id, room.set_id, paused=True)
+    async with school.teach(f"/class/{room.classroom_id}", "talk") as kim:
+        for button in ("End the lesson", "End it now"):
+            await press(kim.page, button)
+        await expect(kim.page.locator(".ending")).to_have_count(0)
+        await expect(kim.page.locator(".seat small")).to_have_text(["not in"] * 2)
 
 
 async def test_help_names_the_question_to_which_the_student_went_back(school):

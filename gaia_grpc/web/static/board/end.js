@@ -2,6 +2,8 @@
 import { useState } from "preact/hooks";
 import { lessonAddress } from "../cell.js";
 import { html } from "../html.js";
+import { restraintsOf, unfinished } from "../sets/lead.js";
+import { triesOf } from "../sets/progress.js";
 import { rowsOf, sumOf } from "../term/figures.js";
 import { Summary } from "../term/summary.js";
 import { board as words, daysBefore, fullDateOf, term, timeOf } from "../words.js";
@@ -39,11 +41,15 @@ function Earlier() {
 
 // The end closes alerts and can't be undone, so it takes two taps. It is not kept for later like a visit,
 // since it might then end the next lesson.
-export function Ending({ socket, isStill }) {
+export function Ending({ socket, isStill, work }) {
   const [step, setStep] = useState("");
   const { classroomId, classroom, record } = room.value;
-  if (record.lesson?.state !== "LESSON_STATE_RUNNING") return null;
-  if (classroom?.limitedTeacherIds?.includes(me.value)) return html`<p class="do"><${Earlier} /></p>`;
+  const isRunning = record.lesson?.state === "LESSON_STATE_RUNNING";
+  // Silence ends a lesson's record, but signs nobody out: the class may only be listening.
+  const isHeld = work?.join.members?.some((each) => each.hold?.stay === "STAY_LESSON");
+  const isLed = [...(work?.sets.values() ?? [])].some((each) => restraintsOf(each).length);
+  if (!isRunning && !isHeld && !isLed) return null;
+  if (classroom?.limitedTeacherIds?.includes(me.value)) return isRunning && html`<p class="do"><${Earlier} /></p>`;
   const end = async () => {
     setStep("sent");
     await sendNote(socket); // the last visit belongs to this lesson
@@ -61,9 +67,10 @@ export function Ending({ socket, isStill }) {
       <button class=${isStill && !step ? "main" : null} disabled=${step === "sent"} onClick=${() => setStep(step ? "" : "asked")}>
         ${step ? words.goOn : words.end}
       </button>
-      <${Earlier} />
+      ${isRunning && html`<${Earlier} />`}
     </p>
     ${step && html`<p id="end-help" role="status">${words.endHelp}</p>
+      ${work && unfinished(work, triesOf(work.answers))}
       <p><button class="main" aria-describedby="end-help" disabled=${step === "sent" || !socket.state.writable} onClick=${end}>${words.endNow}</button></p>`}
   </div>`;
 }

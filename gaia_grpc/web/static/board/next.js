@@ -19,7 +19,7 @@ const settled = stored(inCell("gaia.settled"), []); // hard questions that the t
 const keyOf = ({ questionId }) => `${room.value.classroomId} ${questionId}`;
 
 // Calls `onShown` with the rows, so that keys can mean the first one.
-export function Next({ socket, students, ended, stillAt, rowOf, inLine, hard, onShown }) {
+export function Next({ socket, students, ended, stillAt, rowOf, inLine, hard, work, onShown }) {
   const memory = useRef({ rows: [], touchedAt: -Infinity, isSplit: false }).current;
   const touch = () => (memory.touchedAt = time.value);
   const byId = new Map(students.map((each) => [each.id, each]));
@@ -68,7 +68,8 @@ export function Next({ socket, students, ended, stillAt, rowOf, inLine, hard, on
         </ol>`
       : !asOne && !question && !isOver && !own.length && html`<${Calm} students=${students} inLine=${inLine} />`}
     ${!isOver && html`<${Rest} students=${students} />`}
-    ${ended ? html`<${Outcome} lesson=${ended} />` : html`<${Ending} socket=${socket} isStill=${stillAt > 0} />`}
+    ${ended && html`<${Outcome} lesson=${ended} />`}
+    <${Ending} socket=${socket} isStill=${stillAt > 0} work=${work} />
   </section>`;
 }
 
@@ -131,6 +132,7 @@ function Hard({ socket, question, others, students }) {
   return html`<div class="first hard">
     <h2 class="said"><a href=${pageAddress("sets", room.value.classroomId, question.setId)}><mark>${sets.hard(question.number, question.wrong, question.all)}</mark></a></h2>
     <p class="why">${sets.hardHelp(question.usual)}</p>
+    <small class="soft">${sets.firstTries}</small>
     ${others.length > 0 && html`<p class="why">${sets.alsoHard(others.map((each) => sets.question(each.number)))}</p>`}
     <p class="do">
       <button class="main" onClick=${() => (tellAll(socket, students), settle())}>${words.tellAll}</button>

@@ -123,7 +123,7 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
       ${open
         ? html`<${Panel} key=${openId} socket=${socket} classroomId=${classroomId} student=${open} row=${rowOf(openId)} setId=${open.place?.setId ?? lastSetOf(work, openId)}
             others=${students.filter((each) => each.id !== openId && NEEDS.includes(each.state)).length} />`
-        : html`<${Next} key=${classroomId} socket=${socket} students=${students} ended=${ended} stillAt=${stillAt} rowOf=${rowOf}
+        : html`<${Next} work=${work} key=${classroomId} socket=${socket} students=${students} ended=${ended} stillAt=${stillAt} rowOf=${rowOf}
             inLine=${inLine} hard=${hard.filter(recent)} onShown=${(rows) => (shown.current = rows)} />`}
       <${Room} socket=${socket} classroomId=${classroomId} students=${students} openId=${openId} ended=${ended} stillAt=${stillAt} lostAt=${lostAt}
         inLine=${inLine} restraints=${restraints} />

@@ -15,7 +15,7 @@ import { draw } from "./view.js";
  * @typedef {{ setId: string, title?: string, decimalComma?: boolean, questions?: Question[],
  *   paused?: boolean, pacedQuestionId?: string }} WorkSet
  * @typedef {{ setId: string, title?: string, version: string, markedMs?: string }} ClosedSet
- * @typedef {{ sets?: WorkSet[], closedSets?: ClosedSet[], classroomName?: string, version: string }} Work
+ * @typedef {{ sets?: WorkSet[], closedSets?: ClosedSet[], classroomName?: string, waits?: boolean, version: string }} Work
  */
 
 const ENDS = ["NAME_FREED", "PASS_EXPIRED", "PASS_INVALID", "UNAUTHENTICATED"];
@@ -123,6 +123,7 @@ export class Desk {
     const before = this.place();
     const known = this.work?.sets?.map((each) => each.setId) ?? [this.notes.get("newest")];
     this.work = work;
+    if (!work.waits) this.drafts.unhide();
     const [newest] = this.openSets();
     if (before && work.closedSets?.some((each) => each.setId === before.set.setId))
       this.turn({ reading: before.set.setId });
@@ -140,6 +141,16 @@ export class Desk {
     this.drafts.compare(this.openQuestions());
     this.news.keepOnly([...this.openSets(), ...(work.closedSets ?? [])]);
     this.endSending();
+    this.sendPaused();
+  }
+
+  /** Hands in again what arrived during a pause. */
+  sendPaused() {
+    const free = this.openSets().filter((each) => !each.paused);
+    for (const each of free.flatMap((set) => set.questions ?? [])) {
+      if (each.attemptsLeft && this.drafts.about(each.questionId).reason === "SET_PAUSED")
+        this.handIn(each, this.drafts.get(each.questionId) ?? "");
+    }
   }
 
   /** Ends the hand-ins that the work has. */

@@ -9,11 +9,37 @@
  * @property {boolean} [isNoted] She has been told that it was not handed in.
  */
 
+/** @param {(string | undefined)[]} texts */
+const joined = (...texts) => [...new Set(texts.filter(Boolean))].join(" … ");
+
 export class Drafts {
   /** @param {import("./device.js").Shelf} notes */
   constructor(notes) {
     this.texts = notes.part("draft");
     this.abouts = notes.part("about");
+    this.hidden = notes.part("hidden");
+  }
+
+  /** Puts the text of an earlier hold away: the teacher may have told GAIA to forget this device. */
+  hide() {
+    for (const id of this.texts.keys()) {
+      const text = joined(this.hidden.get(id)?.text, this.get(id));
+      const about = this.about(id);
+      if (about.reason === "SET_PAUSED") about.reason = "TOO_LATE"; // or it would be sent unseen
+      if (this.has(id)) this.hidden.set(id, { text, about });
+      this.remove(id);
+    }
+  }
+
+  /** Brings it back, before what she has typed since. */
+  unhide() {
+    for (const id of this.hidden.keys()) {
+      const kept = this.hidden.get(id);
+      if (!kept) continue;
+      this.texts.set(id, joined(kept.text, this.has(id) ? this.get(id) : ""));
+      this.abouts.set(id, kept.about);
+      this.hidden.set(id, undefined);
+    }
   }
 
   /** @param {string} id @returns {string | undefined} */

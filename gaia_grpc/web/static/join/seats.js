@@ -1,6 +1,7 @@
 // The names that this device holds, or has held. It is one child's: another name ends all of hers.
 
 import { onDevice } from "./device.js";
+import { Drafts } from "./drafts.js";
 
 /**
  * @typedef {object} Seat A name in one class.
@@ -56,7 +57,13 @@ export function settle(picked) {
   const earlier = seatIn(picked.classKey);
   const seat = { ...picked, notes: notesName(earlier ?? picked) };
   const others = all().filter((each) => each.classKey !== seat.classKey);
-  save([seat, ...others.map((each) => ({ ...each, needsCode: !each.week }))]);
+  // "Mia" may be another child than "Mia Kurz", so her class does not open at a tap.
+  /** @param {Seat} each */
+  const isSame = (each) => (each.child ?? each.name) === (seat.child ?? seat.name);
+  /** @param {Seat} each */
+  const needsCode = (each) => each.needsCode || !each.week || !isSame(each);
+  save([seat, ...others.map((each) => ({ ...each, needsCode: needsCode(each) }))]);
+  if (earlier && earlier.pass !== seat.pass) new Drafts(notesOf(seat)).hide();
   for (const name of ["reading", "helpMs"]) notesOf(seat).set(name, undefined);
   return seat;
 }

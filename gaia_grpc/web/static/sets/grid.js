@@ -96,7 +96,7 @@ function Grid(props) {
           }
         </header>
         <${Refusal} refusal=${action.refusal} />
-        ${isOpen && html`<${LetJoin} ...${props} action=${action} isMain=${!hasBegun} /><${Nameless} ...${props} />`}
+        ${(isOpen || writers.size > 0) && html`<${LetJoin} ...${props} action=${action} isMain=${!hasBegun} /><${Nameless} ...${props} />`}
         <${Confirm} ...${props} look="box stack" />
         ${isOpen && html`<${Leading} set=${set} action=${action} />`}
         ${

@@ -4,7 +4,7 @@ import { icon } from "../board/draw.js";
 import { nameOf } from "../board/names.js";
 import { html } from "../html.js";
 import { board, byName, sets as words } from "../words.js";
-import { CLOSED } from "./data.js";
+import { CLOSED, OPEN } from "./data.js";
 import { Dialog } from "./frame.js";
 import { standingsOf } from "./presence.js";
 
@@ -43,20 +43,39 @@ export function Leading({ set, action }) {
 }
 
 /**
+ * Returns the lines that name who may still hand in to these sets.
+ * @param {Found} found
+ * @param {TriesOf} tries
+ */
+export function unfinished(
+  found,
+  tries,
+  sets = [...found.sets.values()].filter((each) => each.state === OPEN),
+) {
+  const standings = sets.map((each) => standingsOf(found, tries, each));
+  const students = Object.keys(found.presence)
+    .map((id) => ({ name: nameOf(id), all: standings.map((of) => of(id)) }))
+    .sort((a, b) => byName(a.name, b.name));
+  const writing = students
+    .filter(({ all }) => all.some((each) => each.writing.length))
+    .map((each) => each.name);
+  const offline = students
+    .filter(({ all }) => all[0]?.state === "offline")
+    .map(({ name, all }) => (all.every((each) => each.isDone) ? `${name} (${words.done})` : name));
+  return [
+    writing.length > 0 && html`<p>${icon("written")} <b>${words.stillWriting(writing)}</b></p>`,
+    offline.length > 0 && html`<p>${icon("off")} <b>${words.stillOffline(offline)}</b></p>`,
+  ].filter(Boolean);
+}
+
+/**
  * Asks first if an answer may still come. The names in the question stay live.
  * @param {{ found: Found, set: QuestionSet, tries: TriesOf, action: Action, describedBy?: string }} props
  */
 export function CloseSet({ found, set, tries, action, describedBy }) {
   const [isAsking, ask] = useState(false);
-  const standingOf = standingsOf(found, tries, set);
-  const students = Object.keys(found.presence)
-    .map((id) => ({ name: nameOf(id), ...standingOf(id) }))
-    .sort((a, b) => byName(a.name, b.name));
-  const writing = students.filter((each) => each.writing.length).map((each) => each.name);
-  const offline = students
-    .filter((each) => each.state === "offline")
-    .map(({ name, isDone }) => (isDone ? `${name} (${words.done})` : name));
-  const isClear = !writing.length && !offline.length;
+  const lines = unfinished(found, tries, [set]);
+  const isClear = !lines.length;
   const close = () => {
     ask(false);
     return action.act("set_state", { set_id: set.setId, state: CLOSED });
@@ -66,8 +85,7 @@ export function CloseSet({ found, set, tries, action, describedBy }) {
       isAsking &&
       html`<${Dialog} title=${words.reallyClose} dismiss=${board.goOn} onClose=${() => ask(false)}>
       <div class="stack" aria-live="polite">
-        ${writing.length > 0 && html`<p>${icon("written")} <b>${words.stillWriting(writing)}</b></p>`}
-        ${offline.length > 0 && html`<p>${icon("off")} <b>${words.stillOffline(offline)}</b></p>`}
+        ${lines}
         <p>${isClear ? words.nobodyWrites : words.closeHelp}</p>
       </div>
       <button class="main" onClick=${close}>${words.closeNow}</button>

@@ -77,7 +77,11 @@ export function hardQuestions(found, tries = triesOf(found.answers)) {
     if (!place || wrong.length < Math.max(LEAST_WRONG, marked.length / 2)) return null;
     /** @type {Map<string, number>} */
     const counts = new Map();
-    for (const { text } of wrong) counts.set(text.trim(), (counts.get(text.trim()) ?? 0) + 1);
+    const unit = found.questions.get(questionId)?.number?.unit;
+    for (const typed of wrong.map((each) => each.text.trim())) {
+      const text = unit && typed.endsWith(unit) ? typed.slice(0, -unit.length).trim() : typed;
+      counts.set(text, (counts.get(text) ?? 0) + 1);
+    }
     const [text, count] = /** @type {[string, number]} */ (
       [...counts].sort((a, b) => b[1] - a[1])[0]
     );

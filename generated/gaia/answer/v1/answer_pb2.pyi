@@ -2011,10 +2011,13 @@ class GetWorkResponse(_message.Message):
     CLASSROOM_NAME_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
     CLOSED_SETS_FIELD_NUMBER: _builtins.int
+    WAITS_FIELD_NUMBER: _builtins.int
     classroom_name: _builtins.str
     """Name of the classroom for people."""
     version: _builtins.str
     """Changes when the rest of this message does."""
+    waits: _builtins.bool
+    """The student has answers that this hold shows only after ConfirmNames."""
     @_builtins.property
     def sets(self) -> _containers.RepeatedCompositeFieldContainer[Global___WorkSet]:
         """The open sets, the one that was opened last first. A classroom has at most 10."""
@@ -2032,10 +2035,11 @@ class GetWorkResponse(_message.Message):
         classroom_name: _builtins.str = ...,
         version: _builtins.str = ...,
         closed_sets: _abc.Iterable[Global___ClosedSet] | None = ...,
+        waits: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_name", b"classroom_name", "closed_sets", b"closed_sets", "sets", b"sets", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_name", b"classroom_name", "closed_sets", b"closed_sets", "sets", b"sets", "version", b"version", "waits", b"waits"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

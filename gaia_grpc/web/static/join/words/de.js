@@ -61,7 +61,7 @@ const words = {
   },
 
   textWaits:
-    "Ein Text von dir wurde nicht abgegeben. Er bleibt hier gespeichert, bis du dich neu anmeldest.",
+    "Ein Text von dir wurde nicht abgegeben. Er bleibt hier gespeichert, bis du dich neu anmeldest, wenn sich hier vorher niemand anderes anmeldet.",
   earlier:
     "Du hast eine frühere Antwort, die auf diesem Gerät verborgen ist. Bitte deine Lehrkraft, sie zu zeigen.",
   notHandedIn: "Nicht abgegeben.",

@@ -58,7 +58,8 @@ const words = {
     MARKER_MODEL: "Marked by an AI, which can be wrong.",
   },
 
-  textWaits: "Some of your text was not handed in. It is saved here until you join again.",
+  textWaits:
+    "Some of your text was not handed in. It is saved here until you join again, unless somebody else joins here first.",
   earlier:
     "You have an earlier answer, which is hidden on this device. Ask your teacher to show it.",
   notHandedIn: "Not handed in.",

@@ -58,7 +58,8 @@ const words = {
     MARKER_MODEL: "Corregida por una IA, que puede equivocarse.",
   },
 
-  textWaits: "Tienes texto sin entregar. Se guarda aquí hasta que vuelvas a entrar.",
+  textWaits:
+    "Tienes texto sin entregar. Se guarda aquí hasta que vuelvas a entrar, salvo que otra persona entre antes aquí.",
   earlier:
     "Tienes una respuesta anterior, oculta en este dispositivo. Pide a tu profe que la muestre.",
   notHandedIn: "Sin entregar.",
