@@ -2,6 +2,7 @@
 
 With GAIA_LONG=1 every student has Chromium, and the clocks also move on to the evening.
 """
+# ruff: noqa: E402
 
 from __future__ import annotations
 
@@ -14,6 +15,9 @@ from datetime import UTC, datetime
 import pytest
 
 pytest.importorskip("playwright.async_api")
+pytest.register_assert_rewrite(
+    "tests.web.sets.two_lessons.devices", "tests.web.sets.two_lessons.figures"
+)
 
 import httpx
 from gaia.access.v1 import access_pb2
