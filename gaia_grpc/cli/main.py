@@ -70,7 +70,8 @@ def _spare_collections() -> None:
     usual = gc.get_threshold()
 
     def collect_as_usual(phase: str, info: object) -> None:
-        gc.set_threshold(*usual)
+        if gc.get_threshold()[0] == OBJECTS_OF_IMPORTS:  # or the command has chosen its own
+            gc.set_threshold(*usual)
         gc.callbacks.remove(collect_as_usual)
 
     gc.set_threshold(OBJECTS_OF_IMPORTS)

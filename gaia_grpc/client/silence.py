@@ -89,9 +89,11 @@ class SilenceWatch:
             self._handle.cancel()
         if reads := _WAITING.get(self._peer):
             reads.discard(self)
-        if self._task is not None:
-            self._task.cancel()
-            await asyncio.wait([self._task])
+        # Both refer to this watch. As a cycle it would keep the whole call until a collection.
+        task, self._task, self._handle = self._task, None, None
+        if task is not None:
+            task.cancel()
+            await asyncio.wait([task])
 
     def _start_checks(self) -> None:
         self._task = asyncio.ensure_future(self._check_until_silent())
@@ -129,6 +131,10 @@ class _WaitingReads:
     async def _check(self, first: SilenceWatch) -> None:
         while True:
             await asyncio.sleep(LONGEST_PAUSE_S / 2)
+            if not await first._is_silent():
+                continue
+            # Moving them all for one late answer would overload a process that is only busy.
+            await asyncio.sleep(FIRST_LOOK_S)
             if await first._is_silent():
                 for watch in self._watches:
                     watch._end(answered=False)

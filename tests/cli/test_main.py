@@ -286,3 +286,11 @@ def test_a_command_that_goes_on_collects_garbage_as_usual() -> None:
         "assert gc.get_threshold() == usual"
     )
     subprocess.run([sys.executable, "-c", code, "--version"], check=True)
+
+
+def test_a_command_keeps_the_thresholds_that_it_has_set() -> None:
+    code = (
+        "import gc; from gaia_grpc.cli.main import main; main(); gc.set_threshold(900, 2, 4); "
+        "gc.collect(); assert gc.get_threshold() == (900, 2, 4)"
+    )
+    subprocess.run([sys.executable, "-c", code, "--version"], check=True)

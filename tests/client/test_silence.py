@@ -222,7 +222,7 @@ async def test_reads_that_wait_share_one_check_and_all_leave_a_silent_peer(
 
     async def check(*_):
         checks.append(asyncio.current_task())
-        return is_silent.is_set()
+        return is_silent.is_set() or len(checks) == 1  # one late answer moves nobody
 
     class Attempt:
         def add_done_callback(self, callback):

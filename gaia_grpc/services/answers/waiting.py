@@ -14,7 +14,7 @@ from gaia_grpc.errors import DomainError, OverloadedError
 from gaia_grpc.services.ingress import Ingress
 from gaia_grpc.services.port.deadlines import Context, milliseconds, wait_timeout_s
 
-WAITING_SHARE: Final = 4
+WAITING_SHARE: Final = 3
 """At most one in so many of a peer's calls may wait."""
 RETRY_WAIT_MS: Final = 2_000
 
@@ -47,7 +47,7 @@ class WaitingReads:
         found = await self._read_first(context, query, name, waits=bool(wait_ms))
         if not wait_ms or ends(found) or self._stopped:
             return found
-        if len(self._waits) * share >= ingress.limits.max_concurrent_calls:
+        if len(self._waits) >= max(ingress.limits.max_concurrent_calls // share, 1):
             # Students must not take the room of teachers and workers.
             text = "too many calls wait for a mark at this peer"
             raise OverloadedError(text, retry_after_ms=RETRY_WAIT_MS)

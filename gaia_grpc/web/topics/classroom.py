@@ -111,7 +111,10 @@ class ClassroomFeed(Feed):
             self.replace("classroom", {})  # metrics may name a class that nobody has made
             self.replace("names", {})
             return
+        left = set(self._roster).difference(answer.classroom.student_ids)
         self._roster, self._has_roster = answer.classroom.student_ids, True
+        if left & self._lessons.keys():
+            await self._read_lessons()  # or her last hour keeps her a seat, without a name
         record, school_id = plain(answer.classroom), answer.classroom.school_id
         if school_id and school_id in await closed_schools(self._client):
             record["school_left"] = True
