@@ -206,8 +206,10 @@ async def test_from_one_address_to_a_board_with_exactly_the_two_students(school)
             await expect(frame.get_by_text("Fractions <b>5b</b>")).to_be_visible()
 
         assert await members_of(school, "moodle:5b") == ("aide t", "y z")
+        # Yolanda's page is still open. Zacharias left his, which the board may not know yet.
+        seats = [re.compile("^Yolanda, 0 right and 0 wrong"), re.compile("^Zacharias(,|$)")]
         for board in boards:
-            await expect(board.locator(".seat a")).to_have_text(["Yolanda", "Zacharias"])
+            await expect(board.locator(".seat a")).to_have_text(seats)
         await boards[0].goto(f"{school.web.origin}/sets/moodle:5b/{made.set_id}")
         await expect(boards[0].locator("tbody th")).to_have_text(["Yolanda", "Zacharias"])
 
