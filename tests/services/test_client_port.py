@@ -21,7 +21,7 @@ from gaia_grpc.errors import OutcomeUnknownError, OverloadedError, UnavailableEr
 from gaia_grpc.services import client_port
 from gaia_grpc.services.client_port import HEALTH_NAME
 from gaia_grpc.services.port import leader_hint
-from gaia_grpc.services.port.health import LIVENESS
+from gaia_grpc.services.port.health import LIVENESS, HealthService
 from gaia_grpc.services.port.leader_hint import LeaderHint
 from gaia_grpc.services.registry import OPEN_SERVICES, SERVICES
 from gaia_grpc.services.settings_cache import SettingsCache
@@ -174,6 +174,26 @@ async def test_health_follows_whether_writes_can_succeed(peer: ServedPeer) -> No
     assert await check_health(peer) == NOT_SERVING
     assert not peer.port.health.serving
     watch.cancel()
+
+
+async def test_health_misses_no_change_between_two_waits(peer, monkeypatch):
+    monkeypatch.setattr("gaia_grpc.services.port.health.FOLLOW_INTERVAL_S", 3_600)
+    service = HealthService(peer.node, ())
+    service.start()
+    peer.node.set_status(writable=False)
+    try:
+        await eventually(lambda: not service.serving)
+    finally:
+        await service.close()
+
+
+async def test_a_new_watch_and_the_list_are_as_current_as_the_status(peer):
+    service = HealthService(peer.node, ())
+    watch = service.Watch(health_pb2.HealthCheckRequest(), None)
+    assert (await anext(watch)).status == SERVING
+    await watch.aclose()
+    peer.node.set_status(writable=False)
+    assert (await service.List(None, None)).statuses[""].status == NOT_SERVING
 
 
 async def test_a_peer_without_a_quorum_is_alive(peer: ServedPeer) -> None:
