@@ -3,8 +3,9 @@
 import asyncio
 
 import pytest
-from gaia.answer.v1 import answer_pb2
+from gaia.answer.v1 import answer_pb2, answer_pb2_grpc
 from gaia.answer.v1.answer_pb2 import Proposal
+from gaia.classroom.v1.classroom_pb2 import ChangeClassroomRequest
 
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.client.calls.answer_changes import watch_changes
@@ -12,6 +13,7 @@ from gaia_grpc.errors import InvalidArgumentError, OverloadedError, ResourceExha
 from gaia_grpc.services import ingress
 from gaia_grpc.services.progress import Progress
 from tests.support.patience import PATIENCE_S
+from tests.support.secure_peer import as_, serve_school
 from tests.support.served_peer import eventually
 
 IDS = ("5b", "ana", "math")
@@ -125,6 +127,7 @@ async def test_a_watch_reads_no_earlier_answer_again_however_many_come_at_once(c
     watch = client.answers.watch("5b", "q24")
     await anext(watch)
     monkeypatch.delattr("gaia_grpc.services.answers.watch._read_all")
+    await client.classrooms.put("6a", student_ids=["ben"])  # another class is no reason either
     await asyncio.gather(*(client.answers.submit("5b", each, "math", each, "hm") for each in ids))
     async with asyncio.timeout(PATIENCE_S):
         async for view in watch:
@@ -132,6 +135,30 @@ async def test_a_watch_reads_no_earlier_answer_again_however_many_come_at_once(c
                 break
     assert [each.student_id for each in view.answers] == ["q24"]
     await watch.aclose()
+
+
+async def test_a_teachers_watch_follows_the_roster(monkeypatch):
+    monkeypatch.setattr("gaia_grpc.services.answers.watch.INTERVAL_S", 0.05)
+    asked = {"classroom_id": "5b", "question_id": "q"}
+    async with serve_school() as peer:
+        stub = answer_pb2_grpc.AnswerServiceStub(peer.channel)
+        put = answer_pb2.PutQuestionRequest(**asked, text="Why?", references=["so"])
+        await stub.PutQuestion(put, **as_("kim"))
+        by_ana = {"student_id": "ana", "app_name": "math", "answer_key": "k", "text": "hm"}
+        await stub.SubmitAnswer(answer_pb2.SubmitAnswerRequest(**asked, **by_ana), **as_("pat"))
+        watch = stub.WatchAnswers(answer_pb2.WatchAnswersRequest(**asked), **as_("kim"))
+
+        async def after(field, **change):
+            request = ChangeClassroomRequest(classroom_id="5b", **change)
+            await peer.classrooms.ChangeClassroom(request, **as_("pat"))
+            while not (found := getattr(await watch.read(), field)):
+                pass
+            return list(found)
+
+        [answer] = await after("answers", add_student_ids=["cem"])
+        assert await after("removed_answer_ids", remove_student_ids=["ana"]) == [answer.answer_id]
+        assert await after("answers", add_student_ids=["ana"]) == [answer]
+        watch.cancel()
 
 
 @pytest.mark.twin_only

@@ -21,15 +21,13 @@ from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.listing import CHUNKS
 from gaia_grpc.services.progress import Progress
 from gaia_grpc.state.base.commands import SETS_LEVEL
-from gaia_grpc.state.base.topics import ACCESS, CLASSROOMS, SCHOOLS, classroom_answers
+from gaia_grpc.state.base.topics import classroom_answers, roster
 
 INTERVAL_S: Final = 5.0
 LEAST_PAUSE_S: Final = 0.020
 PAUSE_A_RECORD_S: Final = 0.000_5
 """A watch of many answers reads less often: it takes at most a twentieth of the peer's time."""
 
-SIGHT_TOPICS: Final = (ACCESS, CLASSROOMS, SCHOOLS)
-"""They tell of all schools, so a watch follows them only once in an interval."""
 READ_ALL: Final = -1
 
 Records = dict[str, Any]
@@ -54,15 +52,18 @@ async def watch_answers(
     asked = query_pb2.AnswerChangesQuery(watch=request, after=READ_ALL)
     query = signed(query_pb2.Query(answer_changes=asked))
     sent, is_owed = Picture({}, {}, {}), True
-    sight, sight_s, restored_index = [*map(log.topic_version, SIGHT_TOPICS)], 0.0, 0
+    # Each read checks the credential and the school. Only the roster decides whose answers show.
+    members = roster(request.classroom_id)
+    sight, sight_s, restored_index = log.topic_version(members), 0.0, 0
     # The first picture holds all that the caller has written.
     consistency = ReadConsistency.LINEARIZABLE
     while True:
         # A snapshot that replaces the state touches all topics.
-        if (versions := [*map(log.topic_version, SIGHT_TOPICS)]) != sight:
+        if (version := log.topic_version(members)) != sight:
             before, restored_index = restored_index, log.status().restored_index
+            # An LMS adds its students one by one, so this is done once in an interval.
             if now_s() >= sight_s or restored_index != before:
-                sight, sight_s = versions, now_s() + INTERVAL_S
+                sight, sight_s = version, now_s() + INTERVAL_S
                 query.answer_changes.after = READ_ALL
         news = (await read(log, query, consistency, timeout_s)).answer_changes
         query.answer_changes.after, consistency = news.position, ReadConsistency.LOCAL

@@ -15,6 +15,11 @@ ACCESS = "access"
 """Principals, credentials and invitations."""
 
 
+def roster(classroom_id: str) -> str:
+    """Returns the topic of changes in the members, groups and school of one classroom."""
+    return f"roster/{classroom_id}"
+
+
 def classroom_alerts(classroom_id: str) -> str:
     """Returns the topic of one classroom's alert events."""
     return f"alerts/{classroom_id}"

@@ -351,6 +351,7 @@ class ClassroomTable:
 
     def _touch(self, classroom_id: str) -> None:
         self._context.touch(topics.CLASSROOMS)
+        self._context.touch(topics.roster(classroom_id))
         if self._context.secure:
             # A teacher who left the roster must see nothing more.
             self._context.touch(topics.classroom_metrics("", classroom_id))
