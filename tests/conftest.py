@@ -19,6 +19,7 @@ pytest_plugins = [
     "gaia_grpc.testing.plugin",
     "tests.support.quick_run",
     "tests.support.forked_peers",
+    "tests.support.loop_errors",
     "tests.support.skips",
     "tests.support.transports",
 ]

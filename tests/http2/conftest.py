@@ -1,17 +1,15 @@
 from __future__ import annotations
 
-import asyncio
-
 import pytest
 
 from tests.support.certificates import Authority
+from tests.support.loop_errors import collect_loop_errors
 
 
 @pytest.fixture
 async def no_loop_errors():
     """Fails a test in which a callback of the loop has raised; asyncio would only log that."""
-    errors = []
-    asyncio.get_running_loop().set_exception_handler(lambda _, context: errors.append(context))
+    errors = collect_loop_errors()
     yield
     assert errors == []
 
