@@ -43,15 +43,19 @@ class Peer:
         return answer
 
     def attempt(self, method: str, request: dict[str, Any], *, school: str = "") -> dict[str, Any]:
-        """The `answer` of such a method, or the `status` and the `reason` of its refusal."""
+        """The `answer` of such a method, or its refusal's `status`, `reason` and `trailers`."""
         try:
             return {"answer": self.ask(method, request, school=school)}
         except grpc.RpcError as error:
-            sent = dict(error.trailing_metadata()).get("grpc-status-details-bin", b"")
+            trailers = dict(error.trailing_metadata())
+            sent = trailers.get("grpc-status-details-bin", b"")
             info = error_details_pb2.ErrorInfo()
             if not any(each.Unpack(info) for each in status_pb2.Status.FromString(sent).details):
                 raise
-            return {"status": error.code().name, "reason": info.reason}
+            plain = {"gaia-reason": trailers.get("gaia-reason")}
+            if "gaia-retry-after-ms" in trailers:  # the value depends on the time of the call
+                plain["gaia-retry-after-ms"] = trailers["gaia-retry-after-ms"].isdecimal()
+            return {"status": error.code().name, "reason": info.reason, "trailers": plain}
 
     def set(self, settings: dict[str, str]) -> None:
         changes = [{"name": name, "value": value} for name, value in settings.items()]

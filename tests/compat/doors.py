@@ -139,7 +139,7 @@ class Doors:
             for number, message in enumerate(messages):
                 name = f"m{number}"
                 await socket.send(id=name, **message)
-                answers.append(await socket.receive("snapshot", "done", "error", name=name))
+                answers.append(await socket.receive("snapshot", "part", "done", "error", name=name))
                 if message["type"] == "subscribe":
                     await socket.send(type="unsubscribe", id=name)
         return answers

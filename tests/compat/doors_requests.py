@@ -13,7 +13,7 @@ from typing import Any
 import gaia
 
 from tests.compat.calls import Peer
-from tests.compat.interface import GIFT, SET_FILE
+from tests.compat.interface import GIFT, SET_FILE, TABLE, TABLE_FILE
 from tests.compat.workload_roles import LMS_SITE, UNUSED_SECRET
 from tests.compat.workload_sets import HOLD_KEY, OPEN_SET, QUESTIONS, own_classes
 
@@ -24,7 +24,7 @@ PAGES = (
     "/cluster /cluster/tasks /cluster/tasks/t-000000000001 /sdk/v1/gaia.js /sdk/v1/gaia.mjs "
     "/signin /signin/offered /signin/start /signin/done /xapi/about /lti/keys /lti/launch.js "
     "/lti/login?iss=https://moodle.oak.example&client_id=Xy12&login_hint=7 /lti/launch "
-    "/join /sets/lab-2 /sets/lab-2/s-000000000005 /edit/lab-2 /projector/lab-2 /names /names/lab-2 "
+    "/join /sets/lab-2 /sets/lab-2/s-000000000007 /edit/lab-2 /projector/lab-2 /names /names/lab-2 "
     f"/lti/board /lti/preview /lti/register/{UNUSED_SECRET} /lti/register/unknown "
     f"/lti/login?iss={LMS_SITE}&client_id=sakai&login_hint=7 "
     f"/lti/login?iss={LMS_SITE}&client_id=unknown&login_hint=7"
@@ -55,6 +55,7 @@ def requests() -> list[dict[str, Any]]:
         {"method": "POST", "path": "/join/names", "body": {"code": "BBBBBBBB"}},
         {"method": "POST", "path": "/join/names", "body": {"code": "B"}},
         {"method": "POST", "path": "/join/take", "body": {"ticket": "none", "key": HOLD_KEY}},
+        {"method": "POST", "path": "/join/place", "body": {"questionId": "q"}, "by": "all-apps"},
     ]
     for kind, empty in (("proto", ""), ("grpc-web+proto", "00" * 5)):
         request = {"method": "POST", "path": GET_SETTINGS, "body": empty, "by": "operator"}
@@ -103,6 +104,10 @@ def _rpcs() -> list[dict[str, Any]]:
     return [each | {"body": {"noSuchField": 1}, "by": "operator"} for each in found]
 
 
+def _encoded(text: str) -> str:
+    return base64.b64encode(text.encode()).decode()
+
+
 def messages(peer: Peer) -> list[dict[str, Any]]:
     """Returns a subscription to each topic and each action, on what the workload has left."""
     room, teacher = {"classroom_id": "class-2"}, {"teacher_id": "teacher-1"}
@@ -111,7 +116,8 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
     alert = {"alert_id": alerts[-1]["alert_id"], **teacher}
     answer = peer.ask("AnswerService/ListAnswers", room)["answers"][0]
     lab = {"classroom_id": "lab-2"}
-    ice = {"set_id": peer.ask("AnswerService/ListSets", lab)["sets"][0]["set_id"], **lab}
+    first_set = peer.ask("AnswerService/ListSets", lab)["sets"][0]
+    ice, first_question_id = {"set_id": first_set["set_id"], **lab}, first_set["question_ids"][0]
     topics = {
         "set": ice,
         "projector": {"address": "https://gaia.oak.example", **ice},
@@ -145,9 +151,12 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
             **teacher,
         },
         "export_set": ice,
-        "read_set": {"name": SET_FILE, "data": base64.b64encode(GIFT.encode()).decode()},
+        "read_set": {"name": SET_FILE, "data": _encoded(GIFT)},
+        "read_names": {"name": "names.txt", "data": _encoded("Ana Berg\nBen\n"), "others": ["Ben"]},
         "write_set": {"title": "Ice", "questions": QUESTIONS},
         "put_set": OPEN_SET | lab,
+        "lead_set": {"paused": True, "paced_question_id": first_question_id, **ice},
+        "confirm_names": {"members": [{"studentId": "learner-20", "hold": {"startMs": 1}}], **lab},
         "set_state": {"state": "SET_STATE_CLOSED", **ice},
         "copy_set": {"to_classroom_id": "class-2", **ice},
         "remove_answers": {"student_id": "learner-20", **ice},
@@ -160,10 +169,16 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
         "requeue": {"task_type": "dead", "error": "Busy"},
         "transfer": {"node_id": "n1"},
     }
+    other_forms = [
+        ("export_set", {"by_student": True, **ice}),
+        ("export_set", {"numbers": True, "semicolons": True, "decimal_comma": True, **ice}),
+        ("export_set", {"in_parts": True, **ice}),
+        ("read_set", {"name": TABLE_FILE, "data": _encoded(TABLE), "header": True}),
+    ]
     return [
         *({"type": "subscribe", "topic": name, **fields} for name, fields in topics.items()),
         *(
             {"type": "act", "do": name, "request_id": name, **more}
-            for name, more in actions.items()
+            for name, more in (*other_forms, *actions.items())
         ),
     ]

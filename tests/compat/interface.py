@@ -1,6 +1,7 @@
 """Writes down what programs and scripts rely on, in the folder of a release:
 
-interface.json   commands, the fields of their JSON and CSV, configuration and cluster settings
+interface.json   commands, the fields of their JSON and CSV, configuration, cluster settings
+                 and gRPC's service config
 api.tar.xz       the sources of what programs import
 
 The other sources that a peer of the release needs go to programs/NAME.tar.xz beside that folder.
@@ -45,6 +46,8 @@ pupil-1,math,no type,1,1790000003000
 SET_FILE = "ice.gift"
 GIFT = "Does ice float? {=Yes#Right. ~No}\n\nMatch them. {=a -> 1 =b -> 2 =c -> 3}\n"
 """Its content, with a note and a line that is left out. Never change it either."""
+TABLE_FILE = "ice.csv"
+TABLE = "Question,Answer\nDoes ice float?,Yes\n"
 BACKUP = "new.backup"
 
 TABLES = (
@@ -119,15 +122,16 @@ OUTPUTS = (
     "lessons end room-2",
     "questions put class-2 why Why? --reference Because. --point reason --hint Think. --app math",
     "answers submit class-2 why So. --student child-21 --app math --wait 0",
-    "answers mark class-2 correct w-000000000017",
+    "answers mark class-2 correct w-000000000020",
     "worker evaluate --classroom class-2",
-    "answers undo class-2 w-000000000017",
+    "answers undo class-2 w-000000000020",
     "questions delete class-2 why --yes",
     "classrooms show lab-1",
     "classrooms export-student learner-10",
     "classrooms export-student learner-14",
     f"sets import lab-1 {SET_FILE} --dry-run",
     f"sets import lab-1 {SET_FILE}",
+    f"sets import lab-1 {TABLE_FILE} --dry-run",
     "sets list lab-1",
     *(f"sets {verb} lab-1 s-000000000001" for verb in ("show", "export", "close", "open", "copy")),
     "sets delete lab-1 s-000000000001 --yes",
@@ -193,6 +197,7 @@ def write_inputs(folder: Path) -> None:
     """Writes the files that the commands of `OUTPUTS` read."""
     (folder / RECORDING).write_text(RECORDED, encoding="utf-8")
     (folder / SET_FILE).write_text(GIFT, encoding="utf-8")
+    (folder / TABLE_FILE).write_text(TABLE, encoding="utf-8")
 
 
 def fields_of(command: str, addresses: typing.Sequence[str]) -> list[str]:
@@ -323,6 +328,19 @@ def settings() -> dict[str, Any]:
     return {name: [kind, *bounds] for name, kind, *bounds, _ in ROWS}
 
 
+def service_config() -> dict[str, Any]:
+    """Returns the entry of each method in the file that clients copy, by the method's path."""
+    file = Path(gaia_grpc.__file__).parents[1] / "protos" / "service_config.json"
+    return {
+        f"/{name['service']}/{name['method']}": {
+            "timeout": entry.get("timeout"),
+            "retried": "retryPolicy" in entry,
+        }
+        for entry in json.loads(file.read_text(encoding="utf-8"))["methodConfig"]
+        for name in entry["name"]
+    }
+
+
 # --- the folder of a release ----------------------------------------------------------------------
 
 
@@ -339,6 +357,7 @@ def write(folder: Path, variables: dict[str, str]) -> None:
         "settings": settings(),
         "ordered_settings": ORDERED_PAIRS,
         "configurations": configurations(),
+        "service_config": service_config(),
     }
     text = ",\n".join(f"{json.dumps(name)}: {_lines(value)}" for name, value in sections.items())
     (folder / "interface.json").write_text(f"{{\n{text}\n}}\n", encoding="utf-8")

@@ -45,6 +45,7 @@ from tests.compat.monitoring import MetricsPages
 from tests.compat.releases import HERE, PEERS, Stored, lasting_certificates, shifted_clock
 from tests.compat.skips import DAY_MS, FIRST_DAY, skip_around
 from tests.compat.workload import LESSON_START_MS, Workload
+from tests.compat.workload_devices import Devices
 from tests.compat.workload_roles import Roles, copy_with_token
 from tests.compat.workload_sets import Sets
 
@@ -65,6 +66,12 @@ PRINCIPALS = {
 }
 """The options of `gaia access add` for each name."""
 SECURE_OUTPUTS = ("access list", "access list kim", "audit --since 36500d", "lms list")
+REFUSED = (
+    ("TaskService/GetTask", {"task_id": "t-000000000999"}),
+    ("TaskService/EnqueueTask", {}),
+    ("SessionService/RegisterSession", {"name": "grader-2", "provider": "test"}),
+)
+"""Calls whose trailers are recorded. The response to the last one has a time to wait."""
 SPOOLED: dict[str, Any] = {
     "students": {"pupil-31": "", "pupil-32": "homework"},
     "metrics_each": 25,
@@ -180,7 +187,7 @@ def fill_skips(kept: Path) -> dict[str, Any]:
     with Cluster(1, environment=shifted_clock(FIRST_DAY * DAY_MS)) as cluster:
         answers = skip_around(cluster)
         with Peer(cluster.address("n1")) as peer:
-            answers |= summary(cluster, ask_for_sets(peer))
+            answers |= summary(cluster, ask_for_reads(peer, Sets))
         cluster.kill("n1")
         shutil.copytree(cluster.peer("n1").data_dir, kept / "peers" / "n1")
     return answers
@@ -259,21 +266,23 @@ def work_and_ask(cluster: Cluster, backup: Path) -> dict[str, Any]:
         )
         cluster.remove("n4")
         Workload(leader, 2).run()
+        refusals = [[*call, leader.attempt(*call)] for call in REFUSED]
         gaia(cluster, "backup", backup)
-        return summary(cluster, questions(leader))
+        return {"refusals": refusals, **summary(cluster, questions(leader))}
 
 
-def ask_for_sets(peer: Peer) -> list[dict[str, Any]]:
+def ask_for_reads(peer: Peer, *parts: type[Sets | Devices]) -> list[dict[str, Any]]:
     return [
         {"method": method, "request": request, "answers": [peer.ask(method, request)]}
+        for part in parts
         for number in (1, 2)
-        for method, request in Sets(peer, number).reads()
+        for method, request in part(peer, number).reads()
     ]
 
 
 def questions(peer: Peer, *, secure: bool = False) -> list[dict[str, Any]]:
     """Asks for everything that can be read; returns each call with its answer."""
-    asked = ask_for_sets(peer)
+    asked = ask_for_reads(peer, Sets, Devices)
 
     def ask(method: str, **request: Any) -> dict[str, Any]:
         answer = peer.ask(method, request)

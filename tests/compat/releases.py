@@ -46,6 +46,8 @@ WITH_DOORS = releases_with("doors.tar.xz")
 """The releases from 0.3.0 on. Only their records have CSV, sign-ins and series of Prometheus."""
 WITH_SETS = releases_with("skips.tar.xz")
 """The releases from 0.4.0 on, with sets, the students' page, sealed set-ups and all roles."""
+WITH_DEVICES = WITH_SETS[:-1]
+"""The releases from 0.5.0 on, with remembered devices, places, trailers and the service config."""
 
 
 def read_json(path: Path) -> Any:
@@ -134,11 +136,12 @@ class Stored:
                     continue
                 if restored and method == "SchoolService/ListSchools":
                     recorded = [{"schools": each["schools"]} for each in recorded]
-                # A restore ends all codes and holds.
-                if restored and call["request"].keys() & {"code", "hold_key"}:
+                # A restore ends all codes, holds and places.
+                if restored and call["request"].keys() & {"code", "hold_key", "with_places"}:
                     continue
                 if restored and method == "JoinService/GetJoin":
-                    members = [each | {"hold": None} for each in recorded[0]["members"]]
+                    free = {"hold": None, "waits": False}
+                    members = [each | free for each in recorded[0]["members"]]
                     recorded = [{"code": None, "members": members}]
                 now = peer.listen(method, call["request"], most=len(recorded))
                 if method == "ClusterService/GetSettings":

@@ -101,6 +101,8 @@ async def test_a_device_that_has_joined_goes_on_with_its_pass_or_its_ticket(door
     assert again.split(".")[1] == joined["pass"].split(".")[1]
     work = await fetch(doors.web, "/api/gaia.answer.v1.AnswerService/GetWork", {}, joined["pass"])
     assert [each["title"] for each in work.json["sets"]] == ["Ice"]
+    place = {"questionId": work.json["sets"][0]["questions"][0]["questionId"], "writing": []}
+    assert (await fetch(doors.web, "/join/place", place, joined["pass"])).status == 200
     await fetch(doors.web, "/api/gaia.join.v1.JoinService/LeaveName", {}, joined["pass"])
     members = doors.call("JoinService/LookUpCode", code=code)["members"]
     assert [each for each in members if each["hold"]] == []

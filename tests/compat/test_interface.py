@@ -17,7 +17,8 @@ from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.state.base.setting_table import ORDERED_PAIRS
 from gaia_grpc.state.base.settings import BY_NAME, parse_setting
 from tests.compat.calls import differences
-from tests.compat.interface import commands, load
+from tests.compat.interface import commands, load, service_config
+from tests.compat.releases import WITH_DEVICES
 
 RELEASES = sorted(Path(__file__).parent.glob("*/interface.json"))
 WIDTH = {"int": 0, "float": 1, "Path": 2, "str": 2}
@@ -145,3 +146,20 @@ def test_no_released_settings_exclude_each_other_now(released: dict[str, Any]) -
     known = {tuple(pair) for pair in released["ordered_settings"]}
     new = [pair for pair in ORDERED_PAIRS if pair not in known]
     assert [pair for pair in new if set(pair) <= released["settings"].keys()] == []
+
+
+# --- the service config ---------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("release", WITH_DEVICES)
+def test_a_client_can_keep_its_copy_of_a_released_service_config(release):
+    """Each call that the copy retries is still safe to retry, and its deadlines still suffice."""
+
+    def seconds(entry):
+        return float((entry["timeout"] or "inf").removesuffix("s"))
+
+    released = json.loads((Path(__file__).parent / release / "interface.json").read_bytes())
+    now = service_config()
+    for path, then in released["service_config"].items():
+        assert now[path]["retried"] or not then["retried"], path
+        assert seconds(now[path]) <= seconds(then), path

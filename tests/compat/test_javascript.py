@@ -18,7 +18,7 @@ from playwright.async_api import expect
 
 from gaia_grpc.testing.proxy import Proxy
 from tests.compat.interface import unpack
-from tests.compat.releases import HERE, NEWEST, WITH_SETS, read_json, releases_with
+from tests.compat.releases import HERE, NEWEST, WITH_DEVICES, WITH_SETS, read_json, releases_with
 from tests.support.doors import fetch, open_doors
 from tests.support.pages import ROOT
 from tests.support.ports import free_port
@@ -296,3 +296,23 @@ async def test_the_students_page_gets_the_name_that_that_of_a_release_asked_for(
     await upgrade_page(page)
     await expect(page.locator("header")).to_contain_text("Not Carla?")
     await expect(page.get_by_role("heading")).to_have_text(FREE.text)
+
+
+@pytest.mark.parametrize("folder", WITH_DEVICES, indirect=True, scope="module")
+async def test_a_device_that_a_release_has_remembered_shows_its_answers(lesson, folder):
+    client = lesson.doors.client
+    room = await open_room(client, [FREE])
+    page = await open_students_page(lesson, folder, room.code)
+    await choose_name(page, "Carla")
+    await page.get_by_role("textbox").fill("That it floats")
+    await page.locator("form .main").click()
+    await until(room.answers)
+    await page.goto("about:blank")
+    await client.lessons.end(room.id)
+    assert await room.held() == []
+
+    await page.unroute_all()
+    code = (await client.joining.open(room.id)).code
+    await page.goto(f"{lesson.doors.web.origin}/join#{code}")
+    await choose_name(page, "Carla")
+    await expect(page.locator("main")).to_contain_text("That it floats")

@@ -14,10 +14,12 @@ import pytest
 from gaia_grpc.cli.main import main
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
+from tests.compat.calls import Peer, differences
 from tests.compat.interface import fields_of, heading_of, write_inputs
 from tests.compat.releases import (
     HERE,
     PEERS,
+    WITH_DEVICES,
     WITH_DOORS,
     Stored,
     UpgradedCluster,
@@ -25,6 +27,7 @@ from tests.compat.releases import (
     releases_with,
     wait_for_level_of_today,
 )
+from tests.compat.workload_devices import DENSITY, Devices
 
 pytestmark = pytest.mark.e2e
 
@@ -49,7 +52,7 @@ def restored(stored: Stored) -> Iterator[Cluster]:
 
 
 def test_each_release_has_its_record() -> None:
-    assert RELEASES[-4:] == ["0.4.0", "0.3.0", "0.2.0", "0.1.0"]
+    assert RELEASES[-5:] == ["0.5.0", "0.4.0", "0.3.0", "0.2.0", "0.1.0"]
     assert releases_with("secure.tar.xz") == releases_with("cell.tar.xz") == RELEASES[:-1]
     assert releases_with("doors.tar.xz") == releases_with("machine.tar.xz") == RELEASES[:-2]
     assert releases_with("skips.tar.xz") == RELEASES[:-3]
@@ -73,6 +76,20 @@ def test_stored_data_is_whole_at_the_feature_level_of_today(stored: Stored) -> N
         wait_for_level_of_today(cluster)
         stored.assert_same_state(cluster)
         assert stored.losses(cluster, cluster.leader()) == []
+        if stored.release in WITH_DEVICES:
+            with Peer(cluster.address("n1")) as peer:
+                # The first run is in the snapshots, and the second in the log.
+                shown = [Devices(peer, run).return_with_remembered_device() for run in (1, 2)]
+            assert shown == [[DENSITY], [DENSITY]]
+
+
+@pytest.mark.parametrize("stored", WITH_DEVICES, indirect=True, scope="module")
+def test_a_refusal_has_the_plain_trailers_that_it_had(stored, upgraded):
+    recorded = stored.answers["refusals"]
+    assert recorded[-1][-1]["trailers"]["gaia-retry-after-ms"]
+    with Peer(upgraded.address("n1")) as peer:
+        now = [[method, request, peer.attempt(method, request)] for method, request, _ in recorded]
+    assert list(differences(recorded, now)) == []
 
 
 def test_a_stored_backup_is_verified_and_restored(

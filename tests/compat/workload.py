@@ -19,6 +19,7 @@ from gaia.batch.v1 import batch_pb2
 from gaia.task.v1 import task_pb2
 
 from tests.compat.calls import Peer
+from tests.compat.workload_devices import Devices
 from tests.compat.workload_sets import Sets
 from tests.compat.workload_term import Term
 
@@ -76,6 +77,7 @@ class Workload:
         self.merge_calls()
         Term(self, self._number).run()
         Sets(self._peer, self._number).run()
+        Devices(self._peer, self._number).run()
         self.reach_bounds()
         self.forget()
         self.wait_for_reports()
