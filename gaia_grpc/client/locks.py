@@ -259,19 +259,27 @@ class HeldLock:
             answer = await self._api.acquire(
                 self.name, owner=self.owner, lease=self._lease, wait=wait_s
             )
-            if answer.acquired:
-                # In another cell the same token may be somebody else's.
-                self._granting = self._connection.staying()
-                self._hold(answer.lock, sent_s)
-                # After a wait, the start of the lease is unknown. A renewal starts a new one.
-                late = loop.time() - sent_s > self._lease_s / RENEWALS_PER_LEASE
-                if not late or await self._renew_once():
-                    return
-                self._lock = None
+            if answer.acquired and await self._accept(answer.lock, sent_s):
+                return
             if give_up_s is not None and loop.time() >= give_up_s:
-                raise self._held_error(answer.lock)
+                raise self._held_error(lock_pb2.Lock() if answer.acquired else answer.lock)
             # The cluster may end a wait earlier than requested.
             await asyncio.sleep(RETRY_PAUSE_S)
+
+    async def _accept(self, lock: lock_pb2.Lock, sent_s: float) -> bool:
+        """Returns whether a granted lock is certainly held. Otherwise it releases the lock."""
+        # In another cell the same token may be somebody else's.
+        self._granting = self._connection.staying()
+        self._hold(lock, sent_s)
+        now_s = asyncio.get_running_loop().time()
+        # After a wait, the lease began at an unknown time before now. A renewal starts a new one.
+        is_late = now_s - sent_s > self._lease_s / RENEWALS_PER_LEASE
+        if not is_late or await self._renew_until(now_s + self._lease_s):
+            return True
+        with contextlib.suppress(GaiaError):  # its lease has expired, or will
+            await LocksApi(self._granting).release(lock, timeout=MIN_RELEASE_S)
+        self._lock = None
+        return False
 
     def _hold(self, lock: lock_pb2.Lock, sent_s: float) -> None:
         self._lock = lock
@@ -288,12 +296,12 @@ class HeldLock:
         while True:
             # No longer than the lease, so that `lost` is set in time even if calls hang.
             await asyncio.sleep(min(pause_s, max(self._held_until_s - loop.time(), 0.0)))
-            if loop.time() >= self._held_until_s or not await self._renew_once():
+            if not await self._renew_until(self._held_until_s):
                 self.lost.set()
                 return
 
-    async def _renew_once(self) -> bool:
-        """Renews the lease, with retries until it expires; returns False if the lock is lost."""
+    async def _renew_until(self, give_up_s: float) -> bool:
+        """Renews the lease, with retries until `give_up_s`; returns False if the lock is lost."""
         loop = asyncio.get_running_loop()
         sent_s = loop.time()
 
@@ -301,7 +309,7 @@ class HeldLock:
             nonlocal sent_s
             sent_s = loop.time()
 
-        while (left_s := self._held_until_s - loop.time()) > 0:
+        while (left_s := give_up_s - loop.time()) > 0:
             request = lock_pb2.RenewLockRequest(
                 name=self.name,
                 holder=self.owner,

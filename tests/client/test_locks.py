@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import Callable
 
 import grpc
@@ -311,6 +312,36 @@ async def test_a_grant_whose_lease_may_be_over_is_not_taken_for_held(
         assert held.token == lock.token == 3
     first, second = lock.wanted
     assert first.request_id != second.request_id
+
+
+async def test_a_wait_that_is_longer_than_the_lease_keeps_its_grant(peers, connect):
+    lock = Lock(peers)
+    lock.pass_to("ben")
+    client = await connect(*peers)
+
+    def free():
+        lock.holder = ""
+        lock.note("free")
+
+    async def free_after_a_lease():
+        await lock.until(lambda: bool(lock.wanted))
+        asyncio.get_running_loop().call_later(lock.lease_s * 1.1, free)
+
+    freeing = asyncio.create_task(free_after_a_lease())
+    async with client.locks.hold("a", owner="ann", wait=10) as held:
+        assert (held.token, len(lock.wanted), lock.count("renewed")) == (2, 1, 1)
+        held.check()
+    await freeing
+
+
+async def test_a_late_grant_that_cannot_be_renewed_is_released(peers, connect):
+    lock = Lock(peers, lease_s=0.001)
+    lock.silent, lock.on_grant = True, lambda: time.sleep(lock.lease_s)
+    client = await connect(*peers)
+    with pytest.raises(LockHeldError) as refused:
+        await client.locks.hold("a", owner="ann").__aenter__()
+    assert refused.value.metadata["holder"] == "", "it is not held by the caller itself"
+    await lock.until(lambda: lock.count("asked to release") > 0)
 
 
 async def test_who_stops_waiting_leaves_the_order(peers: Peers, connect: Connect) -> None:
