@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import shlex
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
@@ -22,20 +22,18 @@ from gaia_grpc.cli.options import (
 from gaia_grpc.cli.output import counted, print_note, print_plain_json, printable
 from gaia_grpc.cli.serve import Engine, EngineCredentials
 from gaia_grpc.cli.upkeep import backup_order, backups, contents, rotation
+from gaia_grpc.cli.upkeep.download import download_backup
 from gaia_grpc.cli.upkeep.drill import run_drill
 from gaia_grpc.cli.upkeep.passphrase import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.sealing import seal_folder
 from gaia_grpc.cli.upkeep.setup_copy import save_setup, unpack_setup
 from gaia_grpc.common.addresses import split_address
-from gaia_grpc.errors import ConfigError, GaiaError, StorageDamagedError, UnavailableError
+from gaia_grpc.errors import ConfigError, StorageDamagedError
 
 if TYPE_CHECKING:
-    from gaia.cluster.v1 import cluster_pb2
-
     from gaia_grpc.cli.upkeep.peers import Answers
     from gaia_grpc.recovery import CellTarget, Recovered
 
-TIMEOUT_S = 600.0
 REPORT_TIMEOUT_S = 5.0
 
 AlsoOption = Annotated[
@@ -91,7 +89,7 @@ def backup(
         found = back_up_directory(data_dir, file.absolute(), passphrase)
     else:
         peers = _find_peers(parse_cluster(cluster))
-        found = _download(peers, parse_cluster(cluster), file.absolute(), passphrase)
+        found = download_backup(peers, parse_cluster(cluster), file.absolute(), passphrase)
     _print_result("backup", found, file, json_output)
     if keep is not None:
         try:
@@ -315,65 +313,6 @@ def _find_peers(addresses: list[str]) -> Answers:
 
     require_peer(addresses)
     return peer_statuses(addresses, 2.0)
-
-
-def _download(answers: Answers, addresses: list[str], file: Path, passphrase: bytes) -> Recovered:
-    """Makes the leader take a snapshot, and downloads it."""
-    import grpc
-    from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
-
-    from gaia_grpc.cli.rpc import open_channel, to_command_error
-    from gaia_grpc.recovery import save_backup
-
-    address, status = _choose_source(answers, addresses)
-    try:
-        with open_channel(address) as channel:
-            stub = cluster_pb2_grpc.ClusterServiceStub(channel)
-            refusal: GaiaError | None = None
-            try:
-                stub.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=TIMEOUT_S)
-            except grpc.RpcError as error:
-                # A replica keeps a snapshot that its stream does not take.
-                if status.role != cluster_pb2.PEER_ROLE_REPLICA:
-                    raise
-                refusal = to_command_error(error)
-            stream: Any = stub.DownloadSnapshot(
-                cluster_pb2.DownloadSnapshotRequest(), timeout=TIMEOUT_S
-            )
-            head = next(stream).file
-            if refusal is not None and head.index < status.applied_index:
-                raise refusal
-            pieces = _pieces(stream)
-            return save_backup(file, head.index, head.term, head.sha256, pieces, passphrase)
-    except grpc.RpcError as error:
-        raise to_command_error(error) from error
-
-
-def _choose_source(
-    answers: Mapping[str, cluster_pb2.GetStatusResponse | None], given: list[str]
-) -> tuple[str, cluster_pb2.GetStatusResponse]:
-    """Returns the leader. If a stream has failed, its replicas hold all that is left: then the
-    furthest of those that were given."""
-    from gaia.cluster.v1 import cluster_pb2
-
-    living = [(address, answer) for address, answer in answers.items() if answer]
-    for address, answer in living:
-        if answer.writable and answer.leader_id == answer.node_id:
-            return address, answer
-    replicas = [each for each in living if each[1].role == cluster_pb2.PEER_ROLE_REPLICA]
-    if not replicas:
-        raise UnavailableError(
-            "no leader with a majority of the peers answers here; if there is one, add its client "
-            "address to --cluster; to save the data of one peer, stop it and use --data-dir"
-        )
-    address, answer = max(replicas, key=lambda each: (each[0] in given, each[1].applied_index))
-    print_note(f"no peer takes writes: the backup holds what {answer.node_id} has applied")
-    return address, answer
-
-
-def _pieces(stream: Any) -> Iterator[bytes]:
-    for message in stream:
-        yield message.data
 
 
 def _try(file: Path, passphrase: bytes, json_output: bool) -> None:
