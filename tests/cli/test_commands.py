@@ -701,3 +701,23 @@ def test_classrooms_are_put_listed_shown_and_lose_a_student(gaia: Gaia, cluster3
     assert int(deleted["compactThroughIndex"]) > 0
     code, _, err = gaia("classrooms", "show", "nowhere")
     assert (code, "NOT_FOUND" in err or "no classroom" in err) == (1, True)
+
+
+def test_call_prints_one_field_and_checks_its_path_before_the_call(gaia):
+    def enqueue(path):
+        request = json.dumps({"tasks": [{"taskType": "by-field"}]})
+        return gaia("call", "TaskService/BatchEnqueueTasks", request, "--field", path)
+
+    for path, cause in (
+        ("tasks.0.nothing", "taskId"),
+        ("tasks.taskId", "write tasks.0.taskId"),
+        ("tasks.0.createTime.seconds", "none"),
+    ):
+        code, _, err = enqueue(path)
+        assert (code, cause in err) == (2, True), err
+    assert "by-field" not in gaia("tasks", "list", "--type", "by-field")[1]
+    assert enqueue("tasks.0.task_type")[:2] == (0, "by-field\n")
+    assert enqueue("tasks.0.retryCount")[:2] == (0, "0\n")
+    assert json.loads(enqueue("tasks.0")[1])["taskType"] == "by-field"
+    code, out, err = enqueue("tasks.1.taskId")
+    assert (code != 0, out, "the call succeeded" in err) == (True, "", True)

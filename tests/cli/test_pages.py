@@ -1,16 +1,18 @@
 """Runs the examples of every page (README.md, TESTING.md, docs/) and compares what they print.
 
-Each page has a new cluster of three peers, and its examples run on it from top to bottom:
+The first pages run in a row on one `gaia up` with its default settings, as a new user reads them.
+Each other page has a new cluster of three peers. Examples run from top to bottom:
 
 - A `console` block: each line after `$ ` is a command. The lines below it are its output, errors
   included. A command may go on in the next line after a backslash, or within quotes. One that
-  ends with `# Ctrl-C` is stopped when it has printed its output.
+  ends with `# Ctrl-C` is stopped when it has printed its output. Shell variables stay set.
 - A `python` block: a whole script. A `text` block after it, with one empty line between them, is
   its output. Without such a block the script must print nothing.
 
 In the output `...` stands for any text, also for several lines. Times, terms, positions in the log,
-hashes and the choice of the leader may differ from run to run. Pages write the addresses of a
-cluster of `gaia up`: 127.0.0.1:50051 to 50053 for clients, 50151 to 50153 between peers.
+hashes, the choice of the leader and the ids that the cluster chooses may differ from run to run. So
+no command may contain such an id. Pages write the addresses of a cluster of `gaia up`:
+127.0.0.1:50051 to 50053 for clients, 50151 to 50153 between peers.
 
 The examples of docs/operators/security.md run on a secure cluster, as its operator.
 
@@ -25,23 +27,31 @@ import re
 import shutil
 import subprocess
 import sys
+from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
 
 from gaia_grpc.services.registry import SERVICES
 from gaia_grpc.testing import Cluster
+from tests.cli.test_up import READY, free_base_port, up
 from tests.support.pages import Example, examples, name_of, pages
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
+from tests.support.ports import free_port
 
 pytestmark = pytest.mark.e2e
 
 PAGES = {name_of(page): page for page in pages() if examples(page.read_text(encoding="utf-8"))}
 
+FIRST_PAGES = ("README.md", "docs/getting-started.md", "docs/grpcurl.md")
 SECURE = ("docs/operators/security.md",)
 GRPCURL = shutil.which("grpcurl")
+PORTS = (50051, 50052, 50053, 50151, 50152, 50153)
+CHOSEN_ID = r"\b(?:([a-z])-\d{12}|(alert|intervention)-\d+)\b"
+KEEP_VARIABLES = 'set -a; [ ! -e ~/.variables ] || . ~/.variables; trap "export >~/.variables" EXIT'
 VARYING = (
+    (CHOSEN_ID, r"\1\2-ID"),
     (r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?", "TIME"),
     (r"\b[0-9a-f]{16,64}\b", "HASH"),
     (r'"(term|appliedIndex)": "\d+"', r'"\1": "N"'),
@@ -50,19 +60,55 @@ VARYING = (
 )
 
 
-@pytest.mark.timeout(600)
-@pytest.mark.parametrize("name", PAGES)
-def test_examples_of_a_page_print_its_output(name: str, tmp_path: Path) -> None:
-    of_page = examples(PAGES[name].read_text(encoding="utf-8"))
-    if not GRPCURL and any(example.code.startswith("grpcurl ") for example in of_page):
-        pytest.skip("grpcurl is not installed")
-    with Cluster(peers=3, settings=PATIENT, secure=name in SECURE) as cluster:
+@dataclass(frozen=True)
+class Reader:
+    """A user's shell, and the cluster that its commands reach."""
+
+    folder: Path
+    addresses: list[str]
+    """In the order of `PORTS`."""
+    credentials: str = ""
+
+    def follow(self, name):
+        of_page = examples(PAGES[name].read_text(encoding="utf-8"))
+        if not GRPCURL and any(example.code.startswith("grpcurl ") for example in of_page):
+            pytest.skip("grpcurl is not installed")
         for example in of_page:
-            found = run(cluster, example, tmp_path)
+            found = run(self, example)
             if not matches(example.printed, found):
                 pytest.fail(
                     f"{example.code}\nprints\n\n{found}\nbut {name} says\n\n{example.printed}"
                 )
+
+
+def test_the_first_pages_work_in_a_row_on_one_gaia_up(tmp_path):
+    base = free_base_port()
+    reader = Reader(tmp_path, [f"127.0.0.1:{base + port - PORTS[0]}" for port in PORTS])
+    ports = ("--base-port", str(base), "--web-port", str(free_port()))
+    with up(*ports, "--data-dir", str(tmp_path / ".gaia")) as running:
+        running.read_until(READY)
+        # A reader is slower than the grader, which so gets the first session.
+        wait = "until gaia sessions list | grep -q grader; do sleep 0.2; done\n"
+        assert run(reader, Example("console", wait, "")) == ""
+        for name in FIRST_PAGES:
+            reader.follow(name)
+
+
+@pytest.mark.parametrize("name", [name for name in PAGES if name not in FIRST_PAGES])
+def test_examples_of_a_page_print_its_output(name: str, tmp_path: Path) -> None:
+    with Cluster(peers=3, settings=PATIENT, secure=name in SECURE) as cluster:
+        peer_addresses = [cluster.peer(each).peer_address for each in cluster.node_ids]
+        Reader(tmp_path, [*cluster.addresses, *peer_addresses], cluster.credentials).follow(name)
+
+
+def test_no_example_assumes_an_id_that_the_cluster_chooses():
+    assuming = [
+        (name, example.code)
+        for name, page in PAGES.items()
+        for example in examples(page.read_text(encoding="utf-8"))
+        if re.search(CHOSEN_ID, example.code)
+    ]
+    assert assuming == []
 
 
 def test_examples_of_each_kind_are_found() -> None:
@@ -89,21 +135,23 @@ def test_output_is_compared_but_for_what_varies() -> None:
     assert not re.fullmatch(as_pattern(second.printed), "anything", re.S)
 
 
-def run(cluster: Cluster, example: Example, folder: Path) -> str:
+def run(reader: Reader, example: Example) -> str:
     """Runs an example; returns its output with the addresses that pages use."""
-    real = [*cluster.addresses, *(cluster.peer(name).peer_address for name in cluster.node_ids)]
-    shown = [f"127.0.0.1:{port}" for port in (50051, 50052, 50053, 50151, 50152, 50153)]
+    real, folder = reader.addresses, reader.folder
+    shown = [f"127.0.0.1:{port}" for port in PORTS]
     code = example.code
     for there, here in zip(shown, real, strict=True):
         code = code.replace(there, here)
-    command = [sys.executable if example.language == "python" else "bash", "-c", code]
+    command = ["bash", "-c", f"{KEEP_VARIABLES}\n{code}"]
+    if example.language == "python":
+        command = [sys.executable, "-c", code]
     programs = [Path(each).parent for each in (sys.executable, GRPCURL) if each]
     options = {
         "cwd": folder,
         "env": {
             "PATH": ":".join([*map(str, programs), "/usr/bin", "/bin"]),
-            "GAIA_CLUSTER": ",".join(cluster.addresses),
-            "GAIA_CREDENTIALS": cluster.credentials,
+            "GAIA_CLUSTER": ",".join(real[:3]),
+            "GAIA_CREDENTIALS": reader.credentials,
             "HOME": str(folder),
             "BUF_CACHE_DIR": str(folder / "buf"),
         },

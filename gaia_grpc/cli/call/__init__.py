@@ -2,6 +2,7 @@
 
 command.py        calls any RPC
 request.py        turns the JSON argument into a request
+field.py          picks one field of a response
 reference.py      describes services and methods, without a cluster
 reference.json    their descriptions; `make reference` writes it
 """
