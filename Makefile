@@ -38,6 +38,8 @@ WORKERS ?= 3
 PARALLEL = $(if $(filter-out 1,$(WORKERS)),-n $(WORKERS) --dist loadfile --no-loadscope-reorder,-n 0)
 # Runs a script of js/package.json. `js-tools` may have put Node.js into .cache/node.
 NPM_RUN = PATH="$$PATH:$(CURDIR)/.cache/node/bin" npm --prefix js run --silent
+# A shim of pyenv may exist without its program. In this folder, an old pytest would load conftest.py.
+HAS_PYTEST = (cd / && pytest --version) >/dev/null 2>&1
 NO_JS_TOOLS = [ ! -d js/node_modules ]
 ALL_TESTS = -m pytest --all $(PARALLEL)
 
@@ -45,14 +47,14 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 # gRPC's C core prints a line for each broken connection. Tests break many on purpose.
 export GRPC_VERBOSITY ?= NONE
 
-.PHONY: help setup setup-run setup-quick js-tools js proto proto-check proto-image reference demo up \
-        test check format suite gates race coverage long bench sim chaos fuzz mutants fit \
-        fit-grader evaluate evaluation-tools report screenshots llama clean
+.PHONY: help setup setup-run setup-quick setup-scenarios js-tools js proto proto-check proto-image \
+        reference demo up pytest test check format suite gates race coverage long bench sim chaos \
+        fuzz mutants fit fit-grader evaluate evaluation-tools report screenshots llama clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
 
-# $(call INSTALL,extras,what): `setup` has all extras of the other two, so its stamp counts for them.
+# $(call INSTALL,extras,what): `setup` has all extras of the others, so its stamp counts for them.
 # Without byte code on disk, each peer would compile all its code at every start.
 define INSTALL
 @[ -e "$(STAMP)-$@" ] || [ -e "$(STAMP)-setup" ] || { \
@@ -78,6 +80,9 @@ setup-run: # only what `demo` and `up` need
 setup-quick: ## install only `gaia` and what a plain `pytest` needs
 	$(call INSTALL,fast$(comma)test,GAIA and pytest)
 
+setup-scenarios: # only what `pytest -m coordination` and the other categories need
+	$(call INSTALL,fast$(comma)nghttp2$(comma)test$(comma)web,GAIA with its web server and pytest)
+
 # Without Node.js the JavaScript is not checked, and tests that need it are skipped. Not so in CI.
 js-tools: ## install the tools for js/ and the clients that tests use, from npm
 	@js/install-tools.sh || { [ $$? -eq 3 ] && [ -z "$${CI:-}" ]; }
@@ -87,6 +92,7 @@ js-tools: ## install the tools for js/ and the clients that tests use, from npm
 proto: ## write generated/ from protos/
 	@$(NEED_PYTHON)
 	@"$(PYTHON)" protos/generate.py
+	@$(if $(filter pytest,$(MAKECMDGOALS)),,$(HAS_PYTEST) || echo "pytest is not on the PATH: \`make pytest\` installs it into $(VENV) and runs the tests")
 
 proto-check: ## check that generated/ is up to date
 	@"$(PYTHON)" protos/generate.py --check
@@ -110,6 +116,9 @@ up: $(SETUP_TO_RUN) ## start a cluster on this machine; Ctrl-C stops it (ARGS=..
 	@$(PY) -m gaia_grpc up $(ARGS)
 
 # --- checks ----------------------------------------------------------------------------------------
+
+pytest: proto setup-quick ## the same as `make proto && pytest`, on a machine without pytest (ARGS=...)
+	@$(RUN) $(PY) -m pytest $(ARGS)
 
 test: ## run all checks and tests, as CI does (`pytest` runs the quick tests)
 	@rm -f $(CACHE)/pytest.log
@@ -139,7 +148,7 @@ format: setup js-tools ## format code and protos
 
 suite: setup js-tools evaluation-tools # only the tests, with branch coverage
 	@mkdir -p $(CACHE) .cache/coverage && rm -f .cache/coverage/*
-	@set -o pipefail; $(PY) -m coverage run $(ALL_TESTS) $(ARGS) | tee $(CACHE)/pytest.log
+	@set -o pipefail; $(PY) -m coverage run $(ALL_TESTS) --times $(ARGS) | tee $(CACHE)/pytest.log
 
 gates: # coverage must reach 90 % of all code, and 95 % of raft/ and state/
 	@$(PY) -m coverage combine --quiet

@@ -11,6 +11,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.quick_run import CATEGORIES
+
 ROOT = Path(__file__).resolve().parents[2]
 PROJECT = """
 [project]
@@ -61,7 +63,7 @@ def make_clone(folder, needed, setup, venv_python=""):
     shutil.copy(ROOT / "conftest.py", folder)
     files = {
         "pyproject.toml": PROJECT.format(needed=needed),
-        "Makefile": f"setup setup-quick:\n\t@echo $@ >> setups; {setup}\n",
+        "Makefile": f"setup setup-quick setup-scenarios:\n\t@echo $@ >> setups; {setup}\n",
         ".venv/bin/python": f"#!/bin/sh\n{venv_python}\n",
         "tests/test_some.py": TESTS,
     }
@@ -119,6 +121,34 @@ def test_only_a_run_that_may_have_slow_tests_installs_all_tools(
     assert not needs_tools or (tmp_path / "setups").read_text() == "setup\n"
 
 
+@pytest.mark.parametrize(
+    ("arguments", "target"),
+    [
+        *((["-m", each], "setup-scenarios") for each in CATEGORIES),
+        (["-q", "-mmetrics or task_queue", "-n", "2"], "setup-scenarios"),
+        (["-m", "metrics or slow"], "setup"),
+        (["-m", "not metrics"], "setup"),
+        (["-m", "metrics", "tests"], "setup"),
+    ],
+)
+def test_a_category_installs_no_browser_tools(tmp_path, arguments, target):
+    make_clone(tmp_path, "absent", "true", "exit 7")
+    assert run_pytest(tmp_path, *arguments).returncode == 7
+    assert (tmp_path / "setups").read_text() == f"{target}\n"
+
+
+@pytest.mark.parametrize("has_pytest", [True, False])
+def test_make_proto_names_the_command_for_a_machine_without_pytest(tmp_path, has_pytest):
+    shutil.copy(ROOT / "Makefile", tmp_path)
+    shim = f"#!/bin/sh\nexit {0 if has_pytest else 127}\n"
+    write(tmp_path, {"pyproject.toml": "", "protos/generate.py": "", "bin/pytest": shim})
+    (tmp_path / "bin/pytest").chmod(0o755)
+    variables = {"PATH": f"{tmp_path / 'bin'}{os.pathsep}{os.environ['PATH']}"}
+    command = ["make", "proto", f"PYTHON={sys.executable}"]
+    printed = subprocess.check_output(command, cwd=tmp_path, env=variables, text=True)
+    assert ("`make pytest`" in printed) != has_pytest
+
+
 def test_without_make_pytest_says_so(tmp_path):
     make_clone(tmp_path, "absent", "true")
     done = run_pytest(tmp_path, PATH=str(tmp_path))
@@ -168,6 +198,14 @@ def test_slow_tests_run_if_they_are_named(suite, folder, arguments, expected):
     lines = run_pytest(suite / folder, "-rp", *arguments).stdout.splitlines()
     assert {line.partition("::test_")[2] for line in lines if "PASSED" in line} == expected
     assert any("pytest --all" in line for line in lines) == (expected == {"quick"})
+
+
+def test_a_category_imports_only_its_own_files(suite):
+    marked = "import pytest\n@pytest.mark.metrics\ndef test_flow(): pass"
+    files = {"tests/e2e/test_metrics_flow.py": marked, "tests/e2e/test_locks.py": "import absent"}
+    write(suite, files | {"tests/web/conftest.py": "import absent"})
+    done = run_pytest(suite, "-m", "metrics")
+    assert (done.returncode, "1 passed" in done.stdout) == (0, True), done.stdout
 
 
 SCENARIOS = """

@@ -7,9 +7,9 @@ from fnmatch import fnmatch
 
 import pytest
 
-from tests.e2e.conftest import CATEGORIES
 from tests.mutants.catalogue import ROOT, named_tests
 from tests.support.pages import pages
+from tests.support.quick_run import SUBJECTS
 
 DEFECTS = (*range(1, 21), 24, 25)
 DETECTOR_DEFECTS = range(1, 9)
@@ -50,7 +50,7 @@ def matches(pattern: str) -> bool:
 
 
 def test_each_subject_has_its_files() -> None:
-    files = [file for files in CATEGORIES.values() for file in files]
+    files = [file for files in SUBJECTS.values() for file in files]
     assert len(files) == len(set(files))
     assert [file for file in files if not (ROOT / "tests/e2e" / f"{file}.py").exists()] == []
 

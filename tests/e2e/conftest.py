@@ -20,6 +20,7 @@ from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import QUICK
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT, _shared_clusters
+from tests.support.quick_run import SUBJECTS
 from tests.support.transports import both_transports
 from tests.support.twin_cluster import Served, TwinCluster
 
@@ -27,29 +28,10 @@ __all__ = ["_shared_clusters"]
 
 HERE = Path(__file__).parent
 
-CATEGORIES = {
-    "coordination": (
-        "test_coordination", "test_determinism", "test_durability", "test_joining",
-        "test_leadership", "test_membership", "test_rolling_restart", "test_secure_cluster",
-    ),
-    "task_queue": (
-        "test_bursts", "test_complaints", "test_concurrent_claims", "test_locks",
-        "test_task_queue", "test_task_results", "test_workers",
-    ),
-    "metrics": (
-        "test_metric_overload", "test_metrics_buffering", "test_metrics_defects",
-        "test_metrics_edges", "test_metrics_flow", "test_metrics_oracle", "test_recorded_log",
-    ),
-    "alerts": ("test_alert_streams", "test_alerts"),
-    "detection": ("test_detection",),
-    "full_system": ("test_full_system",),
-}  # fmt: skip
-"""Marker -> the files whose tests get it, for `pytest -m alerts`."""
-
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Marks all tests of this folder, also with their category."""
-    marker_of = {file: marker for marker, files in CATEGORIES.items() for file in files}
+    marker_of = {file: marker for marker, files in SUBJECTS.items() for file in files}
     for item in items:
         if item.path.is_relative_to(HERE):
             item.add_marker(pytest.mark.e2e)

@@ -16,6 +16,7 @@ import sys
 import threading
 import time
 from contextlib import ExitStack
+from importlib.util import find_spec
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -32,7 +33,7 @@ USUAL_START = ("benchmarks", "compat", "server", "testing")
 SERVE = [sys.executable, *process.PROGRAM, "serve", "--node-id"]
 WEB = [sys.executable, *process.PROGRAM, "web"]
 WITH_EXTRAS = ("server.streamed", "tls.certificates")
-"""Modules that only some peers load. The quick run lacks their packages."""
+"""Modules that only some peers load. The quick run and the categories lack their packages."""
 
 
 def _of_interpreter(environment):
@@ -97,6 +98,7 @@ def fork_servers(pytestconfig):
     """Finds the server that can run a command, if any. Each starts when it is first needed."""
     environment = _of_interpreter(peer_environment())
     count, extras = (1, ()) if is_quick(pytestconfig) else (SERVERS, WITH_EXTRAS)
+    extras = extras if find_spec("nats") else ()
 
     @functools.cache
     def started(number, *modules):

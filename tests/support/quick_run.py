@@ -43,6 +43,24 @@ CATEGORIES = {
     "full_system": "full system",
 }
 """The markers of its tests, each of which gets a line at the end of the quick run."""
+SUBJECTS = {
+    "coordination": (
+        "test_coordination", "test_determinism", "test_durability", "test_joining",
+        "test_leadership", "test_membership", "test_rolling_restart", "test_secure_cluster",
+    ),
+    "task_queue": (
+        "test_bursts", "test_complaints", "test_concurrent_claims", "test_locks",
+        "test_task_queue", "test_task_results", "test_workers",
+    ),
+    "metrics": (
+        "test_metric_overload", "test_metrics_buffering", "test_metrics_defects",
+        "test_metrics_edges", "test_metrics_flow", "test_metrics_oracle", "test_recorded_log",
+    ),
+    "alerts": ("test_alert_streams", "test_alerts"),
+    "detection": ("test_detection",),
+    "full_system": ("test_full_system",),
+}  # fmt: skip
+"""Marker -> the files in e2e/ whose tests get it, for `pytest -m alerts`."""
 WORKERS = 3
 """Tests often wait for timers, so three processes keep two cores busy."""
 THE_REST = "These were the quick tests. `pytest --all` adds the slow ones; `make test` runs CI."
@@ -84,7 +102,12 @@ def pytest_cmdline_main(config):
 
 
 def pytest_ignore_collect(collection_path, config):
-    """Saves the time that slow tests need to import."""
+    """Imports no file without a chosen test: that takes time, and may need further packages."""
+    markers = config.option.markexpr.split(" or ")
+    if set(markers) <= CATEGORIES.keys():
+        files = [TESTS / "e2e" / f"{name}.py" for each in markers for name in SUBJECTS[each]]
+        files.append(TESTS.parent / SCENARIOS)
+        return None if any(file.is_relative_to(collection_path) for file in files) else True
     return True if collection_path in SLOW and is_quick(config) else None
 
 
