@@ -21,6 +21,7 @@ pytest_plugins = [
     "tests.support.forked_peers",
     "tests.support.loop_errors",
     "tests.support.skips",
+    "tests.support.times",
     "tests.support.transports",
 ]
 
