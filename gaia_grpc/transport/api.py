@@ -50,6 +50,7 @@ class Member:
     peer_address: str
     client_address: str
     learner: bool = False
+    former_addresses: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,6 +90,7 @@ class IdentifyResponse:
     feature_level: int = 0
     software_version: str = ""
     wall_ms: int = 0
+    memory_limit_bytes: int = 0
 
 
 @dataclass(frozen=True, slots=True)

@@ -161,6 +161,7 @@ def member_to_proto(member: Member) -> pb.Member:
         peer_address=member.peer_address,
         client_address=member.client_address,
         learner=member.learner,
+        former_addresses=member.former_addresses,
     )
 
 
@@ -171,6 +172,7 @@ def member_from_proto(message: pb.Member) -> Member:
         message.peer_address,
         message.client_address,
         message.learner,
+        tuple(message.former_addresses),
     )
 
 
@@ -213,6 +215,7 @@ def identify_response_to_proto(response: IdentifyResponse) -> pb.IdentifyRespons
         feature_level=response.feature_level,
         software_version=response.software_version,
         wall_ms=response.wall_ms,
+        memory_limit_bytes=response.memory_limit_bytes,
     )
 
 
@@ -237,4 +240,5 @@ def identify_response_from_proto(message: pb.IdentifyResponse) -> IdentifyRespon
         message.feature_level,
         message.software_version,
         message.wall_ms,
+        message.memory_limit_bytes,
     )

@@ -166,7 +166,7 @@ class _AlertKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_AlertKind.V
     """About a student, for teachers."""
     ALERT_KIND_OPERATIONAL: _AlertKind.ValueType  # 2
     """About the cluster, for its operators: session_failed, task_dead_lettered, peer_lost,
-    certificate_expires, clock_wrong, clock_skipped, limit_paused, budget_spent.
+    certificate_expires, clock_wrong, clock_skipped, limit_paused, budget_spent, memory_high.
     """
 
 class AlertKind(_AlertKind, metaclass=_AlertKindEnumTypeWrapper):
@@ -178,7 +178,7 @@ ALERT_KIND_STUDENT: AlertKind.ValueType  # 1
 """About a student, for teachers."""
 ALERT_KIND_OPERATIONAL: AlertKind.ValueType  # 2
 """About the cluster, for its operators: session_failed, task_dead_lettered, peer_lost,
-certificate_expires, clock_wrong, clock_skipped, limit_paused, budget_spent.
+certificate_expires, clock_wrong, clock_skipped, limit_paused, budget_spent, memory_high.
 """
 Global___AlertKind: _TypeAlias = AlertKind  # noqa: Y015
 

@@ -197,6 +197,7 @@ class GetStatusResponse(_message.Message):
     CELL_ID_FIELD_NUMBER: _builtins.int
     ENGINE_FIELD_NUMBER: _builtins.int
     CLOCK_FIELD_NUMBER: _builtins.int
+    PEER_ADDRESS_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     """Name of the answering peer."""
     role: Global___PeerRole.ValueType
@@ -241,6 +242,10 @@ class GetStatusResponse(_message.Message):
     """Name of this cluster among the cells of a platform; empty if it has none."""
     engine: _builtins.str
     """Where the order of its log comes from: `raft` (the peers themselves) or `jetstream`."""
+    peer_address: _builtins.str
+    """Address (host:port) at which its peer port listens; empty if it has none or does not know its
+    host.
+    """
     @_builtins.property
     def peers(self) -> _containers.RepeatedCompositeFieldContainer[Global___PeerStatus]:
         """All members."""
@@ -285,10 +290,11 @@ class GetStatusResponse(_message.Message):
         cell_id: _builtins.str = ...,
         engine: _builtins.str = ...,
         clock: Global___ClockStatus | None = ...,
+        peer_address: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["clock", b"clock", "metrics", b"metrics", "resources", b"resources"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "cell_id", b"cell_id", "clock", b"clock", "cluster_id", b"cluster_id", "commit_index", b"commit_index", "elapsed_ms", b"elapsed_ms", "engine", b"engine", "feature_level", b"feature_level", "first_log_index", b"first_log_index", "hash_index", b"hash_index", "last_log_index", b"last_log_index", "leader_address", b"leader_address", "leader_id", b"leader_id", "metrics", b"metrics", "node_id", b"node_id", "peer_uuid", b"peer_uuid", "peers", b"peers", "resources", b"resources", "role", b"role", "snapshot_index", b"snapshot_index", "software_version", b"software_version", "state_hash", b"state_hash", "term", b"term", "wall_ms", b"wall_ms", "writable", b"writable"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "cell_id", b"cell_id", "clock", b"clock", "cluster_id", b"cluster_id", "commit_index", b"commit_index", "elapsed_ms", b"elapsed_ms", "engine", b"engine", "feature_level", b"feature_level", "first_log_index", b"first_log_index", "hash_index", b"hash_index", "last_log_index", b"last_log_index", "leader_address", b"leader_address", "leader_id", b"leader_id", "metrics", b"metrics", "node_id", b"node_id", "peer_address", b"peer_address", "peer_uuid", b"peer_uuid", "peers", b"peers", "resources", b"resources", "role", b"role", "snapshot_index", b"snapshot_index", "software_version", b"software_version", "state_hash", b"state_hash", "term", b"term", "wall_ms", b"wall_ms", "writable", b"writable"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -305,6 +311,7 @@ class PeerResources(_message.Message):
     MEMORY_BYTES_FIELD_NUMBER: _builtins.int
     WRITE_MS_FIELD_NUMBER: _builtins.int
     LONGEST_WRITE_MS_FIELD_NUMBER: _builtins.int
+    MEMORY_LIMIT_BYTES_FIELD_NUMBER: _builtins.int
     data_bytes: _builtins.int
     """Size of its data directory."""
     free_disk_bytes: _builtins.int
@@ -315,6 +322,10 @@ class PeerResources(_message.Message):
     """Median time of its last writes to the log, at most 100, in milliseconds; 0 before the first."""
     longest_write_ms: _builtins.float
     """The longest of these times, in milliseconds."""
+    memory_limit_bytes: _builtins.int
+    """Memory that its process may use: the least of the machine's memory and the limits of its
+    container, systemd unit and `ulimit`. Peers before 0.6.0 send 0.
+    """
     def __init__(
         self,
         *,
@@ -323,10 +334,11 @@ class PeerResources(_message.Message):
         memory_bytes: _builtins.int = ...,
         write_ms: _builtins.float = ...,
         longest_write_ms: _builtins.float = ...,
+        memory_limit_bytes: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["data_bytes", b"data_bytes", "free_disk_bytes", b"free_disk_bytes", "longest_write_ms", b"longest_write_ms", "memory_bytes", b"memory_bytes", "write_ms", b"write_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["data_bytes", b"data_bytes", "free_disk_bytes", b"free_disk_bytes", "longest_write_ms", b"longest_write_ms", "memory_bytes", b"memory_bytes", "memory_limit_bytes", b"memory_limit_bytes", "write_ms", b"write_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -667,22 +679,58 @@ class GetSettingsResponse(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     SETTINGS_FIELD_NUMBER: _builtins.int
+    MEMORY_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def settings(self) -> Global___ClusterSettings:
         """The settings."""
+
+    @_builtins.property
+    def memory(self) -> _containers.RepeatedCompositeFieldContainer[Global___TableMemory]:
+        """The tables that a setting bounds in bytes, sorted by that setting."""
 
     def __init__(
         self,
         *,
         settings: Global___ClusterSettings | None = ...,
+        memory: _abc.Iterable[Global___TableMemory] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["settings", b"settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["settings", b"settings"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["memory", b"memory", "settings", b"settings"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___GetSettingsResponse: _TypeAlias = GetSettingsResponse  # noqa: Y015
+
+@_typing.final
+class TableMemory(_message.Message):
+    """TableMemory is the memory of one table of the state. It is the same at every peer."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SETTING_FIELD_NUMBER: _builtins.int
+    USED_BYTES_FIELD_NUMBER: _builtins.int
+    MAX_BYTES_FIELD_NUMBER: _builtins.int
+    setting: _builtins.str
+    """The setting that bounds it, such as task.max_mib."""
+    used_bytes: _builtins.int
+    """Estimated bytes of its records."""
+    max_bytes: _builtins.int
+    """The value of the setting, in bytes."""
+    def __init__(
+        self,
+        *,
+        setting: _builtins.str = ...,
+        used_bytes: _builtins.int = ...,
+        max_bytes: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["max_bytes", b"max_bytes", "setting", b"setting", "used_bytes", b"used_bytes"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TableMemory: _TypeAlias = TableMemory  # noqa: Y015
 
 @_typing.final
 class SettingChange(_message.Message):
@@ -1103,6 +1151,49 @@ class AddPeerResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___AddPeerResponse: _TypeAlias = AddPeerResponse  # noqa: Y015
+
+@_typing.final
+class RedirectPeerRequest(_message.Message):
+    """RedirectPeerRequest names a member and its new address."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NODE_ID_FIELD_NUMBER: _builtins.int
+    PEER_ADDRESS_FIELD_NUMBER: _builtins.int
+    node_id: _builtins.str
+    """Name of the member."""
+    peer_address: _builtins.str
+    """Address (host:port) of its peer port."""
+    def __init__(
+        self,
+        *,
+        node_id: _builtins.str = ...,
+        peer_address: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["node_id", b"node_id", "peer_address", b"peer_address"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RedirectPeerRequest: _TypeAlias = RedirectPeerRequest  # noqa: Y015
+
+@_typing.final
+class RedirectPeerResponse(_message.Message):
+    """RedirectPeerResponse confirms the new address."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RedirectPeerResponse: _TypeAlias = RedirectPeerResponse  # noqa: Y015
 
 @_typing.final
 class RemovePeerRequest(_message.Message):

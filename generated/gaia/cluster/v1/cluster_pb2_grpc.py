@@ -84,6 +84,11 @@ class ClusterServiceStub(object):
                 request_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.AddPeerRequest.SerializeToString,
                 response_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.AddPeerResponse.FromString,
                 _registered_method=True)
+        self.RedirectPeer = channel.unary_unary(
+                '/gaia.cluster.v1.ClusterService/RedirectPeer',
+                request_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.RedirectPeerRequest.SerializeToString,
+                response_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.RedirectPeerResponse.FromString,
+                _registered_method=True)
         self.RemovePeer = channel.unary_unary(
                 '/gaia.cluster.v1.ClusterService/RemovePeer',
                 request_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.RemovePeerRequest.SerializeToString,
@@ -176,7 +181,17 @@ class ClusterServiceServicer(object):
 
     def AddPeer(self, request, context):
         """AddPeer adds a peer as a learner and promotes it once it has caught up. UNAVAILABLE may leave
-        it a learner, which is promoted later; a repeated call goes on from there.
+        it a learner, which is promoted later; a repeated call goes on from there. If the peer is a member
+        already and answers at another address, the call stores that address.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def RedirectPeer(self, request, context):
+        """RedirectPeer makes the answering peer call a member at a new address, until it restarts. It
+        works without a leader, so that peers which have all moved can elect one. AddPeer then stores
+        the address. FAILED_PRECONDITION if that member does not answer there.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -258,6 +273,11 @@ def add_ClusterServiceServicer_to_server(servicer, server):
                     servicer.AddPeer,
                     request_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.AddPeerRequest.FromString,
                     response_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.AddPeerResponse.SerializeToString,
+            ),
+            'RedirectPeer': grpc.unary_unary_rpc_method_handler(
+                    servicer.RedirectPeer,
+                    request_deserializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.RedirectPeerRequest.FromString,
+                    response_serializer=gaia_dot_cluster_dot_v1_dot_cluster__pb2.RedirectPeerResponse.SerializeToString,
             ),
             'RemovePeer': grpc.unary_unary_rpc_method_handler(
                     servicer.RemovePeer,
@@ -528,6 +548,33 @@ class ClusterService(object):
             '/gaia.cluster.v1.ClusterService/AddPeer',
             gaia_dot_cluster_dot_v1_dot_cluster__pb2.AddPeerRequest.SerializeToString,
             gaia_dot_cluster_dot_v1_dot_cluster__pb2.AddPeerResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def RedirectPeer(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.cluster.v1.ClusterService/RedirectPeer',
+            gaia_dot_cluster_dot_v1_dot_cluster__pb2.RedirectPeerRequest.SerializeToString,
+            gaia_dot_cluster_dot_v1_dot_cluster__pb2.RedirectPeerResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -62,7 +62,13 @@ class ClusterServiceStub:
     """TransferLeadership makes another peer the leader."""
     AddPeer: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.AddPeerRequest, _cluster_pb2.AddPeerResponse]
     """AddPeer adds a peer as a learner and promotes it once it has caught up. UNAVAILABLE may leave
-    it a learner, which is promoted later; a repeated call goes on from there.
+    it a learner, which is promoted later; a repeated call goes on from there. If the peer is a member
+    already and answers at another address, the call stores that address.
+    """
+    RedirectPeer: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.RedirectPeerRequest, _cluster_pb2.RedirectPeerResponse]
+    """RedirectPeer makes the answering peer call a member at a new address, until it restarts. It
+    works without a leader, so that peers which have all moved can elect one. AddPeer then stores
+    the address. FAILED_PRECONDITION if that member does not answer there.
     """
     RemovePeer: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.RemovePeerRequest, _cluster_pb2.RemovePeerResponse]
     """RemovePeer removes a peer."""
@@ -109,7 +115,13 @@ class ClusterServiceAsyncStub(ClusterServiceStub):
     """TransferLeadership makes another peer the leader."""
     AddPeer: _aio.UnaryUnaryMultiCallable[_cluster_pb2.AddPeerRequest, _cluster_pb2.AddPeerResponse]  # type: ignore[assignment]
     """AddPeer adds a peer as a learner and promotes it once it has caught up. UNAVAILABLE may leave
-    it a learner, which is promoted later; a repeated call goes on from there.
+    it a learner, which is promoted later; a repeated call goes on from there. If the peer is a member
+    already and answers at another address, the call stores that address.
+    """
+    RedirectPeer: _aio.UnaryUnaryMultiCallable[_cluster_pb2.RedirectPeerRequest, _cluster_pb2.RedirectPeerResponse]  # type: ignore[assignment]
+    """RedirectPeer makes the answering peer call a member at a new address, until it restarts. It
+    works without a leader, so that peers which have all moved can elect one. AddPeer then stores
+    the address. FAILED_PRECONDITION if that member does not answer there.
     """
     RemovePeer: _aio.UnaryUnaryMultiCallable[_cluster_pb2.RemovePeerRequest, _cluster_pb2.RemovePeerResponse]  # type: ignore[assignment]
     """RemovePeer removes a peer."""
@@ -198,7 +210,18 @@ class ClusterServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_cluster_pb2.AddPeerResponse, _abc.Awaitable[_cluster_pb2.AddPeerResponse]]:
         """AddPeer adds a peer as a learner and promotes it once it has caught up. UNAVAILABLE may leave
-        it a learner, which is promoted later; a repeated call goes on from there.
+        it a learner, which is promoted later; a repeated call goes on from there. If the peer is a member
+        already and answers at another address, the call stores that address.
+        """
+
+    def RedirectPeer(
+        self,
+        request: _cluster_pb2.RedirectPeerRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_cluster_pb2.RedirectPeerResponse, _abc.Awaitable[_cluster_pb2.RedirectPeerResponse]]:
+        """RedirectPeer makes the answering peer call a member at a new address, until it restarts. It
+        works without a leader, so that peers which have all moved can elect one. AddPeer then stores
+        the address. FAILED_PRECONDITION if that member does not answer there.
         """
 
     def RemovePeer(

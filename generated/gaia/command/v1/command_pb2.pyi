@@ -2057,6 +2057,7 @@ class AcquireLock(_message.Message):
     LEASE_MS_FIELD_NUMBER: _builtins.int
     WAIT_MS_FIELD_NUMBER: _builtins.int
     INGRESS_ID_FIELD_NUMBER: _builtins.int
+    PLACE_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     """The lock."""
     holder: _builtins.str
@@ -2067,6 +2068,8 @@ class AcquireLock(_message.Message):
     """Longest wait in milliseconds."""
     ingress_id: _builtins.int
     """Id of the ingress that holds the caller, as in ClaimTasks."""
+    place: _builtins.int
+    """Id of an earlier wait of this caller, whose place in the queue it takes; 0 if there is none."""
     def __init__(
         self,
         *,
@@ -2075,10 +2078,11 @@ class AcquireLock(_message.Message):
         lease_ms: _builtins.int = ...,
         wait_ms: _builtins.int = ...,
         ingress_id: _builtins.int = ...,
+        place: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["holder", b"holder", "ingress_id", b"ingress_id", "lease_ms", b"lease_ms", "name", b"name", "wait_ms", b"wait_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["holder", b"holder", "ingress_id", b"ingress_id", "lease_ms", b"lease_ms", "name", b"name", "place", b"place", "wait_ms", b"wait_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -510,6 +510,7 @@ class CountRecordsResult(_message.Message):
     OPERATIONAL_ALERTS_FIELD_NUMBER: _builtins.int
     ANSWERS_FIELD_NUMBER: _builtins.int
     LONGEST_PENDING_MS_FIELD_NUMBER: _builtins.int
+    MEMORY_FIELD_NUMBER: _builtins.int
     longest_pending_ms: _builtins.int
     """Time for which the pending task that waits longest has been pending, within a second; 0 if no
     task is pending.
@@ -530,6 +531,10 @@ class CountRecordsResult(_message.Message):
     def answers(self) -> _containers.RepeatedCompositeFieldContainer[Global___RecordCount]:
         """Written answers, by who they wait for or who marked them."""
 
+    @_builtins.property
+    def memory(self) -> _containers.RepeatedCompositeFieldContainer[_cluster_pb2.TableMemory]:
+        """The tables that a setting bounds in bytes."""
+
     def __init__(
         self,
         *,
@@ -538,10 +543,11 @@ class CountRecordsResult(_message.Message):
         operational_alerts: _abc.Iterable[Global___RecordCount] | None = ...,
         answers: _abc.Iterable[Global___RecordCount] | None = ...,
         longest_pending_ms: _builtins.int = ...,
+        memory: _abc.Iterable[_cluster_pb2.TableMemory] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "longest_pending_ms", b"longest_pending_ms", "operational_alerts", b"operational_alerts", "sessions", b"sessions", "student_alerts", b"student_alerts"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "longest_pending_ms", b"longest_pending_ms", "memory", b"memory", "operational_alerts", b"operational_alerts", "sessions", b"sessions", "student_alerts", b"student_alerts"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1114,6 +1114,7 @@ class TaskRecord(_message.Message):
     FAILED_BY_FIELD_NUMBER: _builtins.int
     OWNER_FIELD_NUMBER: _builtins.int
     SHARE_FIELD_NUMBER: _builtins.int
+    LOST_SESSIONS_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     task_type: _builtins.str
@@ -1172,6 +1173,8 @@ class TaskRecord(_message.Message):
     """Number of the dependency that it FAILED with; 0 if there is none."""
     owner: _builtins.int
     """Number of the principal that owns it; 0 if there is none."""
+    lost_sessions: _builtins.int
+    """Attempts in a row whose session failed, from feature level 26 on."""
     @_builtins.property
     def history(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEventRecord]:
         """Events, oldest first, without the one for its creation."""
@@ -1224,10 +1227,11 @@ class TaskRecord(_message.Message):
         failed_by: _builtins.int = ...,
         owner: _builtins.int = ...,
         share: Global___TaskShareRecord | None = ...,
+        lost_sessions: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["share", b"share"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "available_ms", b"available_ms", "checkpoint", b"checkpoint", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "failed_by", b"failed_by", "has_key", b"has_key", "history", b"history", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_retries", b"max_retries", "number", b"number", "owner", b"owner", "payload", b"payload", "priority", b"priority", "progress_micro", b"progress_micro", "result", b"result", "retry_count", b"retry_count", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "update_ms", b"update_ms", "waiting_for", b"waiting_for"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "available_ms", b"available_ms", "checkpoint", b"checkpoint", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "failed_by", b"failed_by", "has_key", b"has_key", "history", b"history", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "number", b"number", "owner", b"owner", "payload", b"payload", "priority", b"priority", "progress_micro", b"progress_micro", "result", b"result", "retry_count", b"retry_count", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "update_ms", b"update_ms", "waiting_for", b"waiting_for"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

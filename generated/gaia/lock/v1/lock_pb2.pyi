@@ -84,12 +84,17 @@ class AcquireLockRequest(_message.Message):
     LEASE_FIELD_NUMBER: _builtins.int
     WAIT_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    PLACE_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     """The lock; [A-Za-z0-9._:-]{1,128}."""
     holder: _builtins.str
     """Name of the new holder; required, 1 to 128 characters."""
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    place: _builtins.int
+    """To wait for longer than 60 s, the `place` of the previous response. The caller then keeps its
+    place in the queue (feature level 26).
+    """
     @_builtins.property
     def lease(self) -> _duration_pb2.Duration:
         """Length of the lease, 50 ms to lock.max_lease; unset takes lock.lease (30 s)."""
@@ -106,10 +111,11 @@ class AcquireLockRequest(_message.Message):
         lease: _duration_pb2.Duration | None = ...,
         wait: _duration_pb2.Duration | None = ...,
         request_id: _builtins.str = ...,
+        place: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["lease", b"lease", "wait", b"wait"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["holder", b"holder", "lease", b"lease", "name", b"name", "request_id", b"request_id", "wait", b"wait"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["holder", b"holder", "lease", b"lease", "name", b"name", "place", b"place", "request_id", b"request_id", "wait", b"wait"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -125,12 +131,15 @@ class AcquireLockResponse(_message.Message):
     ACQUIRED_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
     APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    PLACE_FIELD_NUMBER: _builtins.int
     acquired: _builtins.bool
     """Whether the caller holds it now."""
     term: _builtins.int
     """Term of the log entry."""
     applied_index: _builtins.int
     """Index of the log entry."""
+    place: _builtins.int
+    """After a wait without a grant, an opaque value for the next request."""
     @_builtins.property
     def lock(self) -> Global___Lock:
         """The lock; if it was not acquired, with its current holder."""
@@ -142,10 +151,11 @@ class AcquireLockResponse(_message.Message):
         acquired: _builtins.bool = ...,
         term: _builtins.int = ...,
         applied_index: _builtins.int = ...,
+        place: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["lock", b"lock"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["acquired", b"acquired", "applied_index", b"applied_index", "lock", b"lock", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acquired", b"acquired", "applied_index", b"applied_index", "lock", b"lock", "place", b"place", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -162,6 +162,7 @@ class Member(_message.Message):
     PEER_ADDRESS_FIELD_NUMBER: _builtins.int
     CLIENT_ADDRESS_FIELD_NUMBER: _builtins.int
     LEARNER_FIELD_NUMBER: _builtins.int
+    FORMER_ADDRESSES_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     """Name of the peer, unique in the cluster."""
     peer_uuid: _builtins.str
@@ -172,6 +173,10 @@ class Member(_message.Message):
     """Address (host:port) at which clients reach the peer."""
     learner: _builtins.bool
     """A learner receives the log and has no vote."""
+    @_builtins.property
+    def former_addresses(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Peer addresses that it has moved away from, newest first. Peers ignore them in their options."""
+
     def __init__(
         self,
         *,
@@ -180,10 +185,11 @@ class Member(_message.Message):
         peer_address: _builtins.str = ...,
         client_address: _builtins.str = ...,
         learner: _builtins.bool = ...,
+        former_addresses: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["client_address", b"client_address", "learner", b"learner", "node_id", b"node_id", "peer_address", b"peer_address", "peer_uuid", b"peer_uuid"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["client_address", b"client_address", "former_addresses", b"former_addresses", "learner", b"learner", "node_id", b"node_id", "peer_address", b"peer_address", "peer_uuid", b"peer_uuid"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -968,6 +974,7 @@ class IdentifyResponse(_message.Message):
     FEATURE_LEVEL_FIELD_NUMBER: _builtins.int
     SOFTWARE_VERSION_FIELD_NUMBER: _builtins.int
     WALL_MS_FIELD_NUMBER: _builtins.int
+    MEMORY_LIMIT_BYTES_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     """Node id of the answering peer."""
     peer_uuid: _builtins.str
@@ -984,6 +991,8 @@ class IdentifyResponse(_message.Message):
     """Version of the answering peer's software, for people."""
     wall_ms: _builtins.int
     """Its wall clock in milliseconds since 1970; 0 from older versions."""
+    memory_limit_bytes: _builtins.int
+    """Memory that its process may use, while its data directory is empty; otherwise 0."""
     @_builtins.property
     def listed_peers(self) -> _containers.RepeatedCompositeFieldContainer[Global___ListedPeer]:
         """Its list of peers, sorted by node id."""
@@ -1010,10 +1019,11 @@ class IdentifyResponse(_message.Message):
         feature_level: _builtins.int = ...,
         software_version: _builtins.str = ...,
         wall_ms: _builtins.int = ...,
+        memory_limit_bytes: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["founding", b"founding"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["bootstrapping", b"bootstrapping", "client_address", b"client_address", "empty", b"empty", "feature_level", b"feature_level", "founding", b"founding", "listed_peers", b"listed_peers", "node_id", b"node_id", "peer_uuid", b"peer_uuid", "settings", b"settings", "software_version", b"software_version", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bootstrapping", b"bootstrapping", "client_address", b"client_address", "empty", b"empty", "feature_level", b"feature_level", "founding", b"founding", "listed_peers", b"listed_peers", "memory_limit_bytes", b"memory_limit_bytes", "node_id", b"node_id", "peer_uuid", b"peer_uuid", "settings", b"settings", "software_version", b"software_version", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

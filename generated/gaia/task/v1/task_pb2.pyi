@@ -210,6 +210,8 @@ class _AssignmentObstacleEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_As
     """Its waiting claims ask for other types. Of a session that does not wait, the types are unknown."""
     ASSIGNMENT_OBSTACLE_MONEY_RESERVED: _AssignmentObstacle.ValueType  # 10
     """Running tasks of the account have reserved the money that its estimate needs."""
+    ASSIGNMENT_OBSTACLE_HOLDS_SUSPECT: _AssignmentObstacle.ValueType  # 11
+    """The task is a suspect, because its worker was lost twice in a row, and the session holds another."""
 
 class AssignmentObstacle(_AssignmentObstacle, metaclass=_AssignmentObstacleEnumTypeWrapper):
     """AssignmentObstacle is one reason why a session would not get a task now."""
@@ -236,6 +238,8 @@ ASSIGNMENT_OBSTACLE_OTHER_TYPES: AssignmentObstacle.ValueType  # 9
 """Its waiting claims ask for other types. Of a session that does not wait, the types are unknown."""
 ASSIGNMENT_OBSTACLE_MONEY_RESERVED: AssignmentObstacle.ValueType  # 10
 """Running tasks of the account have reserved the money that its estimate needs."""
+ASSIGNMENT_OBSTACLE_HOLDS_SUSPECT: AssignmentObstacle.ValueType  # 11
+"""The task is a suspect, because its worker was lost twice in a row, and the session holds another."""
 Global___AssignmentObstacle: _TypeAlias = AssignmentObstacle  # noqa: Y015
 
 class _LimitState:
