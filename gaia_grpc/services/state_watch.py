@@ -18,12 +18,15 @@ from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.progress import Progress
 from gaia_grpc.state.base.topics import SESSIONS, TASKS
+from gaia_grpc.state.base.topics import task as task_topic
 
 LEAST_PAUSE_S = 0.020
 """Pause after each read. It limits a watch of a busy queue to 50 reads a second."""
 MOST_PAUSE_S = 0.320
-"""Pause while reads find nothing for the watch. A worker that watches one task must not cost a read
-for each change of a busy queue."""
+"""Pause while reads find nothing for the watch. A watch of a rare type must not cost a read for
+each change of a busy queue."""
+SHARED_TOPICS = (TASKS, SESSIONS)
+"""Other topics change only for their own watches, which so need no pause."""
 TASKS_PER_READ = 100
 SESSIONS_PER_READ = 50
 """At most so many are in one message of the full picture, which stays below 2 MiB."""
@@ -42,7 +45,9 @@ def watch_tasks(
         return query_pb2.Query(watch_tasks=body)
 
     kind = task_pb2.WATCH_KIND_PROGRESS
-    watch = _Watch(ingress, request, "watch_tasks", TASKS, query)
+    # Each caller that waits for a result, and each running handler, has a watch of one task.
+    topic = task_topic(request.task_id) if request.task_id else TASKS
+    watch = _Watch(ingress, request, "watch_tasks", topic, query)
     return watch.messages(lambda **fields: task_pb2.WatchTasksResponse(kind=kind, **fields))
 
 
@@ -98,7 +103,7 @@ class _Watch:
                         cluster_id=status.cluster_id,
                     )
             pause_s = LEAST_PAUSE_S if answer.messages else min(pause_s * 2, MOST_PAUSE_S)
-            await progress.wait(pause_s)
+            await progress.wait(pause_s if self._topic in SHARED_TOPICS else 0.0)
 
     def _first_place(self) -> query_pb2.WatchPlace | None:
         """Returns the place to go on from; None begins with the full picture."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from typing import Protocol
 
 from gaia.cluster.v1 import cluster_pb2
 from gaia.command.v1 import command_pb2, query_pb2
@@ -12,7 +13,13 @@ from gaia_grpc.state.alerts.app_rates import AppRates
 from gaia_grpc.state.base import refusal, topics
 from gaia_grpc.state.base.calendar import RESTORE, UPGRADE
 from gaia_grpc.state.base.catching_up import CatchingUp
-from gaia_grpc.state.base.commands import CALENDAR_LEVEL, FEATURE_LEVEL, FIRST_LEVEL, RESTORE_LEVEL
+from gaia_grpc.state.base.commands import (
+    CALENDAR_LEVEL,
+    FEATURE_LEVEL,
+    FIRST_LEVEL,
+    MEMORY_LEVEL,
+    RESTORE_LEVEL,
+)
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.settings import (
     Settings,
@@ -27,11 +34,22 @@ TIMERS_PER_ADVANCE = 500
 """Bounds the work of one apply. The other due timers fire with the next AdvanceTime."""
 
 
+class Memory(Protocol):
+    """The tables that have a bound in bytes; see spanning/memory.py."""
+
+    def messages(self) -> list[cluster_pb2.TableMemory]: ...
+
+    def after_upgrade(self) -> list[tuple[str, str]]: ...
+
+
 class ClusterTable:
     # All of its state is in the header of a snapshot.
     parts: Sequence[Part] = ()
 
-    def __init__(self, context: Context, rates: AppRates, catching_up: CatchingUp) -> None:
+    def __init__(
+        self, context: Context, rates: AppRates, catching_up: CatchingUp, memory: Memory
+    ) -> None:
+        self._memory = memory
         self._catching_up = catching_up
         self.on_restore: Sequence[Callable[[], None]] = ()
         self._context = context
@@ -128,6 +146,8 @@ class ClusterTable:
         if before < CALENDAR_LEVEL <= level:
             context.calendar.owed = UPGRADE
         raised = context.settings.raised(before, level)
+        if before < MEMORY_LEVEL <= level:
+            raised = raised.changed(self._memory.after_upgrade(), version=raised.version)
         if raised is not context.settings:
             context.settings = raised
             context.touch(topics.SETTINGS)
@@ -162,9 +182,11 @@ class ClusterTable:
     def get_settings(
         self, body: cluster_pb2.GetSettingsRequest, now_ms: int
     ) -> query_pb2.QueryResult:
-        """Returns all settings, sorted by name, and the base rates of the apps."""
+        """Returns all settings, sorted by name, the base rates of the apps, and the used memory."""
         del body, now_ms
-        answer = cluster_pb2.GetSettingsResponse(settings=self._settings_message())
+        answer = cluster_pb2.GetSettingsResponse(
+            settings=self._settings_message(), memory=self._memory.messages()
+        )
         for app_name, app in self._rates.live():
             answer.settings.base_rates.add(
                 app_name=app_name, base_rate=app.base_rate, outcomes=app.outcomes

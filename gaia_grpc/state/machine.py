@@ -116,6 +116,7 @@ class StateMachine:
         self._claims = tables.claims
         self._scope = tables.scope
         self._catching_up = tables.catching_up
+        self._memory = tables.memory
         parts = list(self._requests.parts)
         for table in self._tables:
             self._commands.update(table.commands)
@@ -354,6 +355,7 @@ class StateMachine:
             self.renewal = command.restore_cluster.renewal if name == "restore_cluster" else None
         if name == "advance_time" or minute != context.now_ms // MINUTE_MS:
             self._erase_expired(index)
+        self._memory.check()
         return result
 
     def _erase_expired(self, index: int) -> None:
@@ -455,7 +457,7 @@ class StateMachine:
             result = command_pb2.CommandResult(refusal=error.refusal)
             transient = error.transient
         encoded = result.SerializeToString(deterministic=True)
-        if request_id and not transient:
+        if request_id and not transient and not self._requests.skips(command):
             outcome = replay.to_stored(result) if replay else encoded
             if result.audited_student_ids:
                 result.ClearField("audited_student_ids")  # they would outlive a deleted student

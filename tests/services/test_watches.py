@@ -7,7 +7,7 @@ from typing import Any
 
 import grpc
 import pytest
-from gaia.command.v1 import command_pb2
+from gaia.command.v1 import command_pb2, query_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2, task_pb2_grpc
 
@@ -110,6 +110,27 @@ async def test_a_watch_selects_by_type_affinity_state_and_id(peer: ServedPeer) -
     message = await read(watch)
     assert (message.kind, message.task.task_id) == (REMOVED, grade)
     watch.cancel()
+
+
+async def test_a_write_wakes_only_the_watch_of_its_own_task(peer, monkeypatch):
+    ids = await enqueue(peer, 20)
+    watches = [watch_tasks(peer, task_id=each) for each in ids]
+    for watch in watches:
+        await read_until(watch, COMPLETE)
+    asked, answer = [], peer.node.machine.query
+
+    def noting(data, now_ms):
+        asked.append(query_pb2.Query.FromString(data).watch_tasks.filter.task_id)
+        return answer(data, now_ms)
+
+    monkeypatch.setattr(peer.node.machine, "query", noting)
+    await enqueue(peer, 5)
+    for at in (3, 7):
+        await peer.tasks.CancelTask(task_pb2.CancelTaskRequest(task_id=ids[at]), timeout=TIMEOUT_S)
+        assert (await read(watches[at])).task.state == task_pb2.TASK_STATE_CANCELLED
+    assert set(asked) - {""} == {ids[3], ids[7]}
+    for watch in watches:
+        watch.cancel()
 
 
 async def test_a_watch_of_sessions_sends_them_and_each_change(peer: ServedPeer) -> None:

@@ -36,6 +36,7 @@ def test_alerts_are_counted_while_they_are_open() -> None:
     assert by_kind(counts(lesson).operational_alerts) == {
         "session_failed": 1, "task_dead_lettered": 0, "peer_lost": 0, "certificate_expires": 0,
         "clock_wrong": 0, "clock_skipped": 0, "limit_paused": 0, "budget_spent": 0,
+        "memory_high": 0,
     }  # fmt: skip
     (alert,) = lesson.alerts()
     word = alert_pb2.Severity.Name(alert.severity).removeprefix("SEVERITY_").lower()

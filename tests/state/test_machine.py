@@ -139,10 +139,9 @@ def test_queries_change_neither_hash_nor_time() -> None:
 def test_touched_topics_come_once_in_order() -> None:
     log = Log()
     session = log.register("worker")
-    log.enqueue()
-    log.enqueue()
+    tasks = [topics.task(log.enqueue()), topics.task(log.enqueue())]
     log.claim(session)
-    assert log.machine.take_touched() == [topics.SETTINGS, topics.SESSIONS, topics.TASKS]
+    assert log.machine.take_touched() == [topics.SETTINGS, topics.SESSIONS, topics.TASKS, *tasks]
     assert log.machine.take_touched() == []
 
 

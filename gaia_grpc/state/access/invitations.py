@@ -9,6 +9,7 @@ from gaia.command.v1 import access_record_pb2, command_pb2
 
 from gaia_grpc.common.shift import Shift
 from gaia_grpc.state.base import refusal, topics
+from gaia_grpc.state.base.commands import MEMORY_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context
 from gaia_grpc.state.base.snapshot import Part, Section
 
@@ -58,7 +59,9 @@ class Invitations:
         if body.secret_sha256:
             if len(kept) >= MAX_INVITATIONS and body.secret_sha256 not in kept:
                 raise refusal.full(
-                    "RESOURCE_EXHAUSTED", f"there are {MAX_INVITATIONS} invitations already"
+                    "RESOURCE_EXHAUSTED",
+                    f"there are {MAX_INVITATIONS} invitations already",
+                    retry=self._context.feature_level < MEMORY_LEVEL,
                 )
             kept[body.secret_sha256] = now_ms + body.lifetime_ms
         self._ends_ms = kept

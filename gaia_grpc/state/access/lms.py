@@ -14,6 +14,7 @@ from gaia.command.v1 import access_record_pb2, command_pb2, query_pb2
 
 from gaia_grpc.state.access.invitations import check_digest, check_time_known
 from gaia_grpc.state.base import page_tokens, refusal
+from gaia_grpc.state.base.commands import MEMORY_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.base.timestamps import timestamp
@@ -61,7 +62,9 @@ class LmsTable:
         check_time_known(self._context)
         if body.lms_id not in self._records and len(self._records) >= MAX_LMS:
             raise refusal.full(
-                "RESOURCE_EXHAUSTED", f"there are {MAX_LMS} LMSs already; remove one first"
+                "RESOURCE_EXHAUSTED",
+                f"there are {MAX_LMS} LMSs already; remove one first",
+                retry=self._context.feature_level < MEMORY_LEVEL,
             )
         self._records[body.lms_id] = replace(
             self._records.get(body.lms_id, Lms()),

@@ -1,6 +1,6 @@
 """Alerts about the cluster: session failed, task dead-lettered, peer lost (feature level 3),
 certificate expires (feature level 11), clock wrong (feature level 14), limit paused and budget
-spent (feature level 18), clock skipped (feature level 19).
+spent (feature level 18), clock skipped (feature level 19), memory high (feature level 26).
 
 Each session name, task type or member has one alert. Repetitions while it is open are counted. An
 event (RECURRED) reports the count at most once in 5 s, so a queue that fails as a whole is one
@@ -32,6 +32,7 @@ from gaia_grpc.state.base.context import (
     CLOCK_SKIPPED,
     CLOCK_WRONG,
     LIMIT_PAUSED,
+    MEMORY_HIGH,
     PEER_LOST,
     SESSION_FAILED,
     TASK_DEAD_LETTERED,
@@ -57,6 +58,7 @@ _SEVERITIES: Final = {
     LIMIT_PAUSED: alert_pb2.SEVERITY_MEDIUM,
     BUDGET_SPENT: alert_pb2.SEVERITY_MEDIUM,
     CLOCK_SKIPPED: alert_pb2.SEVERITY_HIGH,
+    MEMORY_HIGH: alert_pb2.SEVERITY_MEDIUM,
 }
 
 
@@ -153,6 +155,9 @@ class OperationalAlerts:
     def subjects(self, pattern: str) -> tuple[str, ...]:
         """Subjects with an open alert of a pattern, sorted."""
         return tuple(sorted([subject for name, subject in self._numbers if name == pattern]))
+
+    def is_open(self, pattern: str, subject: str) -> bool:
+        return (pattern, subject) in self._numbers
 
     def report(self, pattern: str, subject: str, *, over: bool = False, text: str = "") -> None:
         """Records that a pattern occurred, or that it is over."""
@@ -295,6 +300,8 @@ def explain(pattern: str, subject: str, occurrences: int) -> str:
         return f"workers have paused the limit {named} for over a minute; see `gaia limits list`"
     if pattern == BUDGET_SPENT:
         return f"{occurrences} task(s) were over the budget of {named}; see `gaia budgets list`"
+    if pattern == MEMORY_HIGH:
+        return f"the cluster uses 80 % of the memory that {named} allows; see `gaia doctor`"
     if pattern == CLOCK_WRONG and subject == BEHIND:
         return "log time is more than clock.max_skip behind the clocks; see `gaia doctor`"
     if pattern == CLOCK_WRONG:

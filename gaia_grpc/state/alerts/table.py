@@ -68,7 +68,7 @@ class AlertsTable:
         self._interventions = Interventions(
             context, timelines, self._store, self._notifier, self._timers, self._model
         )
-        self._operational = OperationalAlerts(context, self._store, self._timers)
+        self.operational = OperationalAlerts(context, self._store, self._timers)
         self.retention = AlertRetention(context, self._store, self._interventions)
         self._leaving = Backlog("ended_lessons", context.work, context.timers, self._end_alerts_of)
         self.commands: Mapping[str, CommandHandler] = {
@@ -76,7 +76,7 @@ class AlertsTable:
             "snooze_alert": self.snooze,
             "resolve_alert": self.resolve,
             "record_intervention": self.record_intervention,
-            **self._operational.commands,
+            **self.operational.commands,
         }
         self.queries: Mapping[str, QueryHandler] = {
             **AlertQueries(
@@ -105,7 +105,7 @@ class AlertsTable:
             *self._model.parts,
             *self._notifier.parts,
             *self._interventions.parts,
-            *self._operational.parts,
+            *self.operational.parts,
             *rates.parts,
             *self.retention.parts,
             self._leaving.part,
@@ -119,7 +119,7 @@ class AlertsTable:
         self._episode_alerts.settings_changed()
         self._notifier.settings_changed()
         self._interventions.settings_changed()
-        self._operational.settings_changed()
+        self.operational.settings_changed()
         self._store.drop_events()
 
     def _read_settings(self) -> None:
@@ -204,7 +204,7 @@ class AlertsTable:
     def resolve(self, body: command_pb2.ResolveAlert) -> command_pb2.CommandResult:
         """Closes an alert for a teacher; its quiet time begins."""
         record = self._store.existing_open(body.alert_id, body.teacher_id)
-        if not self._operational.resolve(record, body.teacher_id, body.note):
+        if not self.operational.resolve(record, body.teacher_id, body.note):
             self._episode_alerts.resolve(record, body.teacher_id, body.note)
         return command_pb2.CommandResult(alert=record.message())
 
@@ -248,7 +248,7 @@ class AlertsTable:
 
     def lost_peers(self) -> tuple[str, ...]:
         """Members with an open alert because they do not answer, sorted."""
-        return self._operational.subjects(PEER_LOST)
+        return self.operational.subjects(PEER_LOST)
 
     def open_by_severity(self) -> Mapping[str, int]:
         """Counts the open alerts about students, without those of timelines."""
@@ -256,7 +256,7 @@ class AlertsTable:
 
     def open_by_pattern(self) -> Mapping[str, int]:
         """Counts the open operational alerts."""
-        return self._operational.counts
+        return self.operational.counts
 
     def forget_student(self, student_id: str) -> tuple[int, int]:
         """Drops a student's alerts, episodes and interventions, and empties their events; returns

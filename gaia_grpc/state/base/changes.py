@@ -92,6 +92,10 @@ class ChangeLog(Generic[Mark, Stub]):
         """Returns whether the record has not changed since."""
         return self._latest[self.at(position).number] == position
 
+    def latest_of(self, number: int) -> int:
+        """Returns the position of the record's last change; -1 if none is kept."""
+        return self._latest.get(number, -1)
+
     def stub_of(self, number: int) -> Stub | None:
         """Returns the stub of a removed record while its removal is kept."""
         position = self._latest.get(number)

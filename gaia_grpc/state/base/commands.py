@@ -14,7 +14,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvalidArgumentError
 
 FIRST_LEVEL = 1
-FEATURE_LEVEL = 25
+FEATURE_LEVEL = 26
 """The highest level that this version understands. What each one brings:
 
     2  locks
@@ -43,6 +43,7 @@ FEATURE_LEVEL = 25
    23  an LMS that registers itself, and teachers of some groups
    24  numbers with powers of ten and all vulgar fractions; students and teachers who have left
    25  devices that go on in the next lesson, closed sets to read, pause and pace, places
+   26  bounds in bytes, dead letters that last, tasks that are suspected of killing their workers
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -112,6 +113,12 @@ LEAVING_LEVEL: Final = 24
 signs in in any letter case."""
 LEADING_LEVEL: Final = 25
 """A student's device is remembered and reads closed sets. A teacher leads, and sees places."""
+MEMORY_LEVEL: Final = 26
+"""Tasks, outcomes and windows have bounds in bytes. Dead letters go last, failed sessions first."""
+LOCK_PLACE_LEVEL: Final = 26
+"""A caller that waits again for a lock keeps its place in the queue."""
+SUSPECTS_LEVEL: Final = 26
+"""A session holds at most one task whose worker was lost twice in a row."""
 
 
 def tag_of(name: str) -> bytes:

@@ -69,9 +69,9 @@ def not_found(what: str, key: str) -> Refused:
     return refused(NOT_FOUND, "NOT_FOUND", f"no {what} {key!r}", details={what: key})
 
 
-def full(reason: str, message: str, *, field: str = "") -> Refused:
-    """RESOURCE_EXHAUSTED for a table that has no room; a retry makes sense after a second."""
-    return refused(RESOURCE_EXHAUSTED, reason, message, field=field, retry_after_ms=1_000)
+def full(reason: str, message: str, *, field: str = "", retry: bool = True) -> Refused:
+    """RESOURCE_EXHAUSTED for a table that has no room. With `retry` it may have in a second."""
+    return refused(RESOURCE_EXHAUSTED, reason, message, field=field, retry_after_ms=1_000 * retry)
 
 
 def unimplemented(name: str) -> Refused:

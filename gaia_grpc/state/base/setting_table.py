@@ -27,6 +27,12 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
      "How long a finished task is kept."),
     ("task.max_finished", "int", "200000", "1", "10000000",
      "Most finished tasks that are kept; the oldest go first."),
+    ("task.dead_retention", "duration", "14d", "0ms", "365d",
+     "How long a dead letter is kept, if that is longer than task.retention and its type has no"
+     " retention of its own. It is 0ms after an upgrade."),
+    ("task.max_mib", "int", "2048", "16", "1000000",
+     "Most memory of tasks in MiB. The oldest finished tasks go first; then new tasks are refused."
+     " A new cluster derives it from the memory of its peers."),
     ("task.max_pending", "int", "1000000", "1", "10000000",
      "Most tasks that are not finished."),
     ("task.max_history", "int", "64", "1", "64",
@@ -48,6 +54,9 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
      "The same for an id that a peer assigned because the caller gave none."),
     ("request.max_entries", "int", "1000000", "1", "10000000",
      "Most outcomes that are kept; further requests are refused and none is evicted."),
+    ("request.max_mib", "int", "1024", "16", "1000000",
+     "Most memory of these outcomes in MiB; further requests are refused. A new cluster derives it"
+     " from the memory of its peers."),
     # --- metrics
     ("metrics.window", "duration", "5m", "1s", "1h",
      "Length of the rolling window and of one piece of history."),
@@ -61,6 +70,9 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
     ("metrics.max_history_mib", "int", "512", "1", "1000000",
      "Most memory of past windows in MiB: of live metrics, and as much of all other timelines;"
      " the oldest windows go first."),
+    ("metrics.max_window_mib", "int", "2048", "16", "1000000",
+     "Most memory of rolling windows in MiB; beyond it, metrics that the detector does not need"
+     " count as missing. A new cluster derives it from the memory of its peers."),
     ("metrics.max_per_window", "int", "40000", "100", "100000000",
      "Most metrics of a student in an app within metrics.window; one type may take half of them."
      " Further ones count as missing."),
@@ -252,10 +264,18 @@ NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
         "access.principal_calls": "Most calls of a principal in a second, without PublishMetrics,"
         " and most new sources of metrics; 0 is no limit. Operators have none.",
     },
+    26: {
+        "session.max_sessions": "Most sessions; the oldest failed one makes room for a new one.",
+        "task.max_finished": "Most finished tasks that are kept; the oldest go first, and dead"
+        " letters last.",
+    },
 }
 """Descriptions that a feature level changed. They are part of results, so the rows keep theirs."""
 
-AFTER_UPGRADE: dict[int, dict[str, str]] = {17: {"lesson.retention": "0ms"}}
+AFTER_UPGRADE: dict[int, dict[str, str]] = {
+    17: {"lesson.retention": "0ms"},
+    26: {"task.dead_retention": "0ms"},
+}
 """Values of a cluster that rises to a level, where the default would break an earlier promise."""
 
 SINCE_LEVELS: dict[str, int] = {
@@ -324,6 +344,10 @@ SINCE_LEVELS: dict[str, int] = {
     "metrics.max_types": 20,
     "classroom.join_codes": 22,
     "classroom.own_classes": 22,
+    "metrics.max_window_mib": 26,
+    "request.max_mib": 26,
+    "task.dead_retention": 26,
+    "task.max_mib": 26,
 }
 """The first feature level at which a cluster has a setting; level 1 for all others.
 

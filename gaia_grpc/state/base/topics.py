@@ -30,6 +30,11 @@ def teacher_alerts(teacher_id: str) -> str:
     return f"teacher-alerts/{teacher_id}"
 
 
+def task(task_id: str) -> str:
+    """Returns the topic of changes in one task."""
+    return f"task/{task_id}"
+
+
 def claim_wait(waiter_id: int) -> str:
     """Returns the topic of a waiting claim that was granted or expired."""
     return f"wait/{waiter_id}"

@@ -65,6 +65,8 @@ class Selection(Generic[Record, Mark]):
     """Whether the record is selected now."""
     matched: Callable[[int, Mark], bool]
     """Whether the record was selected when it had this mark."""
+    skip: Callable[[int], int] = lambda position: position
+    """Returns the first position from this one on whose change may concern the watch."""
 
 
 def next_step(
@@ -101,7 +103,7 @@ def _add_changes(
 ) -> None:
     place = step.place
     first = log.position_after(place.index)
-    position = min(first + place.ordinal, log.end)
+    position = selection.skip(min(first + place.ordinal, log.end))
     while position < log.end and len(step.events) < limit and step.examined < EXAMINED_PER_STEP:
         change = log.at(position)
         step.examined += 1
@@ -117,7 +119,7 @@ def _add_changes(
                         kind, change.log_index, (change.number,), through if place.complete else 0
                     )
                 )
-        position += 1
+        position = selection.skip(position + 1)
     if position == log.end:
         place.index, place.ordinal = applied_index, 0
     else:

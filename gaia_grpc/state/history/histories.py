@@ -115,6 +115,11 @@ class Histories:
         self._max_bytes = settings.integer("metrics.max_history_mib") * MIB
         self._max_types = settings.integer("metrics.max_types")
 
+    def size_bytes(self) -> int:
+        """Returns the bytes of the live past or of the replayed ones, whichever are more."""
+        live = self._timelines.get(LIVE)
+        return max(0 if live is None else live.bytes, self._replayed_bytes)
+
     def get(self, timeline_id: str) -> TimelineHistory | None:
         """The past of a timeline; None if it has none."""
         return self._timelines.get(timeline_id)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from bisect import bisect_right, insort
 from collections.abc import Iterator, Sequence
+from itertools import takewhile
 
 from gaia.command.v1 import snapshot_pb2
 
@@ -158,6 +159,19 @@ class LockStore:
         self.waiting_count += 1
         self._set_wait_timer(waiter)
         return waiter
+
+    def move_ahead(self, lock: Lock, waiter: LockWaiter, arrival: int) -> None:
+        """Gives a new wait the place of its caller's earlier one, unless another holder has it."""
+        if (earlier := lock.waiting.get(arrival)) is not None:
+            if (earlier.holder, earlier.owner) != (waiter.holder, waiter.owner):
+                return
+            self.end_wait(earlier)  # its cancellation is still on the way
+        del lock.waiting[waiter.arrival]
+        waiter.arrival = arrival
+        later = list(takewhile(lambda each: each > arrival, reversed(lock.waiting)))
+        lock.waiting[arrival] = waiter
+        for each in reversed(later):
+            lock.waiting.move_to_end(each)
 
     def rename_wait(self, waiter: LockWaiter, ingress_id: int) -> None:
         """Gives the wait a new id, for a new caller.

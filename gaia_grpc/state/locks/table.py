@@ -14,6 +14,7 @@ from gaia.lock.v1 import lock_pb2
 
 from gaia_grpc.common.durations import format_duration
 from gaia_grpc.state.base import page_tokens, refusal
+from gaia_grpc.state.base.commands import LOCK_PLACE_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.grants import ingress_of
 from gaia_grpc.state.base.refusal import Refused, refused
@@ -60,7 +61,7 @@ class LockTable:
     # --- commands
 
     def acquire(self, body: command_pb2.AcquireLock) -> command_pb2.CommandResult:
-        """Takes a free lock; otherwise waits for `wait_ms`, behind all others."""
+        """Takes a free lock; otherwise waits for `wait_ms`, behind those that came earlier."""
         if not body.name:
             raise refusal.invalid("name", "name is empty")
         if not body.holder:
@@ -82,6 +83,8 @@ class LockTable:
             )
         ingress_id = ingress_of(self._context, body.ingress_id)
         waiter = self._store.wait(lock, body.holder, lease_ms, wait_ms, ingress_id)
+        if 0 < body.place < waiter.waiter_id and self._context.feature_level >= LOCK_PLACE_LEVEL:
+            self._store.move_ahead(lock, waiter, body.place)
         return _result(self._shown(lock), waiter_id=waiter.waiter_id)
 
     def renew(self, body: command_pb2.RenewLock) -> command_pb2.CommandResult:

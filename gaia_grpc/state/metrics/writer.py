@@ -41,6 +41,9 @@ MAX_APPS: Final = 100
 """Windows of one student in one classroom. A teacher's visit looks at all of them."""
 MAX_WINDOW_TYPES: Final = 1_000
 """Types of one student in one app. Each answer and each update of a watch holds all of them."""
+SHORT_MEMORY_METRICS: Final = 100
+SHORT_MEMORY_TYPES: Final = 10
+"""The room of a window beyond metrics.max_window_mib. The detector's types have a reserve."""
 BATCH_US: Final = 50
 COLUMN_US: Final = 10
 METRICS_A_US: Final = 2
@@ -173,6 +176,7 @@ class WindowWriter:
             if window.remove_one(metric_type, time_ms):
                 is_packed = time_ms <= (window.packed_through_ms or 0)
                 window.version = self._context.index
+                self._timelines.measure(window)
                 self._context.touch(topics.classroom_metrics(LIVE, window.classroom_id))
         if is_packed:
             self._history.remove_one(key, metric_type, time_ms)
@@ -229,7 +233,10 @@ class WindowWriter:
         window = target.window or StudentWindow()
         cost_us = BATCH_US + (len(content.columns) + len(content.gaps)) * COLUMN_US
         cost_us += content.count // METRICS_A_US + len(window.series)
-        content = fit(window, self._room, content, base_ms, late_ms)
+        room = self._room
+        if self._timelines.lacks_memory():
+            room = Room(SHORT_MEMORY_METRICS, min(room.types, SHORT_MEMORY_TYPES))
+        content = fit(window, room, content, base_ms, late_ms)
         past_ms = max(late_ms, window.packed_through_ms or late_ms) - base_ms
         old = []
         for metric_type, offset_ms, _, _ in content.gaps:
@@ -308,8 +315,7 @@ class WindowWriter:
             if plan is not NOTHING_LATE:
                 self.late.keep_rest(window, content, base_ms, plan)
         window.late_total += late
-        window.version = context.index
-        self._follow_classroom(timeline, window, moved_from)
+        self._note_change(timeline, window, moved_from)
         if timeline.live:
             self._lessons.note_batch(
                 window.classroom_id, target.key[0], columns, None if late else touched
@@ -337,6 +343,11 @@ class WindowWriter:
     @property
     def _empties_windows(self) -> bool:
         return self._context.secure and self._context.feature_level >= RECORD_RIGHTS_LEVEL
+
+    def _note_change(self, timeline: Timeline, window: StudentWindow, moved_from: str) -> None:
+        window.version = self._context.index
+        self._timelines.measure(window)
+        self._follow_classroom(timeline, window, moved_from)
 
     def _follow_classroom(self, timeline: Timeline, window: StudentWindow, left: str) -> None:
         """Wakes the watchers, and follows a student to the classroom that the last batch named."""

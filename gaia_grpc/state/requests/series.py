@@ -42,22 +42,31 @@ class SeriesTable:
     """All series. The request table holds their outcomes."""
 
     def __init__(
-        self, context: Context, drop: Callable[[str], None], retain: Callable[[str], None]
+        self,
+        context: Context,
+        drop: Callable[[str], None],
+        retain: Callable[[str], None],
+        lacks_memory: Callable[[], bool],
     ) -> None:
         """`drop` removes an outcome, and `retain` keeps it like that of any other request."""
         self._context = context
         self._drop = drop
         self._retain = retain
+        self._lacks_memory = lacks_memory
         self._series: dict[str, Series] = {}
         self._frozen = Frozen(self._series, _encode)
         self.part = records_section("series", self._frozen, self._load)
         context.timers.register(TIMER, self._due, work_time=True)
 
+    def __len__(self) -> int:
+        return len(self._series)
+
     def receive(self, scope: Scope, receipt: batch_pb2.Receipt) -> Series | None:
         """Ends the outcomes that a receipt names; returns its series, or None without room."""
         context, key = self._context, _key_of(scope, receipt.series)
         series = self._series.get(key)
-        if series is None and len(self._series) >= context.settings.integer("request.max_entries"):
+        max_series = context.settings.integer("request.max_entries")
+        if series is None and (len(self._series) >= max_series or self._lacks_memory()):
             return None
         self._frozen.changing(key)
         if series is None:

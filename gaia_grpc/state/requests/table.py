@@ -3,20 +3,32 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Protocol
+from typing import Final, Protocol
 
 from gaia.access.v1 import access_pb2
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2, snapshot_pb2
 
 from gaia_grpc.state.base import refusal
-from gaia_grpc.state.base.commands import WHOLE_DELETION_LEVEL
+from gaia_grpc.state.base.commands import MEMORY_LEVEL, WHOLE_DELETION_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import ALREADY_EXISTS, refused
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section, single_section
 from gaia_grpc.state.base.sweep import Sweep
 from gaia_grpc.state.requests.entries import RequestEntry, Scope, ScopeNumbers, pack, unpack
 from gaia_grpc.state.requests.series import Series, SeriesTable
+
+ENTRY_BYTES: Final = 200
+"""An outcome's key, and its places in the table and in a sweep."""
+SERIES_BYTES: Final = 600
+ENDS_WORK: Final = frozenset(
+    {
+        "cancel_task", "complete_tasks", "deregister_session", "extend_claim", "fail_task",
+        "release_lock", "release_task",
+    }
+)  # fmt: skip
+"""A full table lets these commands pass without keeping their outcomes. Work must be able to end,
+and a token or the state of its record makes a retry of each harmless."""
 
 
 class Replay(Protocol):
@@ -47,11 +59,12 @@ class RequestTable:
         self._context = context
         self._scopes = ScopeNumbers()
         self._entries: dict[str, bytes] = {}
+        self._packed_bytes = 0
         # One sweep for each retention time: within it, entries expire in the order of the log.
         self._client_sweep = Sweep[str](context, "request.client_sweep", self._drop)
         self._ingress_sweep = Sweep[str](context, "request.ingress_sweep", self._drop)
         self._frozen = Frozen(self._entries, self._encode)
-        self.series = SeriesTable(context, self._drop, self._retain)
+        self.series = SeriesTable(context, self._drop, self._retain, self._lacks_memory)
         self.parts: Sequence[Part] = (
             self.series.part,
             records_section("request", self._frozen, self._load),
@@ -60,6 +73,34 @@ class RequestTable:
 
     def __len__(self) -> int:
         return len(self._entries)
+
+    def size_bytes(self) -> int:
+        overhead_bytes = len(self._entries) * ENTRY_BYTES + len(self.series) * SERIES_BYTES
+        return self._packed_bytes + overhead_bytes
+
+    def _lacks_memory(self) -> bool:
+        context = self._context
+        is_full = self.size_bytes() >= context.settings.integer("request.max_mib") << 20
+        return is_full and context.feature_level >= MEMORY_LEVEL
+
+    def _reached_limit(self) -> str:
+        """Returns the setting whose limit the table has reached; empty if it has room."""
+        if len(self._entries) >= self._context.settings.integer("request.max_entries"):
+            return "request.max_entries"
+        return "request.max_mib" if self._lacks_memory() else ""
+
+    def skips(self, command: command_pb2.Command) -> bool:
+        """Returns whether the command runs although its outcome has no room."""
+        may_pass = command.WhichOneof("body") in ENDS_WORK
+        return (
+            may_pass and self._context.feature_level >= MEMORY_LEVEL and bool(self._reached_limit())
+        )
+
+    def _full(self, setting: str) -> refusal.Refused:
+        text = "too many recent requests are remembered"
+        if self._context.feature_level < MEMORY_LEVEL:
+            return refusal.full("REQUEST_TABLE_FULL", text)
+        return refusal.full("REQUEST_TABLE_FULL", f"{text} ({setting})")
 
     def find(self, command: command_pb2.Command, replay: Replay | None) -> bytes | None:
         """Returns the serialized result of the first request with this id; None if this is it.
@@ -74,9 +115,9 @@ class RequestTable:
             packed = self._entries.get(key) if key is not None else None
         if key is None or packed is None:
             # A full table still accepts new settings: only a higher limit makes room at once.
-            full = len(self._entries) >= self._context.settings.integer("request.max_entries")
-            if full and not command.HasField("update_settings"):
-                raise refusal.full("REQUEST_TABLE_FULL", "too many recent requests are remembered")
+            setting = self._reached_limit()
+            if setting and not command.HasField("update_settings") and not self.skips(command):
+                raise self._full(setting)
             return None
         entry = unpack(packed)
         if entry.digest != command.request_digest:
@@ -150,18 +191,20 @@ class RequestTable:
         key = self._scopes.add_key(scope, request_id)
         self._frozen.changing(key)
         self._entries[key] = packed
+        self._packed_bytes += len(packed)
         return key
 
     def _change(self, key: str, entry: RequestEntry, outcome: bytes) -> None:
         self._frozen.changing(key)
         self._entries[key] = pack(*entry._replace(outcome=outcome))
+        self._packed_bytes += len(outcome) - len(entry.outcome)
 
     def _sweep(self, *, ingress_assigned: bool) -> Sweep[str]:
         return self._ingress_sweep if ingress_assigned else self._client_sweep
 
     def _drop(self, key: str) -> None:
         self._frozen.changing(key)
-        del self._entries[key]
+        self._packed_bytes -= len(self._entries.pop(key))
         self._scopes.remove_key(key)
 
     # --- snapshots

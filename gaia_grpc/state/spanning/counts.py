@@ -13,6 +13,7 @@ from gaia_grpc.state.answers.table import AnswerTable
 from gaia_grpc.state.base.context import CommandHandler, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.sessions.table import HEALTH_WORDS, SessionTable
+from gaia_grpc.state.spanning.memory import MemoryBounds
 from gaia_grpc.state.tasks.table import TaskTable
 
 NO_COMMANDS: Final[Mapping[str, CommandHandler]] = {}
@@ -25,8 +26,14 @@ class CountTable:
     parts: Sequence[Part] = ()
 
     def __init__(
-        self, sessions: SessionTable, tasks: TaskTable, alerts: AlertsTable, answers: AnswerTable
+        self,
+        sessions: SessionTable,
+        tasks: TaskTable,
+        alerts: AlertsTable,
+        answers: AnswerTable,
+        memory: MemoryBounds,
     ) -> None:
+        self._memory = memory
         self._answers = answers
         self._sessions = sessions
         self._tasks = tasks
@@ -47,6 +54,7 @@ class CountTable:
                 operational_alerts=_messages(self._alerts.open_by_pattern()),
                 answers=_messages(self._answers.store.by_standing()),
                 longest_pending_ms=self._tasks.longest_pending_ms(now_ms),
+                memory=self._memory.messages(),
             )
         )
 

@@ -14,7 +14,8 @@
     dependencies.py      tasks that wait for others
     store.py             all tasks, and every move between their states; counts.py counts them
     record.py            one task; optional_fields.py for fields that few tasks have
-    retention.py         drops finished tasks
+    retention.py         drops finished tasks after their time
+    memory.py            drops them sooner, and refuses new tasks, at the bounds
     codec.py             tasks in a snapshot
     queries.py           reads of tasks; explain.py says why a session does not get a task
     watch.py             messages of a watch

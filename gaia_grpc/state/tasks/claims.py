@@ -76,13 +76,9 @@ class TaskClaims:
         session = self._sessions.find(body.session_id)
         if session is None:
             return 0
+        now_ms, unmatched = self._context.now_ms, body.include_unmatched
         found = [
-            self._store.index.best(
-                session.specialty,
-                body.task_types,
-                include_unmatched=body.include_unmatched,
-                passes=self._store.metering.short_for(session, self._context.now_ms),
-            )
+            self._store.best_for(session, body.task_types, now_ms, include_unmatched=unmatched)
         ]
         if session.claims:
             found.append(self._store.numbered(max(session.claims)))

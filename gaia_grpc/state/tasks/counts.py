@@ -1,4 +1,4 @@
-"""How many tasks are in each state, in all and by type."""
+"""How many tasks are in each state, in all and by type, and how many bytes they use."""
 
 from __future__ import annotations
 
@@ -14,6 +14,8 @@ class TaskCounts:
         self.open = 0
         self.finished = 0
         """The number of finished tasks that are retained."""
+        self.total_bytes = 0
+        self.size_bytes: dict[State, int] = _NONE.copy()
         self._all: dict[State, int] = _NONE.copy()
         self._by_type: dict[str, dict[State, int]] = {}
 
@@ -21,11 +23,21 @@ class TaskCounts:
         """Returns the number of all tasks in a state."""
         return self._all[state]
 
+    @property
+    def open_bytes(self) -> int:
+        return sum([self.size_bytes[state] for state in OPEN_STATES])
+
+    def resize(self, state: State, change_bytes: int) -> None:
+        """Notes that a task in this state has grown or shrunk."""
+        self.size_bytes[state] += change_bytes
+        self.total_bytes += change_bytes
+
     def enter(self, task: Task, state: State) -> None:
         """Counts a task that is added in a state."""
         if task.task_type not in self._by_type:
             self._by_type[task.task_type] = _NONE.copy()
         self._count(task, state, 1)
+        self.total_bytes += task.size_bytes
 
     def move(self, task: Task, before: State, after: State) -> None:
         self._count(task, before, -1)
@@ -34,11 +46,13 @@ class TaskCounts:
     def leave(self, task: Task, state: State) -> None:
         """Counts a task that is removed in a state."""
         self._count(task, state, -1)
+        self.total_bytes -= task.size_bytes
         if self._by_type[task.task_type] == _NONE:
             del self._by_type[task.task_type]
 
     def _count(self, task: Task, state: State, change: int) -> None:
         self._all[state] += change
+        self.size_bytes[state] += change * task.size_bytes
         self._by_type[task.task_type][state] += change
         if state in OPEN_STATES:
             self.open += change

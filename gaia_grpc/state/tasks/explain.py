@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import heapq
 from collections.abc import Mapping
+from typing import TypeAlias
 
 from gaia.command.v1 import query_pb2
 from gaia.task.v1 import task_pb2
@@ -16,6 +17,7 @@ from gaia_grpc.state.base import page_tokens
 from gaia_grpc.state.sessions.record import HEALTHY, Session
 from gaia_grpc.state.sessions.score import NONE, affinity_score
 from gaia_grpc.state.sessions.table import SessionTable, explain
+from gaia_grpc.state.tasks.lines import line_share
 from gaia_grpc.state.tasks.record import (
     BLOCKED,
     CLAIMED,
@@ -39,6 +41,7 @@ LIMIT = task_pb2.ASSIGNMENT_OBSTACLE_LIMIT
 PAUSED = task_pb2.ASSIGNMENT_OBSTACLE_PAUSED
 IN_LINE = task_pb2.ASSIGNMENT_OBSTACLE_IN_LINE
 RESERVED = task_pb2.ASSIGNMENT_OBSTACLE_MONEY_RESERVED
+HOLDS_SUSPECT = task_pb2.ASSIGNMENT_OBSTACLE_HOLDS_SUSPECT
 OTHER_TYPES = task_pb2.ASSIGNMENT_OBSTACLE_OTHER_TYPES
 
 NEEDS: Mapping[int, str] = {
@@ -48,8 +51,10 @@ NEEDS: Mapping[int, str] = {
     LIMIT: "room in its limit",
     PAUSED: "the provider to answer again",
     RESERVED: "money that running tasks of the account have reserved",
+    HOLDS_SUSPECT: "to end its other task whose worker was lost twice; it runs one at a time",
 }
 
+Kind: TypeAlias = tuple[str, int, bool]
 MOST_NAMED = 8
 """Dependencies, or types of tasks, that an explanation names."""
 
@@ -71,7 +76,7 @@ class TaskExplainer:
         epoch = self._store.age.epoch_at(now_ms)
         ranked = []
         total = would = 0
-        ahead: dict[tuple[str, int], Task | None] = {}
+        ahead: dict[Kind, Task | None] = {}
         for session in self._sessions:
             total += 1
             obstacles = self._find_obstacles(session, task, ahead, now_ms)
@@ -93,7 +98,7 @@ class TaskExplainer:
         return query_pb2.QueryResult(explain_assignment=answer)
 
     def _find_obstacles(
-        self, session: Session, task: Task, ahead: dict[tuple[str, int], Task | None], now_ms: int
+        self, session: Session, task: Task, ahead: dict[Kind, Task | None], now_ms: int
     ) -> tuple[task_pb2.AssignmentObstacle.ValueType, ...]:
         """Returns the obstacles; `ahead` caches the next task of each specialty and cost."""
         metering, kind = self._store.metering, _kind_of(session)
@@ -110,6 +115,8 @@ class TaskExplainer:
             found.append(OTHER_TYPES)
         elif affinity_score(session.specialty, task.affinity) == NONE:
             found.append(NO_AFFINITY)
+        elif task.state == PENDING and task.is_suspect and session.suspect:
+            found.append(HOLDS_SUSPECT)
         elif self._line_of(task) is not None:
             found.append(IN_LINE)
         elif task.state == PENDING and metering.must_wait(
@@ -119,9 +126,8 @@ class TaskExplainer:
         elif task.state == PENDING:
             if kind not in ahead:
                 task_types = (task.task_type,) if task.by_name_only else ()
-                passes = metering.short_for(session, now_ms)
-                ahead[kind] = self._store.index.best(
-                    session.specialty, task_types, include_unmatched=False, passes=passes
+                ahead[kind] = self._store.best_for(
+                    session, task_types, now_ms, include_unmatched=False
                 )
             if ahead[kind] is not task:
                 found.append(BEHIND)
@@ -144,8 +150,8 @@ class TaskExplainer:
 
     def _line_of(self, task: Task) -> tuple[str, Task, int] | None:
         """Returns key, head and length of the line in which the task waits behind others."""
-        share = task.share
-        if task.state != PENDING or share is None or not share.fair_key or share.after_number:
+        share = line_share(task)
+        if task.state != PENDING or share is None or share.after_number:
             return None
         return (share.fair_key, *self._store.lines.of(task, share))
 
@@ -154,7 +160,7 @@ class TaskExplainer:
         session: Session,
         task: Task,
         obstacles: tuple[task_pb2.AssignmentObstacle.ValueType, ...],
-        ahead: Mapping[tuple[str, int], Task | None],
+        ahead: Mapping[Kind, Task | None],
         now_ms: int,
     ) -> task_pb2.AssignmentExplanation:
         score = affinity_score(session.specialty, task.affinity)
@@ -240,9 +246,9 @@ class TaskExplainer:
         return f"blocked; waits for {', '.join(named)} to be completed"
 
 
-def _kind_of(session: Session) -> tuple[str, int]:
+def _kind_of(session: Session) -> Kind:
     """Returns what decides which task a session gets next."""
-    return session.specialty, session.estimate.cost_micros
+    return session.specialty, session.estimate.cost_micros, bool(session.suspect)
 
 
 def _why_first(session: Session, first: Task, task: Task, epoch: int) -> str:

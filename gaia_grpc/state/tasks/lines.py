@@ -88,3 +88,9 @@ class Lines:
 
 def _key(task: Task, share: Share) -> LineKey:
     return (share.fair_key, task.task_type, task.affinity, task.priority, share.by_name_only)
+
+
+def line_share(task: Task) -> Share | None:
+    """Returns the share of a task that waits in a line while it is pending; otherwise None."""
+    share = task.share
+    return share if share is not None and share.fair_key and not task.is_suspect else None

@@ -40,10 +40,12 @@ def order_key(task: Task) -> int:
 class PendingIndex:
     """The heaps. `tasks` belongs to the store."""
 
-    __slots__ = ("_by_account", "_heads", "_heaps", "_places_of", "_since", "_tasks")
+    __slots__ = ("_by_account", "_heads", "_heaps", "_places_of", "_since", "_suspects", "_tasks")
 
-    def __init__(self, tasks: Mapping[int, Task]) -> None:
+    def __init__(self, tasks: Mapping[int, Task], *, suspects: bool = False) -> None:
+        """It is for either the `suspects` or all other tasks."""
         self._tasks = tasks
+        self._suspects = suspects
         self._heaps: dict[tuple[str, str], LazyHeap] = {}
         """By (affinity, type); an empty string means any."""
         self._by_account: dict[tuple[str, str], AccountHeaps] = {}
@@ -57,6 +59,10 @@ class PendingIndex:
     def __len__(self) -> int:
         """Returns the number of keys in all heaps, stale ones included."""
         return sum(map(len, self._heaps.values())) + sum(map(len, self._by_account.values()))
+
+    @property
+    def is_empty(self) -> bool:
+        return not self._heaps and not self._by_account
 
     def count(self, task: Task, change: int) -> None:
         """Counts a task that becomes pending (1) or stops being so (-1), also one within a line."""
@@ -172,7 +178,9 @@ class PendingIndex:
     def _is_live(self, key: int) -> bool:
         task = self._task_of(key)
         # A requeued task has another rank, and its old key may still be in a heap.
-        return task is not None and task.state == PENDING and order_key(task) == key
+        if task is None or task.state != PENDING or order_key(task) != key:
+            return False
+        return task.is_suspect == self._suspects
 
 
 def _places(task: Task) -> tuple[tuple[str, str], ...]:

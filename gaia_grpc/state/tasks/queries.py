@@ -99,7 +99,8 @@ class TaskQueries:
             cancelled=counts.of_type(task_type, CANCELLED),
             blocked=counts.of_type(task_type, BLOCKED),
         )
-        next_task = self._store.index.next_of_type(task_type)
+        index, suspects = self._store.index, self._store.suspects
+        next_task = index.next_of_type(task_type) or suspects.next_of_type(task_type)
         if next_task is not None:
             found.next_available_time.CopyFrom(timestamp(next_task.available_ms))
         return found

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from dataclasses import replace
 
 from gaia.command.v1 import query_pb2
 from gaia.task.v1 import task_pb2
@@ -57,15 +58,24 @@ class TaskWatch:
             stub = self._store.changes.stub_of(number) if task is None else task.stub
             return stub is not None and of_kind(*stub)
 
-        records_after: Callable[[int], Iterable[Task]] = self._store.after
-        if select.task_id:
-            records_after = self._only(only)
-        return Selection(
-            records_after=records_after,
+        selection = Selection(
+            records_after=self._store.after,
             number_of=lambda task: task.number,
             matches=lambda task: matched(task.number, task.state),
             matched=matched,
         )
+        if not select.task_id:
+            return selection
+        changes = self._store.changes
+        latest = changes.latest_of(only)
+
+        def skip(position: int) -> int:
+            if position > latest:
+                return changes.end
+            # With a filter by state, an earlier change may have taken the task out of the watch.
+            return position if select.state else latest
+
+        return replace(selection, records_after=self._only(only), skip=skip)
 
     def _only(self, number: int) -> Callable[[int], Iterable[Task]]:
         """Selects a single task, so that the others are not examined."""

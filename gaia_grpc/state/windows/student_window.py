@@ -36,6 +36,11 @@ RETAINED_WINDOWS: Final = 2
 ROOT_BITS: Final = 128
 """Bits of the number under the root; the root has half of them, more than a double."""
 
+WINDOW_BYTES: Final = 1_500
+TYPE_BYTES: Final = 400
+METRIC_BYTES: Final = 17
+"""Time and value, and the spare room of their arrays."""
+
 ONE_SPELLING: Final = Spellings()
 SEARCHED: Final = 100
 """Metrics of one kind that the detector walks through in one search: the newest of its range."""
@@ -147,6 +152,7 @@ class StudentWindow:
         "rolling",
         "series",
         "since_ms",
+        "size_bytes",
         "snapshot",
         "spellings",
         "swept_ms",
@@ -167,6 +173,8 @@ class StudentWindow:
         self.key = key
         """(student_id, app_name)."""
         self.snapshot = 0
+        self.size_bytes = 0
+        """The result of the last `measure`, as `Timelines` has counted it."""
         self.classroom_id = ""
         self.since_ms = 0
         """Past windows that end later were measured in this classroom."""
@@ -198,6 +206,12 @@ class StudentWindow:
         self._cached_from_ms = 0
         self._cached_until_ms = 0
         self._cached_span_ms = 0
+
+    def measure(self) -> int:
+        """Returns its estimated bytes."""
+        columns = [each.times for each in self.series.values()]
+        columns += [each.times for each in self.omissions.by_type.values()]
+        return WINDOW_BYTES + len(columns) * TYPE_BYTES + sum(map(len, columns)) * METRIC_BYTES
 
     def copy(self) -> StudentWindow:
         """A copy for a snapshot, without caches."""

@@ -20,7 +20,7 @@ from typing import Final, TypeAlias
 from gaia.command.v1 import metrics_record_pb2
 
 from gaia_grpc.state.base.calendar import Gap
-from gaia_grpc.state.base.commands import PROBATION_LEVEL
+from gaia_grpc.state.base.commands import MEMORY_LEVEL, PROBATION_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Section
 from gaia_grpc.state.base.snapshot_copies import Copies
@@ -33,6 +33,7 @@ LIVE: Final = ""
 """The id of the timeline of live metrics."""
 MAX_WINDOWS: Final = 1_000_000
 MAX_TIMELINES: Final = 1_000
+OVERDRAFT: Final = 1.25
 WINDOW_IDLE_MS: Final = 900_000
 """Log time without a batch after which a live window is dropped; it is long empty by then."""
 TIMELINE_IDLE_MS: Final = 3_600_000
@@ -112,7 +113,7 @@ class Timeline:
     def empty(self, window: StudentWindow) -> None:
         """Replaces a window by one without metrics; a snapshot in progress keeps the old one."""
         fresh = self._new_window(window.key)
-        fresh.classroom_id = window.classroom_id
+        fresh.classroom_id, fresh.size_bytes = window.classroom_id, window.size_bytes
         self._copies.added(fresh)
         self.windows[window.key] = fresh
 
@@ -151,9 +152,9 @@ class Timeline:
         """Whether the earliest time has come at which a window can be idle."""
         return bool(self._due) and self._due[0][0] <= now_ms
 
-    def evict_idle(self, now_ms: int, evicting: Evicting) -> list[Key]:
+    def evict_idle(self, now_ms: int, evicting: Evicting) -> list[StudentWindow]:
         """Drops up to 64 live windows without a recent batch, the longest idle first."""
-        evicted: list[Key] = []
+        evicted: list[StudentWindow] = []
         left = METRICS_EVICTED_AT_ONCE
         while left > 0 and len(evicted) < EVICTED_AT_ONCE and self.may_have_idle(now_ms):
             bound_ms, key = self._due[0]
@@ -171,7 +172,7 @@ class Timeline:
             left -= packed
             self._leave_classroom(key, window)
             del self.windows[key]
-            evicted.append(key)
+            evicted.append(window)
         return evicted
 
     def forget_student(
@@ -204,8 +205,8 @@ class Timelines:
     """All timelines; the live one is always there."""
 
     __slots__ = (
-        "_context", "_copies", "_due", "_gaps", "_loading", "_timelines", "live", "spellings",
-        "window_count",
+        "_context", "_copies", "_due", "_gaps", "_loading", "_timelines", "live", "size_bytes",
+        "spellings", "window_count",
     )  # fmt: skip
 
     def __init__(self, context: Context) -> None:
@@ -219,6 +220,7 @@ class Timelines:
         self._timelines: dict[str, Timeline] = {LIVE: self.live}
         self._due: list[tuple[int, str]] = []
         self.window_count = 0
+        self.size_bytes = 0
 
     def get(self, timeline_id: str) -> Timeline | None:
         """The timeline; None if it is unknown."""
@@ -240,7 +242,23 @@ class Timelines:
     def has_room(self, timeline_id: str) -> bool:
         """Whether one more window on this timeline would stay within the limits."""
         may_open = timeline_id in self._timelines or len(self._timelines) <= MAX_TIMELINES
-        return may_open and self.window_count < MAX_WINDOWS
+        # Students who arrive while memory is short must still be able to ask for help.
+        return may_open and self.window_count < MAX_WINDOWS and not self.lacks_memory(OVERDRAFT)
+
+    def lacks_memory(self, factor: float = 1) -> bool:
+        """Whether the windows use more than this multiple of their bound."""
+        context = self._context
+        bound = context.settings.integer("metrics.max_window_mib") << 20
+        return self.size_bytes > factor * bound and context.feature_level >= MEMORY_LEVEL
+
+    def measure(self, window: StudentWindow) -> None:
+        """Must be called after a window has changed."""
+        before, window.size_bytes = window.size_bytes, window.measure()
+        self.size_bytes += window.size_bytes - before
+
+    def _count_out(self, windows: Collection[StudentWindow]) -> None:
+        self.window_count -= len(windows)
+        self.size_bytes -= sum([window.size_bytes for window in windows])
 
     def open(self, timeline_id: str, now_ms: int) -> Timeline:
         """The timeline; creates it if needed."""
@@ -271,8 +289,8 @@ class Timelines:
     def evict_idle_windows(self, now_ms: int, evicting: Evicting) -> list[Key]:
         """Drops idle live windows; returns their keys."""
         evicted = self.live.evict_idle(now_ms, evicting)
-        self.window_count -= len(evicted)
-        return evicted
+        self._count_out(evicted)
+        return [window.key for window in evicted]
 
     def evict_idle_timelines(self, now_ms: int) -> list[Timeline]:
         """Drops up to 4 timelines that had no batch for an hour, the longest idle first."""
@@ -293,7 +311,7 @@ class Timelines:
                 continue
             heapq.heappop(self._due)
             del self._timelines[timeline_id]
-            self.window_count -= len(timeline.windows)
+            self._count_out(timeline.windows.values())
             evicted.append(timeline)
         return evicted
 
@@ -305,7 +323,7 @@ class Timelines:
         forgotten: list[StudentWindow] = []
         for timeline in self._timelines.values():
             forgotten += timeline.forget_student(student_id, self._context.sees)
-        self.window_count -= len(forgotten)
+        self._count_out(forgotten)
         # A restored peer has its classrooms in another order.
         return sorted(forgotten, key=lambda window: (window.timeline_id, window.key))
 
@@ -316,7 +334,7 @@ class Timelines:
             for classroom_id in sorted(timeline.classrooms.keys() & classroom_ids):
                 keys = timeline.classrooms.pop(classroom_id)
                 forgotten += [timeline.windows.pop(key) for key in keys]
-        self.window_count -= len(forgotten)
+        self._count_out(forgotten)
         return forgotten
 
     # --- snapshots
@@ -386,6 +404,8 @@ class Timelines:
         self._loading = None
         for timeline in self._timelines.values():
             timeline.rebuild()
+            for window in timeline.windows.values():
+                self.measure(window)
         self._set_due()
 
     def _set_due(self) -> None:

@@ -329,9 +329,10 @@ def test_what_was_completed_while_the_dependent_had_failed_is_satisfied() -> Non
 
 
 def test_a_requeue_behind_what_is_no_longer_retained_is_refused() -> None:
-    log = Log(("task.max_finished", "1"))
+    log = Log(("task.retention", "1m"))
     ids = batch(log, {}, {"depends_on": ["#0"]})
     log.do(cancel_task={"task_id": ids[0]})
+    log.advance(61_000)
     assert log.query(get_task={"task_id": ids[0]}).refusal.reason == "NOT_FOUND"
     refusal = log.refuse(requeue_task={"task_id": ids[1]})
     assert refusal.reason == "DEPENDENCY_FAILED"
@@ -463,7 +464,7 @@ def test_a_backlog_worked_off_before_its_time_leaves_the_same_timer_everywhere()
 
 
 def test_who_was_completed_in_the_end_fails_nobody_though_it_is_dropped() -> None:
-    log = Log()
+    log = Log(level=25)  # from level 26 on, a task that has just finished is not the first to go
     session = log.register("worker")
     root = log.enqueue()
     for middle in batch(log, *[{"depends_on": [root]}] * 6):

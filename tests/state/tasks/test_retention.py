@@ -88,7 +88,7 @@ def test_ten_times_the_bound_leaves_as_many_as_the_bound(policy: bool) -> None:
     store = log.tasks()._store
     assert len(store._tasks) == most
     assert len(store._by_key) == most
-    assert len(store.finished) == most
+    assert len(store.finished) <= 2 * most + 1_024, "entries of dropped tasks are removed in bulk"
     assert len(store.extras) == most
     timers = log.machine._context.timers
     assert len(timers._heap) + len(timers._moved) < 4 * most
