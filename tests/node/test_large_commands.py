@@ -6,13 +6,17 @@ import asyncio
 from dataclasses import replace
 from pathlib import Path
 from random import Random
+from types import SimpleNamespace
 
 import pytest
 from gaia.command.v1 import command_pb2
 
 from gaia_grpc.config import StorageConfig
+from gaia_grpc.errors import OverloadedError
 from gaia_grpc.node.driver import NodeDriver
-from gaia_grpc.node.loop.large_commands import MAX_PIECES_UNDER_WAY, PIECE_BYTES
+from gaia_grpc.node.loop import large_commands
+from gaia_grpc.node.loop.large_commands import MAX_PIECES_UNDER_WAY, PIECE_BYTES, LargeCommands
+from gaia_grpc.node.loop.pending import Proposal
 from tests.support.local_cluster import (
     FAST,
     LocalCluster,
@@ -24,6 +28,7 @@ from tests.support.local_cluster import (
     until,
 )
 from tests.support.patience import PATIENCE_S
+from tests.support.virtual_time import in_virtual_time
 
 TASKS = 100
 
@@ -122,3 +127,42 @@ async def test_a_large_command_stays_whole_while_a_member_knows_no_pieces(tmp_pa
         applied = await driver.propose(large(20), timeout_s=PATIENCE_S)
         assert applied.index == first.index + 1
         await cluster.agree()
+
+
+@in_virtual_time
+async def test_under_overload_the_accepted_commands_end_in_time_and_others_are_refused():
+    """The log takes 100 pieces a second, and twice as many are offered."""
+    loop, free_s, waits_s = asyncio.get_running_loop(), 0.0, []
+
+    def propose(entry):
+        nonlocal free_s
+        free_s, proposal = max(free_s, loop.time()) + 0.01, Proposal(entry, loop.create_future())
+        loop.call_at(free_s, proposal.future.set_result, SimpleNamespace(term=1))
+        return proposal
+
+    async def call():
+        began_s = loop.time()
+        await commands.put(bytes(4 * PIECE_BYTES)).future
+        waits_s.append(loop.time() - began_s)
+
+    commands, calls = LargeCommands(propose), []
+    for _ in range(1_000):
+        calls.append(asyncio.create_task(call()))
+        await asyncio.sleep(0.02)
+    ends = await asyncio.gather(*calls, return_exceptions=True)
+    refused = sum(isinstance(each, OverloadedError) for each in ends)
+    assert (len(waits_s) > 490, refused) == (True, 1_000 - len(waits_s))
+    assert max(waits_s) < 4
+
+
+async def test_the_backlog_has_a_share_of_the_peers_memory(monkeypatch):
+    monkeypatch.setattr(large_commands, "memory_limit_bytes", lambda: 480 << 20)
+    loop = asyncio.get_running_loop()
+    commands = LargeCommands(lambda entry: Proposal(entry, loop.create_future()))
+    for _ in range(11):
+        commands.put(bytes(1 << 20))
+    with pytest.raises(OverloadedError, match="11 large writes"):
+        commands.put(bytes(1 << 20))
+    await asyncio.sleep(0)
+    for task in commands._sending.values():
+        task.cancel()

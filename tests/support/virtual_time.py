@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import math
 import selectors
 from collections.abc import Callable, Coroutine
 from typing import Any, TypeVar
@@ -21,14 +22,17 @@ class _Selector(selectors.DefaultSelector):
     loop: VirtualLoop
 
     def select(self, timeout: float | None = None) -> list[tuple[selectors.SelectorKey, int]]:
+        if ready := super().select(0):
+            return ready
         if timeout is None:
             raise AssertionError("everybody waits, and nothing will happen")
-        self.loop.now_s += timeout
-        return super().select(0)
+        if timeout:  # rounding must not leave the clock short of the timer for ever
+            self.loop.now_s = math.nextafter(self.loop.now_s + timeout, math.inf)
+        return []
 
 
 class VirtualLoop(asyncio.SelectorEventLoop):
-    """For code without threads and sockets."""
+    """For code without threads. Both ends of each socket must be on this loop."""
 
     def __init__(self) -> None:
         selector = _Selector()

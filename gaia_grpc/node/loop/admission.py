@@ -54,6 +54,8 @@ class Admission:
         waiting = len(self.proposals) + max(
             self._applier.waiting_proposals, self._count_not_durable()
         )
+        if len(command) <= PIECE_BYTES:
+            large_size_bytes = 0  # a heartbeat passes those commands, so they must not keep it out
         size_bytes = large_size_bytes + self.proposals.size_bytes + self._applier.waiting_size_bytes
         # A command that is larger than the whole limit passes alone.
         if (waiting or large_size_bytes) and (

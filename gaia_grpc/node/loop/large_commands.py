@@ -2,7 +2,11 @@
 
 As one entry, it would hold up all that comes after it: a follower on a slow line has that only once
 it has every byte of the entry. Few pieces are in the log at a time, so another command waits for
-little. Several large commands take turns. The state machine puts the pieces together (`add_piece`).
+little. The state machine puts the pieces together (`add_piece`).
+
+A few large commands take turns, and the others wait in order. If all took turns, a backlog would
+make all of them late, and their retries would add to it. For the same reason, new ones are refused
+while the backlog is long.
 
 The last piece decides. If one before it fails, the command is not applied. Once begun, a command is
 sent to its end even if its caller is gone: a repeated request then finds its outcome.
@@ -16,13 +20,22 @@ from collections.abc import Callable
 
 from gaia.command.v1 import command_pb2
 
+from gaia_grpc.errors import OverloadedError
 from gaia_grpc.node.api import Applied
 from gaia_grpc.node.loop.applier import ProposalDroppedError
 from gaia_grpc.node.loop.pending import Proposal
+from gaia_grpc.node.memory_limit import memory_limit_bytes
 
 PIECE_BYTES = 128 << 10
 MAX_PIECES_UNDER_WAY = 4
 """Pieces in the log that are not applied yet, of all commands together."""
+MAX_COMMANDS_UNDER_WAY = 8
+MAX_BACKLOG_S = 1.5
+"""Well below the 5 s after which a client sends its request again."""
+BACKLOG_RETRY_AFTER_MS = 2_000
+"""Long, since each retry carries all its bytes again."""
+MEMORY_SHARE = 48
+"""The backlog may have one part in so many of the peer's memory. A call keeps about six copies."""
 
 
 class LargeCommands:
@@ -32,24 +45,45 @@ class LargeCommands:
         """`propose` queues an entry for the log; it raises if the peer is stopping."""
         self.size_bytes = 0
         """Bytes of the commands that are not applied yet."""
+        self._max_size_bytes = memory_limit_bytes() // MEMORY_SHARE
         self._propose = propose
         self._room = asyncio.Semaphore(MAX_PIECES_UNDER_WAY)
+        self._turns = asyncio.Semaphore(MAX_COMMANDS_UNDER_WAY)
+        self._waiting: dict[int, float] = {}
+        """Since when each command waits for its turn, oldest first."""
         self._last_number = 0
         self._sending: dict[int, asyncio.Task[None]] = {}
 
     def put(self, command: bytes) -> Proposal:
-        """Begins to send a command; its future ends like that of any other."""
-        proposal = Proposal(command, asyncio.get_running_loop().create_future())
+        """Begins to send a command; its future ends like that of any other.
+
+        Raises `OverloadedError`.
+        """
+        loop = asyncio.get_running_loop()
+        waited_s = loop.time() - next(iter(self._waiting.values()), loop.time())
+        if waited_s > MAX_BACKLOG_S or self.size_bytes > self._max_size_bytes:
+            raise OverloadedError(
+                f"{len(self._sending)} large writes are waiting",
+                retry_after_ms=BACKLOG_RETRY_AFTER_MS,
+            )
+        proposal = Proposal(command, loop.create_future())
         self._last_number += 1
         number = self._last_number
         self.size_bytes += len(command)
-        task = asyncio.create_task(self._send(number, proposal), name=f"large-command-{number}")
-        self._sending[number] = task
+        self._waiting[number] = loop.time()
+        name = f"large-command-{number}"
+        task = self._sending[number] = loop.create_task(self._in_turn(number, proposal), name=name)
         task.add_done_callback(lambda _: self._ended(number, proposal))
         return proposal
 
+    async def _in_turn(self, number: int, proposal: Proposal) -> None:
+        async with self._turns:
+            del self._waiting[number]
+            await self._send(number, proposal)
+
     def _ended(self, number: int, proposal: Proposal) -> None:
         task = self._sending.pop(number)
+        self._waiting.pop(number, None)
         self.size_bytes -= len(proposal.command)
         if task.cancelled():
             proposal.future.cancel()

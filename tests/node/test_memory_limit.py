@@ -1,0 +1,33 @@
+"""The memory that a peer may use, as a container or systemd limits it."""
+
+import pytest
+
+from gaia_grpc.common.memory_plan import MIB, bounds_for, memory_needed
+from gaia_grpc.node.memory_limit import memory_limit_bytes
+
+LIMIT = str(300 * MIB)
+
+
+@pytest.mark.parametrize(
+    ("group", "files"),
+    [
+        ("0::/", {"memory.max": LIMIT}),
+        ("0::/a.slice/gaia", {"a.slice/memory.max": LIMIT, "a.slice/gaia/memory.max": "max"}),
+        ("3:cpu:/\n4:memory:/docker/1", {"memory/memory.limit_in_bytes": LIMIT}),
+    ],
+)
+def test_the_limit_of_a_control_group_counts(tmp_path, group, files):
+    named = {f"sys/fs/cgroup/{name}": text for name, text in files.items()}
+    for name, text in (named | {"proc/self/cgroup": group}).items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text + "\n")
+    assert memory_limit_bytes(tmp_path) == 300 * MIB
+
+
+def test_without_control_groups_the_machine_is_the_limit(tmp_path):
+    assert memory_limit_bytes(tmp_path) > 300 * MIB
+
+
+@pytest.mark.parametrize("gib", [1, 2, 8, 1_000])
+def test_full_tables_of_a_new_cluster_fit_its_peers(gib):
+    assert memory_needed(sum(bounds_for(gib << 30).values()) * MIB) <= gib << 30
