@@ -142,6 +142,14 @@ groups:
           summary: A provider has refused the AI workers of {{ $labels.job }} for over a minute.
           description: "`gaia limits list` shows the reason. The tasks wait, and lose no retry."
 
+      - alert: GaiaTableNearlyFull
+        expr: max by (job, setting) (gaia_table_used_bytes / gaia_table_max_bytes) >= 0.8
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} uses {{ $value | humanizePercentage }} of {{ $labels.setting }}."
+          description: "`gaia doctor` says what happens at the bound, and whether the peers have room for a higher one."
+
       - alert: GaiaBudgetLow
         expr: max by (job, account) (gaia_budget_spent / gaia_budget_cap) > 0.9
         labels:

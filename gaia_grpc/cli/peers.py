@@ -1,22 +1,28 @@
-"""`gaia peers`: lists, adds and removes members of a running cluster."""
+"""`gaia peers`: lists, adds, moves and removes members of a running cluster."""
 
 from __future__ import annotations
 
 import os
+import time
+from collections.abc import Mapping
 from typing import Annotated
 
+import grpc
 import typer
-from gaia.cluster.v1 import cluster_pb2
+from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
 
 from gaia_grpc.cli.ask import ask
 from gaia_grpc.cli.connect import peer_statuses, require_peer
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, parse_cluster
 from gaia_grpc.cli.output import ListByDefault, counted, print_json, print_table
+from gaia_grpc.cli.rpc import open_channel, to_command_error
 from gaia_grpc.cli.upkeep.peers import release_of
 from gaia_grpc.common.credentials import VARIABLE, find_credentials
-from gaia_grpc.errors import ConfigError, NotFoundError, UnavailableError
+from gaia_grpc.errors import ConfigError, FailedPreconditionError, NotFoundError, UnavailableError
 
 CHANGE_TIMEOUT_S = 60.0
+ELECTION_TIMEOUT_S = 15.0
+ELECTION_POLL_S = 0.2
 NO_LEADER = "no leader with a majority of the peers"
 
 app = typer.Typer(help="Members of the cluster.", cls=ListByDefault, rich_markup_mode=None)
@@ -41,17 +47,81 @@ def add_peer(
     json_output: JsonOption = False,
 ) -> None:
     """Add a peer that runs with `gaia serve --join`. It gets a vote when it has caught up."""
-    node_id, _, address = peer.partition("=")
-    if not node_id or not address:
-        raise ConfigError(f"{peer!r} is not ID=HOST:PORT")
+    node_id, address = _parse_peer(peer)
     _require_leader(_leader_status(cluster))
-    request = cluster_pb2.AddPeerRequest(node_id=node_id, peer_address=address)
-    answer = ask(cluster, lambda each: each.cluster.AddPeer, request, CHANGE_TIMEOUT_S)
+    answer = _store_address(cluster, node_id, address)
     if json_output:
         print_json(answer)
         return
     print(f"{node_id} is a member with a vote")
     _print_members(_leader_status(cluster))
+
+
+@app.command("move")
+def move_peers(
+    peers: Annotated[
+        list[str], typer.Argument(metavar="ID=HOST:PORT...", help="The new peer addresses.")
+    ],
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Give members that run with their data new addresses. It also works if all have moved.
+
+    If the client addresses have changed too, name the new ones with --cluster.
+    """
+    moves = dict(map(_parse_peer, peers))
+    addresses = parse_cluster(cluster)
+    require_peer(addresses)
+    for address, status in peer_statuses(addresses, 2.0).items():
+        if status is not None:
+            _redirect(address, moves)
+    until_s = time.monotonic() + ELECTION_TIMEOUT_S
+    while not _leads(_leader_status(cluster)):
+        if time.monotonic() > until_s:
+            raise UnavailableError(
+                f"{NO_LEADER}, so the addresses were not stored: name every peer that has moved, "
+                "and give --cluster the client addresses of all peers"
+            )
+        time.sleep(ELECTION_POLL_S)
+    for node_id, address in moves.items():
+        _store_address(cluster, node_id, address)
+    if json_output:
+        print_json(_leader_status(cluster))
+        return
+    print("\n".join(f"{node_id} is at {address}" for node_id, address in moves.items()))
+    _print_members(_leader_status(cluster))
+
+
+def _parse_peer(text: str) -> tuple[str, str]:
+    node_id, _, address = text.partition("=")
+    if not node_id or not address:
+        raise ConfigError(f"{text!r} is not ID=HOST:PORT")
+    return node_id, address
+
+
+def _redirect(client_address: str, moves: Mapping[str, str]) -> None:
+    """Tells one peer the new addresses."""
+    with open_channel(client_address) as channel:
+        stub = cluster_pb2_grpc.ClusterServiceStub(channel)
+        for node_id, address in moves.items():
+            request = cluster_pb2.RedirectPeerRequest(node_id=node_id, peer_address=address)
+            try:
+                stub.RedirectPeer(request, timeout=CHANGE_TIMEOUT_S)
+            except grpc.RpcError as error:
+                raise to_command_error(error) from error
+
+
+def _store_address(cluster: str, node_id: str, address: str) -> cluster_pb2.AddPeerResponse:
+    """Adds a peer, or moves a member."""
+    request = cluster_pb2.AddPeerRequest(node_id=node_id, peer_address=address)
+    answer = ask(cluster, lambda each: each.cluster.AddPeer, request, CHANGE_TIMEOUT_S)
+    for member in answer.peers:
+        if member.node_id == node_id and member.peer_address != address:
+            raise FailedPreconditionError(
+                f"{node_id} is still at {member.peer_address}: a leader before 0.6.0 can't move a "
+                "member; upgrade the peers first"
+            )
+    return answer
 
 
 @app.command("invite")

@@ -91,7 +91,8 @@ class StreamConfig:
 class StorageConfig:
     """When snapshots are taken, how much log is kept, and when a disk counts as stalled.
 
-    A snapshot is taken as soon as one of the first two limits is reached.
+    A snapshot is taken as soon as one of the first two limits is reached. After a snapshot of over
+    128 MiB, both grow in proportion to its size; the limit on entries at most eightfold.
     """
 
     snapshot_every_entries: int = 50_000

@@ -11,6 +11,7 @@
     snapshots/      taking, sending and restoring snapshots
     clock.py        the clocks, and log time
     resources.py    space, memory and write times of this process
+    memory_limit.py how much memory this process may use
     status.py       a peer's status for clients
     topics.py       wakes callers that wait for a change
     collecting.py   keeps garbage collections short

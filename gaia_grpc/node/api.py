@@ -64,6 +64,7 @@ class Resources:
     write_ms: float = 0.0
     """Median time of its last writes to the log."""
     longest_write_ms: float = 0.0
+    memory_limit_bytes: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,6 +105,8 @@ class NodeStatus:
     between."""
     cell_id: str = ""
     """Name of this cluster among the cells of a platform; empty if it has none."""
+    peer_address: str = ""
+    """Where its peer port listens; empty if it has none or does not know its host."""
     engine: str = "raft"
     """Where the order of the log comes from."""
     gaps: tuple[tuple[int, int], ...] = ()
@@ -272,6 +275,13 @@ class ClusterControl(Protocol):
         `--join`. It is safe to repeat the call for the same data directory. Raises
         `ConfigurationRefusedError`, or `UnavailableError` if the peer does not catch up in time: it
         stays a learner, and gets its vote later.
+        """
+        ...
+
+    async def redirect_peer(self, node_id: str, peer_address: str) -> None:
+        """Makes the answering peer call a member at a new address; it needs no leader.
+
+        Raises `ConfigurationRefusedError` unless that member answers there with its data.
         """
         ...
 

@@ -264,6 +264,9 @@ class NodeDriver:
         change = MemberChange(False, NodeId(node_id), peer_uuid, peer_address)
         return await self._change_members(change, timeout_s)
 
+    async def redirect_peer(self, node_id: str, peer_address: str) -> None:
+        await self.inbound.running().reconfiguration.redirect(NodeId(node_id), peer_address)
+
     async def remove_peer(self, node_id: str, *, timeout_s: float) -> ConfigurationChange:
         return await self._change_members(MemberChange(True, NodeId(node_id)), timeout_s)
 

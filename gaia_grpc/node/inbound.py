@@ -14,6 +14,7 @@ from gaia_grpc.node.members.feature_levels import announced_level
 from gaia_grpc.node.members.founding import Founder
 from gaia_grpc.node.members.joining import Joiner
 from gaia_grpc.node.members.membership import decode_configuration, standing_of
+from gaia_grpc.node.memory_limit import memory_limit_bytes
 from gaia_grpc.node.peer import Peer
 from gaia_grpc.node.snapshots.transfer import IncomingFile, OutgoingFile
 from gaia_grpc.node.topics import STATUS_TOPIC, TopicBoard
@@ -96,6 +97,7 @@ class Inbound:
             feature_level=announced_level(self._config.consensus),
             software_version=__version__,
             wall_ms=self._clock.wall_ms(),
+            memory_limit_bytes=memory_limit_bytes() if empty else 0,
         )
 
     def _founding(self) -> Founding | None:

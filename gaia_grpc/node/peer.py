@@ -12,8 +12,10 @@ from functools import partial
 import structlog
 
 from gaia_grpc import __version__
+from gaia_grpc.common.addresses import is_wildcard
 from gaia_grpc.common.disk_thread import DiskThread
 from gaia_grpc.config import PeerConfig
+from gaia_grpc.config.saved import reached_at
 from gaia_grpc.errors import GaiaError, invariant
 from gaia_grpc.node.api import LogTimes, NodeStatus, SnapshotSummary
 from gaia_grpc.node.clock import Clock
@@ -155,6 +157,7 @@ class Peer:
             resources=self._resources.latest,
             wall_ms=self._clock.wall_ms(),
             cell_id=self._config.cell,
+            peer_address=_own_address(self._config),
         )
 
     def times(self) -> LogTimes:
@@ -348,3 +351,9 @@ def make_core(
         draw_timeout,
         partial(decode_members_for, NodeId(config.node_id), peer_uuid),
     )
+
+
+def _own_address(config: PeerConfig) -> str:
+    """Returns where other peers reach this one, or "" if it listens on all addresses."""
+    address = reached_at(config.host, config.peer_listen)
+    return "" if is_wildcard(address) else address

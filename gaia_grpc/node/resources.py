@@ -15,6 +15,7 @@ import structlog
 from gaia_grpc.common.disk_thread import DiskThread
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.node.api import Resources
+from gaia_grpc.node.memory_limit import memory_limit_bytes
 
 _MEASURE_EVERY_MS = 10_000
 
@@ -56,7 +57,8 @@ def measure(data_dir: Path) -> Resources:
                 size += os.lstat(os.path.join(folder, name)).st_size
             except FileNotFoundError:
                 continue  # removed meanwhile
-    return Resources(size, shutil.disk_usage(data_dir).free, _memory_bytes())
+    free = shutil.disk_usage(data_dir).free
+    return Resources(size, free, _memory_bytes(), memory_limit_bytes=memory_limit_bytes())
 
 
 def _memory_bytes() -> int:

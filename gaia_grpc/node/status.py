@@ -51,6 +51,7 @@ def status_of(
     resources: Resources | None,
     wall_ms: int,
     cell_id: str,
+    peer_address: str,
 ) -> NodeStatus:
     """Returns a running peer's status; `OutOfRangeError` if the hash at `at_index` is gone."""
     core, machine = engine.core, engine.applier.machine
@@ -84,6 +85,7 @@ def status_of(
         resources=resources and _with_writes(resources, engine),
         wall_ms=wall_ms,
         cell_id=cell_id,
+        peer_address=peer_address,
         gaps=machine.calendar.spans(),
         clock=machine.clock_status(),
     )

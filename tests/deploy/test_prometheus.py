@@ -99,6 +99,17 @@ CASES = {
         6,
         ["GaiaInternalErrors gaia-north"],
     ),
+    "a table is nearly full": (
+        peer(NORTH)
+        | {
+            f'gaia_table_used_bytes{{{NORTH},setting="task.max_mib"}}': "80+0x20",
+            f'gaia_table_used_bytes{{{NORTH},setting="request.max_mib"}}': "79+0x20",
+            f'gaia_table_max_bytes{{{NORTH},setting="task.max_mib"}}': "100+0x20",
+            f'gaia_table_max_bytes{{{NORTH},setting="request.max_mib"}}': "100+0x20",
+        },
+        10,
+        ["GaiaTableNearlyFull gaia-north"],
+    ),
     "a provider refuses, and a budget is nearly or wholly spent": (
         peer(NORTH)
         | {

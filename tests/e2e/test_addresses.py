@@ -32,3 +32,56 @@ def test_one_address_is_enough_after_a_move(
     command = ["classrooms", "forget-student", "ana", "--yes", "--cluster", follower]
     assert main(command) == 0
     assert "every peer has taken a snapshot" in capsys.readouterr().out
+
+
+def move(cluster, node_ids):
+    """Restarts peers at new peer addresses. Each is told only its own."""
+    old = cluster.peer_addresses("n1")
+    cluster.peer_addresses = lambda node_id: old | {node_id: cluster.peer(node_id).peer_address}
+    for node_id, port in zip(node_ids, free_ports(len(node_ids)), strict=True):
+        cluster.terminate(node_id, PATIENCE_S)
+        cluster.peer(node_id).peer_address = f"127.0.0.1:{port}"
+    for node_id in node_ids:
+        started = cluster.peer(node_id).log().count("READY")
+        cluster.respawn(node_id)
+        wait_for_start(cluster, node_id, started)
+    return [f"{node_id}={cluster.peer(node_id).peer_address}" for node_id in node_ids]
+
+
+def wait_for_start(cluster, node_id, started):
+    peer = cluster.peer(node_id)
+    cluster.wait_until(lambda: peer.log().count("READY") > started, "the start", PATIENCE_S)
+
+
+@pytest.mark.parametrize(
+    ("verb", "count", "secure"), [("add", 1, False), ("move", 3, False), ("move", 3, True)]
+)
+def test_peers_move_to_other_peer_addresses(gaia_cluster, capsys, verb, count, secure):
+    cluster = gaia_cluster(3, secure=secure)
+    place = ["--cluster", ",".join(cluster.addresses)]
+    credentials = ["--credentials", cluster.credentials] if secure else []
+    moves = move(cluster, cluster.node_ids[:count])
+
+    def is_named():
+        main(["doctor", *place, *credentials])
+        return f"gaia peers move {' '.join(moves)}" in " ".join(capsys.readouterr().out.split())
+
+    cluster.wait_until(is_named, "the doctor's advice", PATIENCE_S)
+    assert main(["peers", verb, *moves, *place, *credentials]) == 0
+    cluster.wait_ready(PATIENCE_S)
+    cluster.wait_applied_equal(PATIENCE_S)
+    assert not is_named()
+    # The others still have the old addresses in their options.
+    cluster.kill(*cluster.node_ids)
+    cluster.restart(*cluster.node_ids, timeout=PATIENCE_S)
+    cluster.wait_applied_equal(PATIENCE_S)
+
+
+def test_a_move_to_an_address_without_that_peer_is_refused(gaia_cluster, capsys):
+    cluster = gaia_cluster(3)
+    place = ["--cluster", ",".join(cluster.addresses)]
+    assert main(["peers", "move", f"n2={cluster.peer('n3').peer_address}", *place]) == 1
+    assert "n3" in capsys.readouterr().err
+    assert main(["peers", "move", f"n9={cluster.peer('n3').peer_address}", *place]) == 1
+    assert "n9 is not a member" in capsys.readouterr().err
+    cluster.wait_applied_equal(PATIENCE_S)

@@ -16,6 +16,7 @@ import structlog
 
 from gaia_grpc.config import StorageConfig
 from gaia_grpc.errors import InvariantError, StartupError, UnavailableError
+from gaia_grpc.node import inbound
 from gaia_grpc.node.members import founding
 from gaia_grpc.node.members.membership import (
     Membership,
@@ -51,6 +52,15 @@ async def test_peers_found_one_cluster_with_their_settings(cluster: LocalCluster
     for driver in cluster.drivers.values():
         assert await read_setting(driver, "task.max_retries") == "5"
     await cluster.agree()
+
+
+@pytest.mark.parametrize(("given", "wanted"), [((), "274"), ((("task.max_mib", "5000"),), "5000")])
+async def test_the_bounds_of_memory_fit_the_smallest_peer(cluster, monkeypatch, given, wanted):
+    monkeypatch.setattr(inbound, "memory_limit_bytes", lambda: 2 << 30)  # what the others tell
+    monkeypatch.setattr(founding, "memory_limit_bytes", lambda: 64 << 30)
+    cluster.settings = given
+    await cluster.start()
+    assert await read_setting(cluster.drivers[await cluster.leader()], "task.max_mib") == wanted
 
 
 async def test_founder_that_was_stalled_does_not_stand_for_election_in_a_burst(

@@ -32,6 +32,7 @@ from gaia_grpc.storage import snapshot_handles
 from gaia_grpc.storage.api import SnapshotReader
 from gaia_grpc.storage.snapshots import FileSnapshotStore
 from gaia_grpc.storage.sqlite_log import SqliteLog
+from tests.state.harness import command
 from tests.support.local_cluster import (
     FAST,
     LocalCluster,
@@ -96,6 +97,24 @@ async def test_snapshots_are_made_and_the_log_behind_them_goes(tmp_path: Path) -
             await until(partial(is_tidy, stored, snapshots))
             assert stored.read_entries(Index(1), 1)[0].index == status.first_log_index
             assert snapshots.complete()[0].meta.index == status.snapshot_index
+
+
+async def test_the_distance_of_snapshots_grows_with_their_size(tmp_path, monkeypatch):
+    """At a fixed distance, the snapshots of this log would have 20 times its bytes."""
+    payload_bytes, count = 10_000, 400
+    monkeypatch.setattr(snapshots_module, "SCALE_FROM_BYTES", 200_000)
+    cluster = snapshotting(tmp_path, StorageConfig(snapshot_every_size_bytes=100_000))
+    spec = {"task_type": "grade", "affinity": "general", "payload": bytes(payload_bytes)}
+    entry = command(enqueue_tasks={"tasks": [spec]}).SerializeToString()
+    sizes = {}
+    async with running(cluster):
+        leader = await cluster.leader()
+        driver, store = cluster.drivers[leader], cluster.directories[leader].snapshots
+        for _ in range(count):
+            await driver.propose(entry, timeout_s=PATIENCE_S)
+            sizes |= {each.meta.index: each.size_bytes for each in store.complete()}
+        await until(lambda: driver.status().snapshot_index > 0.4 * count)
+    assert sum(sizes.values()) < 6 * count * payload_bytes
 
 
 async def test_b18_peer_restarts_from_its_snapshot_and_the_log_behind_it(tmp_path: Path) -> None:

@@ -204,6 +204,7 @@ class FakeControl:
         self.snapshot = b""
         """The content of the newest snapshot file."""
         self.taken: SnapshotSummary | None = None
+        self.redirects: dict[str, str] = {}
         self._node = node
 
     async def transfer_leadership(self, to_node_id: str, *, timeout_s: float) -> NodeStatus:
@@ -227,6 +228,12 @@ class FakeControl:
             voter=True,
         )
         return self._change((*self._without(node_id), added))
+
+    async def redirect_peer(self, node_id: str, peer_address: str) -> None:
+        self._raise()
+        if len(self._without(node_id)) == len(self._node.status().members):
+            raise NotFoundError(f"{node_id} is not a member", metadata={"node_id": node_id})
+        self.redirects[node_id] = peer_address
 
     async def remove_peer(self, node_id: str, *, timeout_s: float) -> ConfigurationChange:
         self._raise()

@@ -30,6 +30,7 @@ from gaia_grpc.cli.upkeep.backups import (
 from gaia_grpc.cli.upkeep.certificates import check_certificates, find_misdated
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.machine import check_directory, check_open_files, check_ports
+from gaia_grpc.cli.upkeep.memory import check_memory
 from gaia_grpc.cli.upkeep.passphrase import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.peers import STUCK_PAUSE_S, Answers, check_peers, find_stuck
 from gaia_grpc.cli.upkeep.people import check_people
@@ -96,6 +97,8 @@ def _check_all(
     if credentials is not None:
         yield from check_certificates(living, credentials, now)
     is_writable = any(each.writable for each in answers.values() if each)
+    if is_writable:
+        yield from check_memory(living, [each for each in answers.values() if each], timeout_s)
     yield from _check_programs(living if is_writable else [], pages, timeout_s)
     known = {address for each in answers.values() if each for address in _addresses(each.peers)}
     yield check_ports(known or addresses)

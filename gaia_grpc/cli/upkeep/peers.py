@@ -98,6 +98,8 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
     # Followers hear only the leader.
     leaders = [answer for answer in living if answer.leader_id == answer.node_id]
     lost = {each.node_id for answer in leaders for each in answer.peers if not each.reachable}
+    if moved := _find_moved(living):
+        return Finding("peers", False, _describe_moves(moved))
     if not any(answer.writable for answer in living):
         text = f"no leader accepts writes; start the peers at {', '.join(silent) or 'all machines'}"
         if any(answer.engine == "jetstream" for answer in living):
@@ -123,6 +125,30 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
         )
         return Finding("peers", True, text, warning=True)
     return Finding("peers", True, f"all {len(living)} answer, and the leader reaches them")
+
+
+def _find_moved(living: Living) -> dict[str, tuple[str, str]]:
+    """Returns the stale and the new address of each peer that others call in vain elsewhere."""
+    listening = {each.peer_uuid: each.peer_address for each in living if each.peer_address}
+    # A follower hears only its leader, so it can't tell whether another follower is reachable.
+    callers = [each for each in living if each.leader_id == each.node_id and each.writable]
+    return {
+        member.node_id: (member.peer_address, address)
+        for caller in callers or living
+        for member in caller.peers
+        if (address := listening.get(member.peer_uuid, member.peer_address)) != member.peer_address
+        and not (callers and member.reachable)
+        and member.node_id != caller.node_id
+    }
+
+
+def _describe_moves(moved: Mapping[str, tuple[str, str]]) -> str:
+    ordered = sorted(moved.items())
+    places = "; ".join(
+        f"{name} is called at {old}, but listens at {new}" for name, (old, new) in ordered
+    )
+    words = " ".join(f"{name}={new}" for name, (_, new) in ordered)
+    return f"{places}: run `gaia peers move {words}`, or check the network if both are right"
 
 
 def _check_versions(living: Living) -> Finding:

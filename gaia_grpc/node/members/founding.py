@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import asyncio
 import uuid
+from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -22,13 +23,15 @@ import structlog
 from gaia.cluster.v1 import cluster_pb2
 from gaia.command.v1 import command_pb2
 
+from gaia_grpc.common.memory_plan import bounds_for
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import StartupError, UnavailableError
 from gaia_grpc.node.clock import Clock
 from gaia_grpc.node.members.feature_levels import announced_level
 from gaia_grpc.node.members.membership import encode_configuration
+from gaia_grpc.node.memory_limit import memory_limit_bytes
 from gaia_grpc.raft.types import Entry, EntryKind, HardState, Index, NodeId, Term
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, stamp
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, MEMORY_LEVEL, stamp
 from gaia_grpc.storage.directory import DATABASE_NAME, MARK_NAME, SNAPSHOTS_NAME, DataDirectory
 from gaia_grpc.transport.api import (
     Founding,
@@ -70,14 +73,24 @@ def check_first_start(config: PeerConfig) -> None:
         )
 
 
-def founding_command(cluster_id: str, level: int, config: PeerConfig, clock: Clock) -> bytes:
-    """Returns the first command of a cluster. Its log time begins at the wall time."""
+def founding_command(
+    cluster_id: str, level: int, config: PeerConfig, clock: Clock, other_limits: Iterable[int] = ()
+) -> bytes:
+    """Returns the first command of a cluster. Its log time begins at the wall time.
+
+    `other_limits` has the bytes of memory that each other peer may use.
+    """
+    settings = dict(config.settings)
+    if level >= MEMORY_LEVEL:
+        smallest = min([memory_limit_bytes(), *filter(None, other_limits)])
+        settings = {name: str(mib) for name, mib in bounds_for(smallest).items()} | settings
     command = command_pb2.Command(
         found_cluster=command_pb2.FoundCluster(
             cluster_id=cluster_id,
             feature_level=level,
             settings=[
-                cluster_pb2.SettingChange(name=name, value=value) for name, value in config.settings
+                cluster_pb2.SettingChange(name=name, value=value)
+                for name, value in settings.items()
             ],
         )
     )
@@ -209,7 +222,8 @@ class Founder:
             *(max(1, answer.feature_level) for answer in answers.values()),
             FEATURE_LEVEL,
         )
-        command = founding_command(cluster_id, level, self._config, self._clock)
+        limits = [answer.memory_limit_bytes for answer in answers.values()]
+        command = founding_command(cluster_id, level, self._config, self._clock, limits)
         term = Term(1)
         entries = (
             Entry(

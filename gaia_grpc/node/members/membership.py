@@ -24,6 +24,7 @@ def decode_configuration(data: bytes) -> tuple[str, tuple[Member, ...]]:
             member.peer_address,
             member.client_address,
             member.learner,
+            tuple(member.former_addresses),
         )
         for member in sorted(message.members, key=lambda member: member.node_id)
     )
@@ -50,6 +51,7 @@ def encode_configuration(cluster_id: str, members: Iterable[Member]) -> bytes:
                 peer_address=member.peer_address,
                 client_address=member.client_address,
                 learner=member.learner,
+                former_addresses=member.former_addresses,
             )
             for member in sorted(members, key=lambda member: member.node_id)
         ],
@@ -132,14 +134,17 @@ class Membership:
 
         `peer_addresses` is this peer's own `--peer` list. Addresses are local knowledge, so they
         override those of the configuration, until a machine takes over a name at another address.
+        An address that a member has moved away from overrides nothing.
         """
         self.cluster_id = cluster_id
         self.node_id = node_id
         self.peer_uuid = peer_uuid
         self.feature_level = feature_level
         self.own = Announced(peer_uuid, client_address, feature_level, software_version)
-        self._listed = peer_addresses
-        self._stands_for: dict[NodeId, str] = {}
+        self._listed = dict(peer_addresses)
+        self._overrides: dict[NodeId, tuple[str, str]] = {}
+        """By member: an address of the configuration, and the one to call instead."""
+        self._configured: tuple[Member, ...] = ()
         self._successors: dict[NodeId, tuple[Standing, str]] = {}
         self._announced: dict[NodeId, Announced] = {}
         self._members: dict[NodeId, Member] = {}
@@ -154,18 +159,25 @@ class Membership:
         )
         self._take(members)
 
+    def redirect(self, node_id: NodeId, address: str) -> None:
+        """Calls a member at this address, until the configuration gives it another one."""
+        [member] = [each for each in self._configured if each.node_id == node_id]
+        self._overrides[node_id] = member.peer_address, address
+        self._take(self._configured)
+
     def _take(self, members: Iterable[Member]) -> None:
+        self._configured = tuple(members)
         self._members = {
             member.node_id: replace(member, peer_address=self._address_of(member))
-            for member in members
+            for member in self._configured
         }
 
     def _address_of(self, member: Member) -> str:
-        listed = self._listed.get(member.node_id)
-        if listed is None:
-            return member.peer_address
-        meant = self._stands_for.setdefault(member.node_id, member.peer_address)
-        return listed if member.peer_address == meant else member.peer_address
+        listed = self._listed.pop(member.node_id, None)
+        if listed is not None and listed not in member.former_addresses:
+            self._overrides[member.node_id] = member.peer_address, listed
+        replaced, address = self._overrides.get(member.node_id, (None, ""))
+        return address if member.peer_address == replaced else member.peer_address
 
     @property
     def members(self) -> tuple[Member, ...]:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import structlog
 
@@ -46,6 +46,7 @@ NOT_CAUGHT_UP = "NOT_CAUGHT_UP"
 _ASK_TIMEOUT_S = 1.0
 _ASK_PATIENCE_S = 2.0
 _ASK_AGAIN_S = 0.1
+_MAX_FORMER_ADDRESSES = 8
 _LOOK_S = 0.05
 _LOOK_EVERY_MS = 50
 
@@ -80,9 +81,7 @@ class Promoter:
             if not learner.learner or not self._is_ready(learner):
                 continue
             promoted = [
-                Member(each.node_id, each.peer_uuid, each.peer_address, each.client_address)
-                if each.node_id == learner.node_id
-                else each
+                replace(each, learner=False) if each.node_id == learner.node_id else each
                 for each in members
             ]
             try:
@@ -166,6 +165,17 @@ class Reconfiguration:
             raise OutcomeUnknownError("no answer in time; ask again, it is safe to repeat")
         raise last or UnavailableError("no leader with a quorum answered in time")
 
+    async def redirect(self, node_id: NodeId, address: str) -> None:
+        """See `ClusterControl.redirect_peer`."""
+        member = self._membership.member(node_id)
+        if member is None:
+            raise NotFoundError(f"{node_id} is not a member", metadata={"node_id": node_id})
+        await self._ask(MemberChange(False, node_id, member.peer_uuid, address))
+        if self._membership.member(node_id) is not None:
+            self._membership.redirect(node_id, address)
+            self._transport.set_peers(self._membership.other_addresses())
+            log.info("redirected", peer=node_id, address=address)
+
     # --- at the leader ---
 
     async def change_here(self, change: MemberChange, timeout_s: float) -> AppliedCommand:
@@ -192,7 +202,8 @@ class Reconfiguration:
     async def _add(self, change: MemberChange, attempt: _Attempt) -> AppliedCommand:
         core, name = self._engine.core, change.node_id
         existing = self._membership.member(name)
-        if existing is None or existing.peer_uuid != change.peer_uuid:
+        is_known = existing is not None and existing.peer_uuid == change.peer_uuid
+        if existing is None or not is_known or existing.peer_address != change.peer_address:
             answer = await self._ask(change)
             existing = self._membership.member(name)
             if existing is None:
@@ -207,6 +218,8 @@ class Reconfiguration:
                 raise ConfigurationRefusedError(
                     f"{name} is a member with other data; remove it first, then add it again"
                 )
+            else:
+                await self._move(change, answer.client_address, attempt)
             uuid = answer.peer_uuid
         else:
             uuid = existing.peer_uuid
@@ -220,6 +233,24 @@ class Reconfiguration:
             if not member.learner and core.commit_index >= core.configuration_index:
                 return self._now()
             await self._topics.wait(self._status_topic, seen, _LOOK_S)
+
+    async def _move(self, change: MemberChange, client_address: str, attempt: _Attempt) -> None:
+        """Stores the address at which a member has answered, if it is new."""
+        cluster_id, members = self._configuration()
+        [old] = [each for each in members if each.node_id == change.node_id]
+        if old.peer_address == change.peer_address:
+            return
+        former = (old.peer_address, *old.former_addresses)[:_MAX_FORMER_ADDRESSES]
+        moved = replace(
+            old,
+            peer_address=change.peer_address,
+            client_address=client_address,
+            former_addresses=tuple(each for each in former if each != change.peer_address),
+        )
+        log.info("moving", peer=old.node_id, address=change.peer_address, before=old.peer_address)
+        await self._commit(
+            cluster_id, [moved if each is old else each for each in members], attempt
+        )
 
     async def _remove(self, name: NodeId, attempt: _Attempt) -> AppliedCommand:
         cluster_id, members = self._configuration()
@@ -287,9 +318,10 @@ class Reconfiguration:
                 )
             except UnavailableError:
                 if loop.time() >= until_s:
+                    how = "" if self._membership.member(change.node_id) else " with --join"
                     raise ConfigurationRefusedError(
-                        f"no peer answers at {change.peer_address}; start {change.node_id} there "
-                        "with --join first"
+                        f"no peer answers at {change.peer_address}; start {change.node_id} "
+                        f"there{how} first"
                     ) from None
             await asyncio.sleep(_ASK_AGAIN_S)
 

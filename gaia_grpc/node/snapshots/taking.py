@@ -33,6 +33,11 @@ from gaia_grpc.state.base.snapshot_codec import SnapshotEncoder
 from gaia_grpc.storage.api import SnapshotStore, SnapshotWriter
 
 SLICE_NS = 1_000_000
+SCALE_FROM_BYTES = 128 << 20
+"""After a larger snapshot, the log may grow in proportion: by default to half of that snapshot. So
+the disk writes for each byte of the log do not grow with the state."""
+MAX_ENTRIES_SCALE = 8
+"""A restart applies the entries again, and small ones take long for their bytes."""
 _PAUSE_S = 0.001
 _GENTLE_PAUSE_S = 0.004
 """After each slice of a snapshot that nobody waits for."""
@@ -150,10 +155,12 @@ class Snapshots:
             self._begin(gently=True)
 
     def _shares(self, entries: int, size_bytes: int) -> tuple[float, float]:
+        """Returns the shares of both limits, which grow with the last snapshot."""
         config = self._config
+        scale = max(1.0, 0 if self.latest is None else self.latest.size_bytes / SCALE_FROM_BYTES)
         return (
-            entries / config.snapshot_every_entries,
-            size_bytes / config.snapshot_every_size_bytes,
+            entries / (config.snapshot_every_entries * min(scale, MAX_ENTRIES_SCALE)),
+            size_bytes / (config.snapshot_every_size_bytes * scale),
         )
 
     def erase_late_text(self) -> None:

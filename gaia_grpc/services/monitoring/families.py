@@ -88,6 +88,8 @@ def _of_status(status: NodeStatus) -> Iterator[Metric]:
         resources = status.resources
         yield _gauge("gaia_data_size_bytes", "Size of the data directory", resources.data_bytes)
         yield _gauge("gaia_disk_free_bytes", "Free space on its disk", resources.free_disk_bytes)
+        limit_bytes = resources.memory_limit_bytes
+        yield _gauge("gaia_memory_limit_bytes", "Memory that this peer may use", limit_bytes)
 
 
 def _of_log(times: LogTimes) -> Iterator[Metric]:
@@ -168,6 +170,10 @@ def _of_records(records: query_pb2.CountRecordsResult) -> Iterator[Metric]:
         "How long the longest waiting task has been pending",
         records.longest_pending_ms / 1000,
     )
+    used = _labelled("gaia_table_used_bytes", "Memory of a table of the state", "setting")
+    bound = _labelled("gaia_table_max_bytes", "The bound of that memory", "setting")
+    yield _by_label(used, {each.setting: each.used_bytes for each in records.memory})
+    yield _by_label(bound, {each.setting: each.max_bytes for each in records.memory})
     for name, text, label, counts in (
         ("gaia_sessions", "AI workers", "health", records.sessions),
         ("gaia_student_alerts", "Open alerts about students", "severity", records.student_alerts),

@@ -1,0 +1,75 @@
+"""Checks how full the tables of the state are, and whether their bounds fit the peers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from gaia.cluster.v1 import cluster_pb2
+
+from gaia_grpc.cli.ask import ask
+from gaia_grpc.cli.upkeep.finding import Finding
+from gaia_grpc.cli.upkeep.peers import Living
+from gaia_grpc.common.memory_plan import MIB, WARNING_PERCENT, memory_needed
+from gaia_grpc.errors import GaiaError
+
+Tables = Sequence[cluster_pb2.TableMemory]
+
+AT_THE_BOUND = {
+    "answer.max_mib": "new answers are refused",
+    "metrics.max_history_mib": "the oldest past windows are dropped",
+    "metrics.max_window_mib": "metrics that the detector does not need count as missing",
+    "request.max_mib": "writes with a request_id are refused",
+    "task.max_mib": "finished tasks are dropped before task.retention, then new tasks are refused",
+}
+
+
+def check_memory(addresses: Sequence[str], living: Living, timeout_s: float) -> Iterator[Finding]:
+    """Says nothing about peers that are too old to report their tables."""
+    request = cluster_pb2.GetSettingsRequest()
+    try:
+        found = ask(",".join(addresses), lambda each: each.cluster.GetSettings, request, timeout_s)
+    except GaiaError as error:
+        yield Finding("memory", True, f"not checked: {error.message}", warning=True)
+        return
+    if found.memory:
+        yield from judge_memory(found.memory, living)
+
+
+def judge_memory(tables: Tables, living: Living) -> list[Finding]:
+    texts = [*_nearly_full(tables), *_too_large(tables, living)]
+    if texts:
+        return [Finding("memory", True, text, warning=True) for text in texts]
+    fullest = max(tables, key=lambda table: table.used_bytes / table.max_bytes)
+    return [Finding("memory", True, f"the fullest table uses {_usage(fullest)}")]
+
+
+def _usage(table: cluster_pb2.TableMemory) -> str:
+    return f"{table.used_bytes // MIB:,} of {table.max_bytes // MIB:,} MiB ({table.setting})"
+
+
+def _nearly_full(tables: Tables) -> Iterator[str]:
+    for table in tables:
+        if 100 * table.used_bytes >= WARNING_PERCENT * table.max_bytes:
+            effect = AT_THE_BOUND.get(table.setting, "data is dropped or refused")
+            yield (
+                f"a table uses {_usage(table)}. At the bound, {effect}: keep less, or raise it "
+                f"with `gaia settings set {table.setting}=MIB`"
+            )
+
+
+def _too_large(tables: Tables, living: Living) -> Iterator[str]:
+    """Each table must be able to reach its bound beside what the others hold now."""
+    limits = [(each.resources.memory_limit_bytes, each.node_id) for each in living]
+    limit_bytes, node_id = min((each for each in limits if each[0]), default=(0, ""))
+    used_bytes = sum(table.used_bytes for table in tables)
+    needs = {
+        f"{table.setting}={table.max_bytes // MIB}": needed
+        for table in tables
+        if (needed := memory_needed(used_bytes + table.max_bytes - table.used_bytes)) > limit_bytes
+    }
+    if limit_bytes and needs:
+        yield (
+            f"{node_id} may use {limit_bytes // MIB:,} MiB, but needs up to "
+            f"{max(needs.values()) // MIB:,} MiB with {', '.join(needs)}: give it more memory, or "
+            "lower these settings (docs/operators/memory.md)"
+        )

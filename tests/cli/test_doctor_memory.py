@@ -1,0 +1,36 @@
+"""What the doctor says about the bounds of memory."""
+
+from gaia.cluster.v1 import cluster_pb2
+
+from gaia_grpc.cli.upkeep.memory import judge_memory
+from gaia_grpc.common.memory_plan import MIB
+
+
+def judge(used_mib, max_mib, *limits_mib):
+    table = cluster_pb2.TableMemory(
+        setting="task.max_mib", used_bytes=used_mib * MIB, max_bytes=max_mib * MIB
+    )
+    peers = [
+        cluster_pb2.GetStatusResponse(node_id=f"n{at}", resources={"memory_limit_bytes": mib * MIB})
+        for at, mib in enumerate(limits_mib, 1)
+    ]
+    [finding] = judge_memory([table], peers)
+    assert finding.well, "a new check only warns"
+    return finding
+
+
+def test_it_warns_from_eighty_percent_on():
+    assert not judge(79, 100, 2_048).warning
+    finding = judge(80, 100, 2_048)
+    assert finding.warning
+    assert "80 of 100 MiB (task.max_mib)" in finding.text
+
+
+def test_it_names_the_peer_that_a_bound_does_not_fit():
+    finding = judge(0, 1_000, 8_192, 2_048)
+    assert finding.warning
+    assert "n2 may use 2,048 MiB, but needs up to 3,400 MiB" in finding.text
+
+
+def test_a_peer_that_is_too_old_to_tell_its_memory_is_left_out():
+    assert not judge(0, 1_000, 8_192, 0).warning
