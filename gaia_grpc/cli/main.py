@@ -36,6 +36,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
         _spare_collections()
     _prepare_streams()
     given = list(sys.argv[1:] if arguments is None else arguments) or ["--help"]
+    if arguments is None and _first_word(given) == "worker":
+        # With it, grpcio may crash the children of a handler's `multiprocessing`. It reads this
+        # variable when it is imported.
+        os.environ.setdefault("GRPC_ENABLE_FORK_SUPPORT", "0")
     # gRPC's C core prints broken connections, but the commands report them already.
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
     try:

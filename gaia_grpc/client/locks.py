@@ -61,8 +61,7 @@ class LocksApi:
                 `hold` with the same owner has to wait too.
             lease: seconds after which the lock is free if this process dies; by default the
                 setting lock.lease (30 s). The SDK renews it three times in that time.
-            wait: seconds to wait for the lock; None waits for ever. After each 60 s the caller
-                loses its place in the queue and waits at its end.
+            wait: seconds to wait for the lock; None waits for ever.
 
         Raises:
             LockHeldError: others held the lock during all of `wait`; raised at the start.
@@ -79,8 +78,12 @@ class LocksApi:
         wait: Seconds = 0.0,
         request_id: str = "",
         timeout: Seconds | None = None,
+        place: int = 0,
     ) -> lock_pb2.AcquireLockResponse:
-        """Tries for `wait` seconds (at most 60) to get a lock; the answer has `acquired`."""
+        """Tries for `wait` seconds (at most 60) to get a lock; the answer has `acquired`.
+
+        To wait on without losing your turn, pass the `place` of that answer.
+        """
         wait, timeout = to_seconds(wait), to_seconds(timeout)
         request = lock_pb2.AcquireLockRequest(
             name=name,
@@ -88,6 +91,7 @@ class LocksApi:
             lease=None if lease is None else duration(lease),
             wait=duration(wait) if wait else None,
             request_id=request_id,
+            place=place,
         )
         timeout = await self._connection._after_chores(f"lock {name}", timeout)
         try:
@@ -251,14 +255,16 @@ class HeldLock:
     async def _acquire(self) -> None:
         loop = asyncio.get_running_loop()
         give_up_s = None if self._wait is None else loop.time() + self._wait
+        place = 0
         while True:
             wait_s = MAX_WAIT_S
             if give_up_s is not None:
                 wait_s = min(max(give_up_s - loop.time(), 0.0), MAX_WAIT_S)
             sent_s = loop.time()
             answer = await self._api.acquire(
-                self.name, owner=self.owner, lease=self._lease, wait=wait_s
+                self.name, owner=self.owner, lease=self._lease, wait=wait_s, place=place
             )
+            place = answer.place
             if answer.acquired and await self._accept(answer.lock, sent_s):
                 return
             if give_up_s is not None and loop.time() >= give_up_s:

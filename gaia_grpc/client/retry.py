@@ -119,8 +119,10 @@ class Attempts:
             metadata = {"request_id": request_id} if request_id else {}
             return OutcomeUnknownError(text, metadata=metadata)
         if isinstance(last, OverloadedError | ResourceExhaustedError):
-            return type(last)(text, metadata=last.metadata, retry_after_ms=last.retry_after_ms)
-        return UnavailableError(
+            kind: type[GaiaError] = type(last)
+        else:
+            kind = UnavailableError
+        return kind(
             text,
             metadata=last.metadata,
             retry_after_ms=last.retry_after_ms,

@@ -79,6 +79,7 @@ class SessionKeeper:
                         f"{error.message}: choose another name, or set name_wait to the "
                         "seconds after which a session without heartbeats fails",
                         metadata=error.metadata,
+                        reason=error.instance_reason,
                     ) from error
                 await asyncio.sleep(min(NAME_PAUSE_S, left_s))
 
@@ -127,8 +128,9 @@ class SessionKeeper:
                 late_s = loop.time() - due
                 if late_s > BLOCKED_S:
                     LOG.warning(
-                        "worker %s could not run for %.1f s: an async handler that computes stops "
-                        "heartbeats; make it a plain function, which runs in a thread",
+                        "worker %s could not send heartbeats for %.1f s. If an async handler "
+                        "computes, make it a plain function, which runs in a thread. If a plain "
+                        "one calls C code that holds the GIL, make that call in another process",
                         self._registration.name,
                         late_s,
                     )

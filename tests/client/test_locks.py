@@ -336,7 +336,7 @@ async def test_a_wait_that_is_longer_than_the_lease_keeps_its_grant(peers, conne
 
 async def test_a_late_grant_that_cannot_be_renewed_is_released(peers, connect):
     lock = Lock(peers, lease_s=0.001)
-    lock.silent, lock.on_grant = True, lambda: time.sleep(lock.lease_s)
+    lock.silent, lock.on_grant = True, lambda: time.sleep(0.001)
     client = await connect(*peers)
     with pytest.raises(LockHeldError) as refused:
         await client.locks.hold("a", owner="ann").__aenter__()

@@ -9,7 +9,7 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import JSON, Job, Retry, Worker, new_task
-from gaia_grpc.errors import TaskCancelledError, TaskFailedError
+from gaia_grpc.errors import ResourceExhaustedError, TaskCancelledError, TaskFailedError
 from gaia_grpc.testing import Cluster
 from tests.support.patience import PATIENCE_S
 
@@ -136,3 +136,21 @@ async def test_a_chain_of_tasks_runs_in_its_order_and_ends_with_the_first_that_c
             with pytest.raises(TaskFailedError, match=batch.tasks[3].task_id):
                 await client.tasks.result(batch.tasks[4], timeout=PATIENCE_S)
     assert order == [b"0", b"1", b"2"]
+
+
+async def test_a_full_queue_keeps_its_reason_and_a_lasting_refusal_is_not_retried(gaia_cluster):
+    limits = {"task.max_pending": "2", "task.max_dependents": "1"}
+    cluster = await asyncio.to_thread(gaia_cluster, 1, settings=limits)
+    async with cluster.client() as client:
+        first = await client.tasks.enqueue("grade")
+        await client.tasks.enqueue("grade", depends_on=[first])
+        with pytest.raises(ResourceExhaustedError) as full:
+            await client.tasks.enqueue("grade", timeout=1.5)
+        assert full.value.instance_reason == "QUEUE_FULL"
+        await client.cluster.update_settings({"task.max_pending": "9"})
+        with pytest.raises(ResourceExhaustedError) as lasting:
+            await client.tasks.enqueue("grade", depends_on=[first], timeout=PATIENCE_S)
+        assert (lasting.value.instance_reason, lasting.value.retry_after_ms) == (
+            "TOO_MANY_DEPENDENTS",
+            0,
+        )

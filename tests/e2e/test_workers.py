@@ -21,6 +21,7 @@ from gaia_grpc.errors import StaleClaimError
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import (
+    QUICK,
     SESSIONS_FAIL,
     changed_settings,
     eventually,
@@ -222,6 +223,30 @@ async def test_complaint_4_a_worker_that_was_paused_completes_nothing_that_passe
         assert counters["registrations"] == 2
         assert counters["lost"] >= 1
         await check_tasks(client, [task.task_id for task in tasks])
+
+
+async def test_a_frozen_worker_that_stops_leaves_its_successor_alone(gaia_cluster) -> None:
+    cluster = await asyncio.to_thread(gaia_cluster, 1, settings=QUICK)
+    async with (
+        cluster.client(timeout=PATIENCE_S) as client,
+        program("worker_process.py", cluster.addresses[0], "grader-0") as frozen,
+    ):
+
+        async def has(health) -> bool:
+            return [each.health async for each in client.sessions.list()] == [health]
+
+        await eventually(lambda: has(session_pb2.HEALTH_HEALTHY), "it has registered")
+        frozen.send_signal(signal.SIGSTOP)
+        async with changed_settings(client, SESSIONS_FAIL):
+            await eventually(lambda: has(session_pb2.HEALTH_FAILED), "its session failed")
+        successor = (await client.sessions.register("grader-0")).session
+        await client.tasks.enqueue("translate")
+        [task] = (await client.tasks.claim(successor.session_id)).tasks
+        frozen.send_signal(signal.SIGTERM)
+        frozen.send_signal(signal.SIGCONT)
+        await asyncio.wait_for(frozen.communicate(), PATIENCE_S)
+        assert await has(session_pb2.HEALTH_HEALTHY)
+        assert (await client.tasks.get(task.task_id)).task.claimed_by == successor.session_id
 
 
 async def test_a_script_without_asyncio(cluster3: Cluster) -> None:

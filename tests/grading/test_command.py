@@ -70,6 +70,32 @@ async def test_a_module_runs_and_finishes_its_task_on_sigterm(cluster1, tmp_path
         assert session_pb2.HEALTH_HEALTHY not in health
 
 
+POOLED = """
+import multiprocessing
+from grpc._cython import cygrpc
+
+def setup(worker, client):
+    @worker.task("pooled")
+    def pooled(job):
+        with multiprocessing.get_context("fork").Pool(2) as pool:
+            return f"{pool.map(abs, [-1, -2])} {cygrpc.is_fork_support_enabled()}".encode()
+"""
+
+
+@pytest.mark.e2e
+async def test_a_handler_can_use_multiprocessing(cluster1, tmp_path, monkeypatch):
+    monkeypatch.delenv("GRPC_ENABLE_FORK_SUPPORT", raising=False)
+    (tmp_path / "pooled.py").write_text(POOLED)
+    async with (
+        cluster1.client(timeout=PATIENCE_S) as client,
+        worker_process(cluster1, "pooled", cwd=tmp_path) as worker,
+    ):
+        assert await client.tasks.run("pooled", timeout=PATIENCE_S) == b"[1, 2] False"
+        worker.process.send_signal(signal.SIGTERM)
+        assert await worker.finish() == 0
+        assert "fork" not in worker.text.lower(), "the SDK warns if grpcio's fork support is on"
+
+
 @pytest.mark.e2e
 async def test_a_signal_ends_a_worker_that_waits_for_its_name(cluster1):
     async with cluster1.client(timeout=PATIENCE_S) as client:
