@@ -49,7 +49,7 @@ export GRPC_VERBOSITY ?= NONE
 
 .PHONY: help setup setup-run setup-quick setup-scenarios js-tools js proto proto-check proto-image \
         reference demo up pytest test check format suite gates race coverage long bench sim chaos \
-        fuzz mutants fit fit-grader evaluate evaluation-tools report screenshots llama clean
+        soak fuzz mutants fit fit-grader evaluate evaluation-tools report screenshots llama clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
@@ -176,6 +176,9 @@ sim: setup ## simulate clusters in memory with random faults (SEEDS=how many, SE
 chaos: setup ## run real peers with random faults and check all answers (MINUTES=n, SEED=n repeats a run)
 	@$(PY) -m tests.chaos --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) $(ARGS)
 	@$(if $(SEED)$(ARGS),,GAIA_LONG=1 $(PY) -m pytest -q -rP tests/e2e/test_workers.py -k killed)
+
+soak: setup ## run real peers at their default settings under ordinary load, and report each minute (MINUTES=n)
+	@$(PY) -m tests.soak --minutes $(MINUTES) $(ARGS)
 
 fuzz: setup ## search for input that breaks a reader of files, a door or the transport (MINUTES=n, ONLY=http2)
 	@$(PY) -c 'import atheris' 2>/dev/null || $(PY) -m pip install --quiet atheris

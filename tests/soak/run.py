@@ -1,0 +1,121 @@
+"""Runs the users against capped peers, and reports each minute."""
+
+import asyncio
+import sys
+from contextlib import AsyncExitStack
+
+import psutil
+
+from gaia_grpc.client import Client
+from gaia_grpc.testing import Cluster
+from tests.soak import users as people
+
+MIB = 1 << 20
+CAP_BYTES = 2 << 30
+CAPPED = (
+    "-c",
+    f"import resource, runpy; resource.setrlimit(resource.RLIMIT_DATA, ({CAP_BYTES},) * 2); "
+    "runpy.run_module('gaia_grpc', run_name='__main__')",
+)
+"""Unlike a control group, this needs no privileges. It also counts memory that is not touched."""
+APPS = 4
+OVERTIME_S = 2 * people.STARVED_S + 60
+HEADINGS = (
+    "minute  payloads GB  results  waiting  delay s  "
+    "memory MiB  disk MiB  written MiB  for each MB  CPU %"
+)
+LEGEND = (
+    "Memory, disk, writes and CPU are those of the peer with the most, in that minute. "
+    "Delay is the longest wait for a result beyond its handler's time."
+)
+
+
+def say(line):
+    sys.stdout.write(f"{line}\n")
+    sys.stdout.flush()
+
+
+def size_of(folder):
+    sizes = []
+    for path in folder.rglob("*"):
+        try:
+            sizes.append(path.stat().st_size)
+        except FileNotFoundError:  # a snapshot that was replaced meanwhile
+            continue
+    return sum(sizes)
+
+
+async def report_each_minute(cluster, users):
+    """Runs until it is cancelled, or until a peer has died."""
+    peers = [cluster.peer(node_id) for node_id in cluster.node_ids]
+    processes = [psutil.Process(peer.pid) for peer in peers]
+
+    def totals():
+        return [(each.io_counters().write_bytes, sum(each.cpu_times()[:2])) for each in processes]
+
+    say(f"{LEGEND}\n{HEADINGS}")
+    minute, before, sent_before = 0, totals(), 0
+    while True:
+        memory = users.longest_delay_s = 0
+        for _ in range(60):
+            await asyncio.sleep(1)
+            for peer in peers:
+                assert peer.running, f"{peer.node_id} has died:\n{peer.log_tail()[-1_500:]}"
+            memory = max(memory, *(each.memory_info().rss for each in processes))
+        now, sent = totals(), users.counts["payload_bytes"]
+        written, cpu_s = (
+            max(new[at] - old[at] for new, old in zip(now, before, strict=True)) for at in (0, 1)
+        )
+        disk = max(size_of(peer.data_dir) for peer in peers)
+        minute += 1
+        say(
+            f"{minute:6} {sent / 1e9:12.2f} {users.counts['results']:8} {users.waiting:8} "
+            f"{users.longest_delay_s:8.1f} {memory // MIB:11} {disk // MIB:9} {written // MIB:12} "
+            f"{written / max(sent - sent_before, 1):12.1f} {cpu_s / 0.6:6.0f}"
+        )
+        before, sent_before = now, sent
+
+
+async def use(cluster, users):
+    async with AsyncExitStack() as stack:
+        apps = [
+            await stack.enter_async_context(Client.connect(cluster.addresses)) for _ in range(APPS)
+        ]
+        for name in ("grader-1", "grader-2"):
+            host = await stack.enter_async_context(Client.connect(cluster.addresses))
+            await stack.enter_async_context(users.grader(host, name))
+        async with asyncio.TaskGroup() as group:
+            endless = (report_each_minute(cluster, users), users.restart_the_converter())
+            helpers = [group.create_task(each) for each in endless]
+            work = (
+                *(users.call(apps[at % APPS], at) for at in range(people.CALLERS)),
+                *(users.upload(apps[at % APPS]) for at in range(people.UPLOADERS)),
+                *(users.convert(apps[0]) for _ in range(people.CONVERTERS)),
+                *(users.hold_the_lock(apps[at], f"app-{at}") for at in range(people.LOCK_HOLDERS)),
+                users.send_deadly_documents(apps[0]),
+                users.back_up(),
+            )
+            await asyncio.wait([group.create_task(each) for each in work])
+            for helper in helpers:
+                helper.cancel()
+        completed = (await apps[0].tasks.stats()).completed_total
+    if completed != users.counts["results"]:
+        users.faults.append(
+            f"{completed} tasks were completed, for {users.counts['results']} results"
+        )
+
+
+async def soak(minutes, megabytes_per_s, seed=1):
+    """Returns the faults, and the counts of what the users did."""
+    with Cluster(3, program=CAPPED) as cluster:
+        users = people.Users(cluster, minutes * 60, seed, megabytes_per_s)
+        try:
+            async with asyncio.timeout(minutes * 60 + OVERTIME_S):
+                await use(cluster, users)
+            await cluster.aio.wait_applied_equal()
+            users.counts["term"] = cluster.status(cluster.leader()).term
+        except* Exception as group:
+            users.faults += sorted({f"{type(at).__name__}: {at}" for at in group.exceptions})[:10]
+        dead = [name for name in cluster.node_ids if not cluster.peer(name).running]
+        users.faults += [f"{name} has died" for name in dead]
+    return users.faults, users.counts
