@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Iterable
+from weakref import WeakSet
 
 import grpc
 from gaia.cluster.v1 import cluster_pb2
@@ -57,6 +58,8 @@ class PeerSet:
         self._looks: dict[str, tuple[float, asyncio.Task[Status | None]]] = {}
         """The newest request for each peer's status, with the loop time of its start."""
         self._checks: dict[str, asyncio.Task[bool]] = {}
+        self.streams: WeakSet[object] = WeakSet()
+        """The open streams at all these peers."""
 
     # --- known peers ---
 

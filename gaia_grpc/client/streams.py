@@ -31,6 +31,8 @@ Item = TypeVar("Item")
 StreamMethod = Callable[[Peer], grpc.aio.UnaryStreamMultiCallable[Request, Response]]
 
 FIRST_MESSAGE_S = 5.0
+SPREAD_FROM_STREAMS = 100
+"""Each open stream costs its peer CPU time. So many are too many for the leader alone."""
 
 
 class ResumableStream(Generic[Request, Response]):
@@ -45,6 +47,7 @@ class ResumableStream(Generic[Request, Response]):
         silence: float,
         timeout: Seconds | None = None,
         address: str | None = None,
+        may_spread: bool = False,
     ) -> None:
         """Does no I/O.
 
@@ -55,7 +58,9 @@ class ResumableStream(Generic[Request, Response]):
             silence: seconds without a message after which another peer is asked.
             timeout: seconds without an answer from any peer before an error; None never gives up.
             address: the peer to ask first; by default the one that calls go to.
+            may_spread: whether the default is any peer, once the client has many streams.
         """
+        self._may_spread = may_spread
         self._connection = connection
         self._way: Way[Request] | None = None
         """That of the last connect."""
@@ -135,6 +140,9 @@ class ResumableStream(Generic[Request, Response]):
         if self._way is not None and self._way.connection.peers is not peers:
             self._address = None  # it belongs to the cell that the school has left
         peer = peers.preferred if self._address is None else peers.get(self._address)
+        if self._address is None and self._may_spread and len(peers.streams) >= SPREAD_FROM_STREAMS:
+            peer = peers.spread(self._connection.draw(), self.time())
+        peers.streams.add(self)
         self._way, self._address = way, peer.address
         await peers.require(peer)
         # The RPC has no deadline, since a watch may last for days. `silence` is its limit instead.
@@ -208,6 +216,8 @@ class ResumableStream(Generic[Request, Response]):
     async def _drop(self) -> None:
         rpc, read = self._rpc, self._read
         self._rpc = self._read = None
+        if self._way is not None:
+            self._way.connection.peers.streams.discard(self)
         if rpc is not None:
             rpc.cancel()
         if read is not None:

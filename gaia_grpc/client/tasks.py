@@ -114,7 +114,7 @@ class TasksApi(TaskReads):
             NotFoundError: it never existed, or the cluster no longer keeps it.
             UndecodableError: the codec can't read the result.
         """
-        return codec.decode(result_of(await self.wait(task, timeout=timeout)))
+        return codec.decode(result_of(await self._finished(task, timeout, without_payload=True)))
 
     async def run(
         self,
@@ -162,11 +162,20 @@ class TasksApi(TaskReads):
             NotFoundError: it never existed, or the cluster no longer keeps it.
             UnavailableError: no peer answers.
         """
+        return await self._finished(task, timeout, without_payload=False)
+
+    async def _finished(
+        self, task: TaskRef, timeout: Seconds | None, *, without_payload: bool
+    ) -> task_pb2.Task:
         task_id = task_id_of(task, "task")
+        request = task_pb2.GetTaskRequest(task_id=task_id, without_payload=without_payload)
 
         async def get() -> task_pb2.Task:
             # The caller's timeout, since the default of the connection would end during an outage.
-            return (await self.get(task_id, timeout=timeout)).task
+            found: task_pb2.GetTaskResponse = await self._connection.call(
+                lambda peer: peer.tasks.GetTask, request, timeout=timeout
+            )
+            return found.task
 
         return await finished(
             get, lambda: self.watch(task_id=task_id), task_id, to_seconds(timeout)

@@ -86,6 +86,7 @@ class StateWatch(Subscription[Response], Generic[Request, Response]):
                 silence=3 * interval + 1,
                 timeout=timeout,
                 address=address,
+                may_spread=bool(getattr(request, "task_id", "")),
             )
         )
 

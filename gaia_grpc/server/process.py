@@ -23,6 +23,7 @@ from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import ConfigError, GaiaError
 from gaia_grpc.node.clock import Clock
 from gaia_grpc.node.collecting import ShortCollections
+from gaia_grpc.server.allocator import keep_freed_buffers
 from gaia_grpc.server.peer_server import PeerServer
 
 EXIT_FAILURE = 1
@@ -38,6 +39,7 @@ def run(config: PeerConfig, clock: Clock | None = None) -> int:
     """
     configure_logs(config.log_level, config.log_format)
     open_files.raise_limit()
+    keep_freed_buffers()
     with asyncio.Runner(loop_factory=_loop_factory()) as runner:
         exit_code = runner.run(serve(config, clock))
     if any(thread.name in DISK_THREADS for thread in threading.enumerate()):

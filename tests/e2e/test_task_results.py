@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
+from contextlib import AsyncExitStack
 
 import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import JSON, Job, Retry, Worker, new_task
+from gaia_grpc.client.streams import SPREAD_FROM_STREAMS
 from gaia_grpc.errors import ResourceExhaustedError, TaskCancelledError, TaskFailedError
 from gaia_grpc.testing import Cluster
 from tests.support.patience import PATIENCE_S
@@ -150,7 +152,17 @@ async def test_a_full_queue_keeps_its_reason_and_a_lasting_refusal_is_not_retrie
         await client.cluster.update_settings({"task.max_pending": "9"})
         with pytest.raises(ResourceExhaustedError) as lasting:
             await client.tasks.enqueue("grade", depends_on=[first], timeout=PATIENCE_S)
-        assert (lasting.value.instance_reason, lasting.value.retry_after_ms) == (
-            "TOO_MANY_DEPENDENTS",
-            0,
-        )
+        assert lasting.value.instance_reason == "TOO_MANY_DEPENDENTS"
+        assert lasting.value.retry_after_ms is None, "so nobody retries it"
+
+
+async def test_many_waits_for_results_are_spread_over_the_peers(cluster3):
+    async with cluster3.client(timeout=PATIENCE_S) as client, AsyncExitStack() as stack:
+        task = await client.tasks.enqueue("unserved")
+        addresses = []
+        while len(addresses) < SPREAD_FROM_STREAMS or len(set(addresses)) < 3:
+            watch = await stack.enter_async_context(client.tasks.watch(task_id=task))
+            await watch.next(PATIENCE_S)
+            addresses.append(watch.address)
+            assert len(addresses) < 10 * SPREAD_FROM_STREAMS
+    assert set(addresses) == set(cluster3.addresses)

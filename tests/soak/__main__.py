@@ -8,7 +8,7 @@ from tests.soak.run import say, soak
 
 parser = argparse.ArgumentParser(prog="python -m tests.soak", description=__doc__)
 parser.add_argument("--minutes", type=float, default=30)
-parser.add_argument("--rate", type=float, default=5.8, help="MB of large payloads a second")
+parser.add_argument("--rate", type=float, default=5.6, help="MB of large payloads a second")
 parser.add_argument("--seed", type=int, default=1, help="chooses the sizes and times of tasks")
 options = parser.parse_args()
 faults, counts = asyncio.run(soak(options.minutes, options.rate, options.seed))

@@ -9,6 +9,7 @@ import psutil
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
 from tests.soak import users as people
+from tests.support.pages import ROOT
 
 MIB = 1 << 20
 CAP_BYTES = 2 << 30
@@ -19,6 +20,7 @@ CAPPED = (
 )
 """Unlike a control group, this needs no privileges. It also counts memory that is not touched."""
 APPS = 4
+LOGS = ROOT / ".cache/soak"
 OVERTIME_S = 2 * people.STARVED_S + 60
 HEADINGS = (
     "minute  payloads GB  results  waiting  delay s  "
@@ -118,4 +120,7 @@ async def soak(minutes, megabytes_per_s, seed=1):
             users.faults += sorted({f"{type(at).__name__}: {at}" for at in group.exceptions})[:10]
         dead = [name for name in cluster.node_ids if not cluster.peer(name).running]
         users.faults += [f"{name} has died" for name in dead]
+        LOGS.mkdir(parents=True, exist_ok=True)
+        for name in cluster.node_ids:
+            (LOGS / f"{name}.log").write_text(cluster.peer(name).log())
     return users.faults, users.counts

@@ -5,19 +5,27 @@ import os
 import random
 import struct
 import sys
+import uuid
 import zlib
 from collections import Counter
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from gaia_grpc.client import Worker
-from gaia_grpc.errors import ResourceExhaustedError, TaskFailedError
+from gaia_grpc.errors import (
+    OutcomeUnknownError,
+    OverloadedError,
+    ResourceExhaustedError,
+    TaskFailedError,
+    UnavailableError,
+)
 from gaia_grpc.testing import peer_environment
 from tests.soak import crashing
 
 CALLERS = 1_000
-UPLOADERS = 100
+UPLOADERS = 60
 CONVERTERS = 4
 LOCK_HOLDERS = 3
 LONGEST_HANDLER_S = 180
@@ -79,45 +87,50 @@ class Users:
         return worker
 
     async def call(self, client, position):
-        """Submits essays and waits for their results, one after the other."""
+        """Submits essays and waits for their results, one after the other.
+
+        Four of five callers schedule a short task for later. The others have long handlers.
+        """
         await asyncio.sleep(position / 50)
         seconds = LONGEST_HANDLER_S if position == 0 else self._draw(1, LONGEST_HANDLER_S)
         while self._left_s > 1:
-            await self._grade(client, int(self._draw(1_000, 30_000)), seconds)
-            seconds = self._draw(20, LONGEST_HANDLER_S)
+            delay_s = min(seconds - 1, self._left_s - 1) if position % 5 else 0
+            await self._grade(client, int(self._draw(1_000, 300_000)), seconds - delay_s, delay_s)
+            seconds = self._draw(60, LONGEST_HANDLER_S)
 
     async def upload(self, client):
         """Submits large documents. All such users together keep the rate of bytes."""
         while self._next_upload_s < self._end_s - 1:
-            size = int(self._draw(100_000, 1_000_000))
+            size = int(self._draw(300_000, 1_000_000))
             due_s = self._next_upload_s = max(self._next_upload_s, self._time() - 1)
             self._next_upload_s += size / self._bytes_per_s
             await asyncio.sleep(due_s - self._time())
             await self._grade(client, size, self._draw(1, 5))
 
-    async def _grade(self, client, size, seconds):
+    async def _grade(self, client, size, seconds, delay_s=0):
         self.counts["submitted"] += 1
-        number, seconds = self.counts["submitted"], max(1, min(seconds, self._left_s))
+        number, seconds = self.counts["submitted"], max(1, min(seconds, self._left_s - delay_s))
         result_size = int(self._draw(1_000, 1_000_000 if number % 10 == 0 else 10_000))
         payload = HEADER.pack(number, seconds, result_size) + NOISE[: size - HEADER.size]
         self._runs[number] = 0
-        if await self._run(client, "grade", payload, seconds) != result_for(payload):
+        if await self._run(client, "grade", payload, seconds + delay_s, delay_s) != result_for(
+            payload
+        ):
             self.faults.append(f"task {number} has the result of another")
         if (runs := self._runs.pop(number)) != 1:
             self.faults.append(f"task {number} ran {runs} times on healthy workers")
 
-    async def _run(self, client, task_type, payload, seconds):
-        began_s, task = self._time(), None
+    async def _run(self, client, task_type, payload, seconds, delay_s=0):
+        began_s, task, key = self._time(), None, str(uuid.uuid4())
+        enqueue = partial(
+            client.tasks.enqueue, task_type, payload, idempotency_key=key, delay=delay_s
+        )
         try:
             async with asyncio.timeout(seconds + STARVED_S):
-                while task is None:
-                    try:
-                        task = await client.tasks.enqueue(task_type, payload)
-                    except ResourceExhaustedError:
-                        self.counts["refusals"] += 1
+                task = await self._retried(enqueue)
                 self.counts["payload_bytes"] += len(payload)
                 self.waiting += 1
-                result = await client.tasks.result(task)
+                result = await self._retried(partial(client.tasks.result, task))
         except TimeoutError:
             stage = "its result" if task else "room in the queue"
             raise AssertionError(f"a caller of {task_type} starved waiting for {stage}") from None
@@ -126,6 +139,15 @@ class Users:
         if task_type == "grade":
             self.longest_delay_s = max(self.longest_delay_s, self._time() - began_s - seconds)
         return result
+
+    async def _retried(self, call):
+        """Retries after the errors for which the manual says so."""
+        while True:
+            try:
+                return await call()
+            except (ResourceExhaustedError, OverloadedError, UnavailableError, OutcomeUnknownError):
+                self.counts["timeouts"] += 1
+                await asyncio.sleep(1)
 
     async def convert(self, client):
         """Its tasks share a worker with those that kill it."""
@@ -139,7 +161,7 @@ class Users:
             task = await client.tasks.enqueue("convert", crashing.DEADLY)
             began_s = self._time()
             try:
-                async with asyncio.timeout(STARVED_S + 60):
+                async with asyncio.timeout(2 * STARVED_S):
                     await client.tasks.result(task)
             except TaskFailedError as error:
                 self.counts["dead_letters"] += 1

@@ -27,7 +27,7 @@ from gaia_grpc.node.loop.pending import Proposal
 from gaia_grpc.node.memory_limit import memory_limit_bytes
 
 PIECE_BYTES = 128 << 10
-MAX_PIECES_UNDER_WAY = 4
+MAX_PIECES_UNDER_WAY = 8
 """Pieces in the log that are not applied yet, of all commands together."""
 MAX_COMMANDS_UNDER_WAY = 8
 MAX_BACKLOG_S = 1.5

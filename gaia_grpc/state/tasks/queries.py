@@ -47,7 +47,12 @@ class TaskQueries:
         history_most = self._context.settings.integer("task.max_history")
         task = self._store.existing(body.task_id)
         whole = not self._context.slim
-        message = self._store.message(task, payload=whole, result=whole, history_most=history_most)
+        message = self._store.message(
+            task,
+            payload=whole and not body.without_payload,
+            result=whole,
+            history_most=history_most,
+        )
         return query_pb2.QueryResult(get_task=task_pb2.GetTaskResponse(task=message))
 
     def list_page(self, body: task_pb2.ListTasksRequest, now_ms: int) -> query_pb2.QueryResult:

@@ -212,3 +212,10 @@ def test_an_upgrade_deletes_nothing_and_leaves_room_for_twice_as_much():
     assert all(is_kept(log, each) for each in ids)
     settings = log.ask(get_settings={}).get_settings.settings.settings
     assert {each.name: each.value for each in settings}["task.dead_retention"] == "0ms"
+
+
+def test_a_caller_can_read_the_result_without_the_payload():
+    log, session = small()
+    asked = {"task_id": run(log, session, result=b"A"), "without_payload": True}
+    task = log.ask(get_task=asked).get_task.task
+    assert (task.payload, task.result) == (b"", b"A")

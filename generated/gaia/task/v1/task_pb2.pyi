@@ -1423,19 +1423,23 @@ class GetTaskRequest(_message.Message):
 
     TASK_ID_FIELD_NUMBER: _builtins.int
     CONSISTENCY_FIELD_NUMBER: _builtins.int
+    WITHOUT_PAYLOAD_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     consistency: _common_pb2.Consistency.ValueType
     """Freshness of the answer; linearizable by default."""
+    without_payload: _builtins.bool
+    """Leaves out the payload and the checkpoint, for a caller that only wants the result."""
     def __init__(
         self,
         *,
         task_id: _builtins.str = ...,
         consistency: _common_pb2.Consistency.ValueType = ...,
+        without_payload: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["consistency", b"consistency", "task_id", b"task_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["consistency", b"consistency", "task_id", b"task_id", "without_payload", b"without_payload"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
