@@ -97,12 +97,14 @@ async def test_defect_17_recording_into_a_closing_buffer_is_counted_or_refused(
     """Three threads record while the buffer is closed. All accepted metrics are in the window."""
     buffer = client3.metrics.buffer(student_id="d17-close", app_name="math", max_pending=1_000_000)
     taken: list[int] = []
-    under_way = threading.Event()
+    under_way, closed = threading.Event(), threading.Event()
 
     def app() -> None:
         for count in range(1_000_000):
             if count == 300:
                 under_way.set()
+            if count == 5_000:  # more would not fit into the window
+                closed.wait(PATIENCE_S)
             try:
                 assert buffer.record("score", 1.0)
             except UnavailableError:
@@ -114,6 +116,7 @@ async def test_defect_17_recording_into_a_closing_buffer_is_counted_or_refused(
         thread.start()
     assert await asyncio.to_thread(under_way.wait, PATIENCE_S)
     await buffer.close()
+    closed.set()
     for thread in threads:
         await asyncio.to_thread(thread.join, PATIENCE_S)
     with pytest.raises(UnavailableError):
