@@ -82,16 +82,18 @@ def pytest_collection_finish() -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
-    """Pauses the counting of covered lines in tests marked `uncounted`."""
+    """Pauses the counting of covered lines in tests marked `uncounted`.
+
+    The public `stop` and `start` would look at all loaded modules each time, which takes 0.1 s.
+    """
     counting = coverage.Coverage.current() if item.get_closest_marker("uncounted") else None
     if counting is not None:
-        counting.stop()
+        counting._collector.pause()
     try:
         yield
     finally:
         if counting is not None:
-            counting.start()
-            os.environ.pop(COUNT_IN_CHILDREN, None)
+            counting._collector.resume()
 
 
 # --- make race --------------------------------------------------------------------------------

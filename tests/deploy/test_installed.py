@@ -47,8 +47,8 @@ class Installation:
         self.variables |= {"PYTHONUNBUFFERED": "1", "UV_PYTHON_DOWNLOADS": "never"}
         self.variables["PIP_COMPILE"] = "0"  # most modules are never loaded
 
-    def create(self):
-        self.run(sys.executable, "-m", "venv", self.venv)
+    def create(self, *options):
+        self.run(sys.executable, "-m", "venv", *options, self.venv)
         return self
 
     def run(self, *command):
@@ -138,7 +138,6 @@ def test_the_demos_and_a_local_cluster_work_outside_the_checkout(wheel, tmp_path
     installed = Installation(tmp_path).create()
     installed.python("-m", "pip", "install", f"gaia-grpc[web] @ {wheel.as_uri()}")
     assert (installed.venv / "share/gaia/prometheus/gaia.rules.yml").exists()
-    check_demo(installed)
     check_web_demo(installed)
     if (ROOT / ".git").exists():
         # Git gives the last commit. Debian 12's pip takes no such URL without a host.
@@ -147,7 +146,14 @@ def test_the_demos_and_a_local_cluster_work_outside_the_checkout(wheel, tmp_path
     check_up(installed)
 
 
-def install_lowest(folder, wheel, extras=()):
+@pytest.fixture(scope="module")
+def uv(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("uv")
+    subprocess.run([sys.executable, "-m", "pip", "install", "--target", folder, "uv"], check=True)
+    return folder / "bin/uv"
+
+
+def install_lowest(folder, wheel, uv_program, extras=()):
     """Installs the lowest direct dependencies; fails if a lower bound can't be installed.
 
     With extras, only their own bounds must hold: they may need newer basic dependencies.
@@ -159,23 +165,21 @@ def install_lowest(folder, wheel, extras=()):
         caps.append(f"{wanted.name}<{bound.major}.{bound.minor + 1}")
     # Without caps, uv raises a package silently if that suits another one that it chose before.
     (folder / "caps.txt").write_text("\n".join(caps))
-    installed = Installation(folder).create()
-    installed.python("-m", "pip", "install", "uv")
-    uv = ("-m", "uv", "pip", "install")
+    installed = Installation(folder).create("--without-pip")
+    uv = (uv_program, "pip", "install", "--python", installed.venv)
     lowest = ("--resolution", "lowest-direct", "-c", "caps.txt", "-r", ROOT / "pyproject.toml")
-    installed.python(*uv, *lowest, *(f"--extra={name}" for name in extras))
-    installed.python(*uv, "--no-deps", wheel)
+    installed.run(*uv, *lowest, *(f"--extra={name}" for name in extras))
+    installed.run(*uv, "--no-deps", wheel)
     return installed
 
 
-def test_the_demo_works_on_the_lowest_versions(wheel, tmp_path):
-    installed = install_lowest(tmp_path, wheel)
+def test_the_demo_works_on_the_lowest_versions(wheel, uv, tmp_path):
+    installed = install_lowest(tmp_path, wheel, uv)
     check_demo(installed, "--secure")
 
 
-def test_the_extras_work_on_their_lowest_versions(wheel, tmp_path):
-    installed = install_lowest(tmp_path, wheel, EXTRAS_OF_USERS)
-    check_web_demo(installed)
+def test_the_extras_work_on_their_lowest_versions(wheel, uv, tmp_path):
+    installed = install_lowest(tmp_path, wheel, uv, EXTRAS_OF_USERS)
     check_up(installed)
     with installed.running(
         READY, "up", "--secure", "--data-dir", "secure", "--base-port", free_base_port(),

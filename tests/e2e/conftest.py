@@ -7,6 +7,7 @@ access to a process.
 from __future__ import annotations
 
 import asyncio
+import os
 from collections.abc import AsyncIterator, Callable
 from contextlib import ExitStack
 from pathlib import Path
@@ -21,7 +22,7 @@ from tests.e2e.support import QUICK
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT, _shared_clusters
 from tests.support.quick_run import SUBJECTS
-from tests.support.transports import both_transports
+from tests.support.transports import both_transports, is_mixed, mix_transports
 from tests.support.twin_cluster import Served, TwinCluster
 
 __all__ = ["_shared_clusters"]
@@ -51,10 +52,13 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 @pytest.fixture(scope="module", autouse=True, params=both_transports())
 def transport(request):
-    """Runs a file on each transport in turn. A cluster that its tests share depends on this."""
+    """Chooses the transports of a file. A cluster that its tests share depends on this."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setenv(VARIABLE, request.param)
-        yield request.param
+        if is_mixed(request.path):
+            mix_transports(patch, request.path)
+        else:
+            patch.setenv(VARIABLE, request.param)
+        yield os.environ[VARIABLE]
 
 
 @pytest.fixture(scope="module")

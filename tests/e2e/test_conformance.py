@@ -7,7 +7,6 @@ import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
-from functools import partial
 
 import pytest
 
@@ -75,20 +74,25 @@ def test_the_examples_pass_on_both_transports_and_spoilt_ones_fail(tmp_path):
     for language in LANGUAGES:
         subprocess.run([EXAMPLES / "run", language, "build"], check=True)
     expected = {(role, f"examples/run {each} {role}"): [] for each in LANGUAGES for role in ROLES}
-    for rule, role, changes in few(SPOILT, 3):
-        expected[role, spoil(tmp_path / rule, role, changes)] = [rule]
-    named = [f"--{role}={command}" for role, command in expected]
+    spoilt = {
+        (role, spoil(tmp_path / rule, role, changes)): [rule]
+        for rule, role, changes in few(SPOILT, 3)
+    }
+    # The rules are judged alike on each transport.
+    plans = dict(zip(TRANSPORTS, (expected | spoilt, expected), strict=True))
+    named = [[f"--{role}={command}" for role, command in plan] for plan in plans.values()]
     with ThreadPoolExecutor() as pool:  # most of a run is waiting
-        runs = pool.map(partial(run_conformance, named), TRANSPORTS)
-    for transport, done in zip(TRANSPORTS, runs, strict=True):
-        assert (done.returncode, bool(done.stdout)) == (1, True), done.stderr
+        runs = pool.map(run_conformance, named, plans)
+    for (transport, expected), done in zip(plans.items(), runs, strict=True):
+        has_spoilt = any(expected.values())
+        assert (done.returncode, bool(done.stdout)) == (int(has_spoilt), True), done.stderr
         programs = json.loads(done.stdout)["programs"]
         for each in programs:
             pauses, rates = list(each["pauseSeconds"].values()), list(each["rates"].values())
             report(f"{transport}, {each['command']}: pauses {pauses} s, rates {rates}")
         broken = {(each["role"], each["command"]): list(each["brokenRules"]) for each in programs}
         assert broken == expected, done.stderr
-        assert 'broke the rule "failover": in freeze-' in done.stderr
+        assert ('broke the rule "failover": in freeze-' in done.stderr) == has_spoilt
         assert tuple(programs[0]["pauseSeconds"]) == FAULTS
 
 

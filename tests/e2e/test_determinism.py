@@ -9,6 +9,7 @@ replays the whole log.
 from __future__ import annotations
 
 import asyncio
+import os
 from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
 
@@ -22,8 +23,8 @@ from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import QUICK, SESSIONS_FAIL
 from tests.support.patience import PATIENCE_S
 
-ENTRIES = 1_500
-EVERY = 500
+EVERY = 500 if os.environ.get("GAIA_LONG") else 250
+ENTRIES = 3 * EVERY
 DAY_S = 86_400
 SHORT_TIMES = {**QUICK, **SESSIONS_FAIL, "task.claim_timeout": "2s"}
 """Sessions and claims come to their end too."""

@@ -116,6 +116,10 @@ def run_node(code: str, folder: Path, modules: Path, **environment: str) -> str:
     return run("node", "main.js", folder=folder, **paths, **environment)
 
 
+BRIEF_JVM = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+"""For a short run, the optimizing compiler costs more than it saves."""
+
+
 def run_java(code: str, folder: Path) -> str:
     need("javac", "protoc", "grpc_java_plugin")
     for name in ("grpc-netty", "netty-all", "perfmark-api", "protobuf"):
@@ -126,7 +130,9 @@ def run_java(code: str, folder: Path) -> str:
     paths = f"{folder}:{JAVA_LIBRARIES}/*"
     run(
         "javac",
+        *(f"-J{option}" for option in BRIEF_JVM),
         "-nowarn",
+        "-proc:none",
         "-cp",
         paths,
         "-sourcepath",
@@ -136,7 +142,7 @@ def run_java(code: str, folder: Path) -> str:
         "Main.java",
         folder=folder,
     )
-    return run("java", "-cp", paths, "Main", folder=folder)
+    return run("java", *BRIEF_JVM, "-cp", paths, "Main", folder=folder)
 
 
 def example(name: str, language: str) -> tuple[str, str]:

@@ -13,6 +13,7 @@ from gaia_grpc.grading.model import EXAMPLE_ANSWER
 from gaia_grpc.testing import Cluster, JetStreamCluster
 from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 from tests.support.stand_in import Says
 from tests.support.worker_process import graded, worker_process
 
@@ -29,7 +30,7 @@ SETTINGS = {
 DEAREST = Says(tokens=(13_000, 2_048))
 
 
-@pytest.mark.parametrize("engine", [Cluster, JetStreamCluster])
+@pytest.mark.parametrize("engine", few([Cluster, JetStreamCluster], 1))
 async def test_the_provider_bills_at_most_the_cap(engine, stand_in):
     estimate = stand_in.grader("openai").estimate
     options = (*stand_in.options("openai"), "--name", "grader", "--concurrency", "2")

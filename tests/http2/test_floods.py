@@ -45,6 +45,8 @@ SLOW_ELECTIONS = {
 IDLE_CONNECTIONS = 1_000 if LONG else 200
 HANDSHAKES = 1_000 if LONG else 300
 """On a busy machine 1,000 take longer than the 20 s that a peer allows for one."""
+CALLS = 20_000 if LONG else 5_000
+"""Of one connection; a whole peer allows 4,000."""
 FLOOD_S = 60
 ROUND_TRIP = f.frame(f.SETTINGS)
 """A flood waits for the response to it, and so stays within its window."""
@@ -135,24 +137,24 @@ def pings():
 
 
 def settings():
-    for _ in range(100):
+    for _ in range(CALLS // 200):
         yield f.frame(f.SETTINGS) * 1_000
 
 
 def resets():
-    for number in f.numbers(40_000):
+    for number in f.numbers(2 * CALLS):
         yield f.request(number, ENQUEUE) + f.reset(number)
 
 
 def open_calls():
-    for number in f.numbers(20_000):
+    for number in f.numbers(CALLS):
         yield f.request(number, ENQUEUE)
 
 
 def swelling_headers():
     first = f.request_block(ENQUEUE)
     yield f.headers(1, first + f.block([("a", "b" * 4_000)], indexed=True))
-    for number in f.numbers(20_000)[1:]:
+    for number in f.numbers(CALLS)[1:]:
         yield f.headers(number, first + b"\xbe" * (3 if number % 10 > 1 else 30))
 
 

@@ -28,7 +28,7 @@ from tests.support.quick_run import is_quick
 SERVERS = 3
 """The peers of a cluster come from different ones, so that their hash seeds differ; not so in the
 quick run."""
-USUAL_START = ("benchmarks", "compat", "server", "testing")
+USUAL_START = ("benchmarks", "server", "testing")
 """Folders of tests that are about the processes themselves."""
 SERVE = [sys.executable, *process.PROGRAM, "serve", "--node-id"]
 WEB = [sys.executable, *process.PROGRAM, "web"]

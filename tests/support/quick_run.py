@@ -16,9 +16,9 @@ SLOW = frozenset(
     for name in (
         "benchmarks", "chaos", "classroom", "cli", "client", "compat", "deploy", "e2e",
         "evaluation", "grading", "http2", "limits", "mutants", "node", "report", "rosters",
-        "server", "services/streams", "services/two_worlds", "sim", "state/detector", "systemd",
-        "testing", "web", "year", "services/test_batches.py", "storage/test_sealed_file.py",
-        "test_recovery.py",
+        "server", "services/streams", "services/two_worlds", "sim", "soak", "state/detector",
+        "systemd", "testing", "web", "year", "services/test_batches.py",
+        "storage/test_sealed_file.py", "test_recovery.py",
         # These read the whole source or manual, or need more than the extra `test`.
         "contract/test_architecture.py", "contract/test_code_map.py",
         "contract/test_environment.py", "contract/test_pages.py", "contract/test_reference.py",
@@ -30,6 +30,7 @@ SLOW = frozenset(
 """All tests in these folders and files are slow, without a marker of their own."""
 LONGEST = (
     "tests/systemd/",
+    "tests/soak/",
     "tests/deploy/test_installed.py",
     "tests/year/",
     "tests/e2e/test_conformance.py",
@@ -69,6 +70,11 @@ THE_REST = "These were the quick tests. `pytest --all` adds the slow ones; `make
 def few(seeds, count):
     """Returns the first `count` seeds, and in `make long` all."""
     return list(seeds if os.environ.get("GAIA_LONG") else seeds[:count])
+
+
+def spread(positions, step):
+    """Returns one position in each `step`, and in `make long` all."""
+    return positions if os.environ.get("GAIA_LONG") else positions[::step]
 
 
 def pytest_addoption(parser):

@@ -1,16 +1,20 @@
-"""Runs the tests of ports and the end-to-end tests a second time, on the transport nghttp2.
+"""Runs the tests about connections a second time, on the transport nghttp2.
 
 The fixture `transport` sets GAIA_TRANSPORT, which the helpers of tests, real peers and the SDK
 follow. If that variable is set for the whole run, each test runs once, on that transport.
+
+The other end-to-end tests run once, on peers of both transports; with GAIA_LONG=1 on each in turn.
 """
 
 from __future__ import annotations
 
 import os
+import zlib
 
 import pytest
 
-from gaia_grpc.http2.choice import GRPCIO, NGHTTP2, VARIABLE, choose_transport
+from gaia_grpc.http2.choice import GRPCIO, NGHTTP2, TRANSPORTS, VARIABLE, choose_transport
+from gaia_grpc.testing.process import PeerProcess
 from tests.support.quick_run import TESTS
 
 FOLDERS = (TESTS / "services", TESTS / "transport")
@@ -19,6 +23,11 @@ HELPERS = {"serve_peer", "serve_school", "ClientPort", "create_nghttp2_server"}
 """In these folders, a test opens a port if it has such a fixture or its module such a helper."""
 SECOND_RUN = pytest.param(NGHTTP2, marks=[pytest.mark.slow, pytest.mark.uncounted])
 """The lines of the transport are counted in tests/http2, and all others in the first run."""
+ABOUT_CONNECTIONS = (
+    "test_bad_input", "test_cut_off", "test_hosts", "test_other_clients", "test_secure_cluster",
+    "test_streamed_calls",
+)  # fmt: skip
+"""Files in e2e/."""
 ONCE = (
     "e2e/test_detection.py", "e2e/test_determinism.py", "e2e/test_real_time.py",
     "e2e/test_school_days.py", "e2e/test_student_data.py", "services/test_true_times.py",
@@ -27,6 +36,26 @@ ONCE = (
 )  # fmt: skip
 """These are costly, and about what the state or the manual says. Others make the same calls.
 The test of conformance runs both transports side by side."""
+
+
+def is_mixed(path):
+    is_chosen = os.environ.get(VARIABLE) or os.environ.get("GAIA_LONG")
+    return path.parent == TESTS / "e2e" and path.stem not in ABOUT_CONNECTIONS and not is_chosen
+
+
+def mix_transports(patch, path):
+    """Lets the peers take turns. The SDK and n1 have grpcio in half of the files."""
+    first = zlib.crc32(path.stem.encode()) % 2
+    spawn = PeerProcess.spawn
+
+    def spawn_in_turn(peer, arguments, environment, *others):
+        if environment.get(VARIABLE) == TRANSPORTS[first]:  # otherwise the test has chosen one
+            turn = first + ord(peer.node_id[-1]) - ord("1")
+            environment = {**environment, VARIABLE: TRANSPORTS[turn % 2]}
+        spawn(peer, arguments, environment, *others)
+
+    patch.setenv(VARIABLE, TRANSPORTS[first])
+    patch.setattr(PeerProcess, "spawn", spawn_in_turn)
 
 
 def opens_port(metafunc):
@@ -58,6 +87,8 @@ def is_needed(item):
     given = parameters(item)
     if os.environ.get(VARIABLE) or given.get("transport") != NGHTTP2:
         return True
+    if is_mixed(item.path):
+        return False
     log_name = "raft" if item.path.parent == TESTS / "e2e" else "twin"
     return given.get("log_name", log_name) == log_name and not any(at in item.nodeid for at in ONCE)
 

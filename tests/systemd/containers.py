@@ -31,7 +31,7 @@ VARIABLES = (
     "PIP_NO_INDEX=1", "PIP_FIND_LINKS=/srv/wheels", "SYSTEMD_PAGER=",
 )  # fmt: skip
 PATIENCE_S = 180
-POLL_S = 0.3
+POLL_S = 0.5
 
 
 def refuse(why):

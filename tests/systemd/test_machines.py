@@ -11,6 +11,7 @@ import pytest
 from gaia_grpc import __version__
 from tests.cli.init.manual import PLACES, blocks
 from tests.cli.init.school import NAME, Done, write_inputs
+from tests.support.quick_run import few
 from tests.systemd.containers import open_network
 from tests.systemd.image import RELEASES, TODAY, make_repository, run
 
@@ -286,7 +287,7 @@ def upgrade_with_a_roll_back(school, url, *, early_init=False):
         assert "nothing was changed" in each.run("gaia init")
 
 
-def test_the_upgrade_from_0_3_0(school):
+def upgrade_from_0_3_0(school):
     school.begin("0.3.0")
     school.follow("2. Create the cluster", "3. Set up the first class", version="0.3.0")
     upgrade_with_a_roll_back(school, f"https://{NAME}", early_init=True)
@@ -297,7 +298,7 @@ def test_the_upgrade_from_0_3_0(school):
     assert_secrets_are_apart(school.first)
 
 
-def test_the_upgrade_from_0_2_0(school):
+def upgrade_from_0_2_0(school):
     first = school.first
     school.begin("0.2.0")
     copy, start = school.printed("0.2.0", "2. Start")
@@ -323,3 +324,8 @@ def test_the_upgrade_from_0_2_0(school):
     school.replace_disks(TODAY, first)
     school.follow("Replace the first machine")
     school.assert_works("http://127.0.0.1:8080")
+
+
+@pytest.mark.parametrize("upgrade", few([upgrade_from_0_3_0, upgrade_from_0_2_0], 1))
+def test_an_upgrade_with_a_roll_back(school, upgrade):
+    upgrade(school)

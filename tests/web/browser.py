@@ -1,4 +1,7 @@
-"""A real browser for the pages: Chromium on PATH, or at GAIA_CHROMIUM."""
+"""A real browser for the pages: Chromium on PATH, or at GAIA_CHROMIUM.
+
+Its headless shell needs half the CPU time, so most tests use that where it is installed.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +27,7 @@ from playwright.async_api import (
 from tests.support.patience import PATIENCE_S
 
 AXE = Path(AXE_FILE_PATH).read_text(encoding="utf-8")
+SHELL = "chromium-headless-shell"
 NAMES = ("chromium", "chromium-browser", "google-chrome", "chrome")
 expect.set_options(timeout=PATIENCE_S * 1000)
 QUIET = (
@@ -35,19 +39,30 @@ QUIET = (
 """Chromium asks its maker's hosts for news otherwise."""
 
 
-def find_chromium() -> str:
+def find_chromium(*, full: bool = False) -> str:
     """Returns the program's path; skips the test if there is none."""
-    found = os.environ.get("GAIA_CHROMIUM") or next(filter(None, map(shutil.which, NAMES)), None)
+    names = NAMES if full else (SHELL, *NAMES)
+    found = os.environ.get("GAIA_CHROMIUM") or next(filter(None, map(shutil.which, names)), None)
     if found is None:
         pytest.skip("no Chromium on PATH and no GAIA_CHROMIUM (Debian: apt install chromium)")
     return found
 
 
+async def launch(playwright, *flags, path=None) -> Browser:
+    # The headless shell takes its language from this variable, and has none without it.
+    variables = {**os.environ, "LC_ALL": "en_US.UTF-8"}
+    return await playwright.chromium.launch(
+        executable_path=path or find_chromium(),
+        args=[*QUIET, "--disable-gpu", *flags],
+        env=variables,
+    )
+
+
 @asynccontextmanager
-async def open_browser() -> AsyncIterator[Browser]:
-    path = find_chromium()
+async def open_browser(*, full: bool = False) -> AsyncIterator[Browser]:
+    path = find_chromium(full=full)
     async with async_playwright() as playwright:
-        browser = await playwright.chromium.launch(executable_path=path, args=list(QUIET))
+        browser = await launch(playwright, path=path)
         yield browser
         await browser.close()
 

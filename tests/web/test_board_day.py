@@ -45,7 +45,11 @@ async def school(tmp_path_factory):
     folder = tmp_path_factory.mktemp("school")
     (folder / "names.csv").write_text("id,name\ns-1,Ana Berg\ns-2,Ana Cruz\ns-3,Ben Ott\n")
     (folder / "doors.toml").write_text('names = "names.csv"')
-    async with open_browser() as browser, open_doors(secure=True, peers=1, webs=0) as doors:
+    # The headless shell shows no notifications.
+    async with (
+        open_browser(full=True) as browser,
+        open_doors(secure=True, peers=1, webs=0) as doors,
+    ):
         await doors.start_web(doors=folder / "doors.toml")
 
         async def add_class(classroom, teacher, *students):

@@ -26,7 +26,7 @@ from tests.state.snapshots import (
     step,
     whole_snapshot,
 )
-from tests.support.quick_run import few
+from tests.support.quick_run import few, spread
 
 ROOT = Path(__file__).resolve().parents[3]
 TIMEOUT_S = 50
@@ -89,7 +89,7 @@ def test_a_snapshot_taken_while_commands_are_applied_is_that_of_its_index(
 ) -> None:
     expected = [whole_snapshot(StateMachine()), *(snapshot for _, snapshot in history(name))]
     step_size = 83 if records == 1 else 131
-    for first in range(0, len(log(name)), step_size):
+    for first in spread(range(0, len(log(name)), step_size), 3):
         assert check_while_applying(name, first, records, expected) >= 1
 
 

@@ -10,14 +10,13 @@ import socket
 import subprocess
 import sys
 from contextlib import contextmanager
-from functools import partial
 from pathlib import Path
 
 from playwright.async_api import async_playwright, expect
 
 from tests.cli.test_up import READY, up
 from tests.support.patience import PATIENCE_S
-from tests.web.browser import QUIET, find_chromium
+from tests.web.browser import find_chromium, launch
 from tests.web.join.room import join_in
 
 TEACHER, TABLET = "192.168.77.1", "192.168.77.2"
@@ -78,9 +77,8 @@ async def hold_lesson(folder, there, printed):
     browser_there.chmod(0o700)
 
     async with async_playwright() as playwright:
-        launch = partial(playwright.chromium.launch, args=list(QUIET))
-        kim = await (await launch(executable_path=find_chromium())).new_page()
-        page = await (await launch(executable_path=browser_there)).new_page()
+        kim = await (await launch(playwright)).new_page()
+        page = await (await launch(playwright, path=browser_there)).new_page()
         for each in (kim, page):
             each.set_default_timeout(PATIENCE_S * 1000)
         await kim.goto(f"{origin}/#{teacher}")

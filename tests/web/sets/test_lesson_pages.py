@@ -31,6 +31,7 @@ from gaia_grpc.testing import Cluster, WebProcess
 from gaia_grpc.web.access import load_tokens
 from gaia_grpc.web.join.codes import scan_path
 from gaia_grpc.web.messages import MAX_JOINED
+from tests.support.quick_run import few
 from tests.web.browser import AXE, check_access, open_browser, visit
 from tests.web.sets.ice import NAMES, QUESTIONS, SETTINGS, begin_ice, go_on, make_room
 from tests.web.support import open_socket
@@ -532,7 +533,7 @@ async def test_everybody_can_use_the_pages(school, ice, locale, width, scheme, f
             assert await page.evaluate("document.documentElement.scrollWidth") <= width, address
 
 
-@pytest.mark.parametrize("locale", ["en", "de", "es"])
+@pytest.mark.parametrize("locale", few(["de", "en", "es"], 1))
 async def test_everybody_can_use_each_page_in_each_language(school, locale):
     room = await begin_ice(school.client, locale)
     await go_on(room)

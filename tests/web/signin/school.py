@@ -9,16 +9,15 @@ from playwright.async_api import async_playwright
 
 from tests.support.doors import open_doors
 from tests.support.patience import PATIENCE_S
-from tests.web.browser import QUIET, find_chromium
+from tests.web.browser import find_chromium, launch
 
 
 @asynccontextmanager
 async def open_school(file, port):
     chromium = find_chromium()
     async with open_doors(secure=True, webs=0) as doors, async_playwright() as playwright:
-        flags = [*QUIET, "--test-third-party-cookie-phaseout"]
         browser, web = await asyncio.gather(
-            playwright.chromium.launch(executable_path=chromium, args=flags),
+            launch(playwright, "--test-third-party-cookie-phaseout", path=chromium),
             doors.start_web(port=port, doors=file),
         )
         yield SimpleNamespace(doors=doors, web=web, browser=browser, file=file)
