@@ -13,6 +13,7 @@ from abc import ABC, abstractmethod
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Coroutine
 from types import TracebackType
 from typing import Any, Generic, Self, TypeVar, cast
+from weakref import WeakSet
 
 import grpc
 from google.protobuf.message import Message
@@ -61,6 +62,7 @@ class ResumableStream(Generic[Request, Response]):
             may_spread: whether the default is any peer, once the client has many streams.
         """
         self._may_spread = may_spread
+        self._counted_in: WeakSet[object] = WeakSet()
         self._connection = connection
         self._way: Way[Request] | None = None
         """That of the last connect."""
@@ -142,7 +144,8 @@ class ResumableStream(Generic[Request, Response]):
         peer = peers.preferred if self._address is None else peers.get(self._address)
         if self._address is None and self._may_spread and len(peers.streams) >= SPREAD_FROM_STREAMS:
             peer = peers.spread(self._connection.draw(), self.time())
-        peers.streams.add(self)
+        self._counted_in = peers.streams
+        self._counted_in.add(self)
         self._way, self._address = way, peer.address
         await peers.require(peer)
         # The RPC has no deadline, since a watch may last for days. `silence` is its limit instead.
@@ -216,8 +219,7 @@ class ResumableStream(Generic[Request, Response]):
     async def _drop(self) -> None:
         rpc, read = self._rpc, self._read
         self._rpc = self._read = None
-        if self._way is not None:
-            self._way.connection.peers.streams.discard(self)
+        self._counted_in.discard(self)
         if rpc is not None:
             rpc.cancel()
         if read is not None:
