@@ -301,7 +301,7 @@ def explain(pattern: str, subject: str, occurrences: int) -> str:
     if pattern == BUDGET_SPENT:
         return f"{occurrences} task(s) were over the budget of {named}; see `gaia budgets list`"
     if pattern == MEMORY_HIGH:
-        return f"the cluster uses 80 % of the memory that {named} allows; see `gaia doctor`"
+        return f"the cluster has reached 80 % of the memory that {named} allows; see `gaia doctor`"
     if pattern == CLOCK_WRONG and subject == BEHIND:
         return "log time is more than clock.max_skip behind the clocks; see `gaia doctor`"
     if pattern == CLOCK_WRONG:

@@ -8,6 +8,7 @@ from typing import Generic, TypeVar
 
 from gaia_grpc.state.base.commands import CATCH_UP_LEVEL
 from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.base.timers import Timer
 
 Item = TypeVar("Item")
 
@@ -22,13 +23,14 @@ CATCH_UP_MS = 20
 class Sweep(Generic[Item]):
     """A queue of items with an expiry time each, in work time.
 
-    If a setting was shortened, a later item may expire earlier; it still waits for those before it.
+    If a setting was shortened, a later item may expire earlier; it still waits for those before it,
+    unless the table calls `shorten`.
 
     The time of the next sweep is state of its own and does not follow from the queue. Items may be
     dropped early, and a sweep that reached its limit continues a second later.
     """
 
-    __slots__ = ("_context", "_drop", "_due_ms", "_items", "_kind", "_runs")
+    __slots__ = ("_context", "_drop", "_due_ms", "_items", "_kind", "_runs", "_timer")
 
     def __init__(self, context: Context, kind: str, drop: Callable[[Item], None]) -> None:
         self._context = context
@@ -38,6 +40,7 @@ class Sweep(Generic[Item]):
         # (expire_ms, number of items): under load many expire together, and there are a million.
         self._runs: deque[tuple[int, int]] = deque()
         self._due_ms = 0
+        self._timer: Timer | None = None
         context.timers.register(kind, self._drop_expired, work_time=True)
 
     def __len__(self) -> int:
@@ -76,7 +79,16 @@ class Sweep(Generic[Item]):
         """Sets the time of the next sweep from a snapshot; 0 sets none."""
         self._due_ms = due_ms
         if due_ms:
-            self._context.timers.schedule(due_ms, self._kind, 0)
+            self._timer = self._context.timers.schedule(due_ms, self._kind, 0)
+
+    def shorten(self, expire_ms: int) -> None:
+        """Lets no item expire later than this."""
+        if all(each_ms <= expire_ms for each_ms, _ in self._runs):
+            return
+        self._runs = deque((min(each_ms, expire_ms), count) for each_ms, count in self._runs)
+        if self._timer is not None and self._due_ms > expire_ms:
+            self._context.timers.cancel(self._timer)
+            self._set_next()
 
     def first(self) -> tuple[int, Item] | None:
         """Returns (expire_ms, item) of the next item to expire, or None."""

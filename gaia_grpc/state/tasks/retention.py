@@ -59,6 +59,11 @@ class FinishedTasks:
         heapq.heappush(self._heap, (now_ms + retention_ms, finish))
         self._set_timer(self._heap[0][0])
 
+    def follow_setting(self) -> None:
+        """After task.retention was shortened, no task is kept for longer than it from now on."""
+        retention_ms = self._context.settings.milliseconds("task.retention")
+        self._sweep.shorten(self._context.work_ms + retention_ms)
+
     def drop_next(self) -> None:
         """Drops the task that would expire first, now."""
         first = self._sweep.first()

@@ -219,3 +219,16 @@ def test_a_caller_can_read_the_result_without_the_payload():
     asked = {"task_id": run(log, session, result=b"A"), "without_payload": True}
     task = log.ask(get_task=asked).get_task.task
     assert (task.payload, task.result) == (b"", b"A")
+
+
+def test_a_shorter_retention_frees_finished_tasks_but_no_dead_letter():
+    log, session = small(("task.retention", "30d"))
+    ids = [kill(log, session), run(log, session)]
+    log.do(update_settings={"changes": [{"name": "task.retention", "value": "10s"}]})
+    ids.append(run(log, session))
+    check_equal(log.machine, restored(whole(log.machine)))
+    log.advance(11_000)
+    assert [is_kept(log, each) for each in ids] == [True, False, False]
+    check_equal(log.machine, restored(whole(log.machine)))
+    log.advance(14 * DAY_MS)
+    assert not is_kept(log, ids[0])
