@@ -67,6 +67,7 @@ def test_peers_move_to_other_peer_addresses(gaia_cluster, capsys, verb, count, s
         return f"gaia peers move {' '.join(moves)}" in " ".join(capsys.readouterr().out.split())
 
     cluster.wait_until(is_named, "the doctor's advice", PATIENCE_S)
+    assert all(is_named() for _ in range(5)), "also while the peer asks for votes"
     assert main(["peers", verb, *moves, *place, *credentials]) == 0
     cluster.wait_ready(PATIENCE_S)
     cluster.wait_applied_equal(PATIENCE_S)

@@ -132,12 +132,14 @@ def _find_moved(living: Living) -> dict[str, tuple[str, str]]:
     listening = {each.peer_uuid: each.peer_address for each in living if each.peer_address}
     # A follower hears only its leader, so it can't tell whether another follower is reachable.
     callers = [each for each in living if each.leader_id == each.node_id and each.writable]
+    # A peer that has moved seems reachable whenever it has asked for votes, but hears no leader.
+    following = {each.peer_uuid for each in living if each.leader_id}
     return {
         member.node_id: (member.peer_address, address)
         for caller in callers or living
         for member in caller.peers
         if (address := listening.get(member.peer_uuid, member.peer_address)) != member.peer_address
-        and not (callers and member.reachable)
+        and not (callers and member.reachable and member.peer_uuid in following)
         and member.node_id != caller.node_id
     }
 
