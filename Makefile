@@ -120,11 +120,13 @@ up: $(SETUP_TO_RUN) ## start a cluster on this machine; Ctrl-C stops it (ARGS=..
 pytest: proto setup-quick ## the same as `make proto && pytest`, on a machine without pytest (ARGS=...)
 	@$(RUN) $(PY) -m pytest $(ARGS)
 
+# The soak test runs alone: beside other tests, its 1,000 callers get too little CPU time.
 test: ## run all checks and tests, as CI does (`pytest` runs the quick tests)
 	@rm -f $(CACHE)/pytest.log
 	@$(MAKE) check
 	@$(MAKE) suite
 	@$(MAKE) gates
+	@$(MAKE) soak MINUTES=3 ARGS="--rate 1"
 	@tail -n 1 $(CACHE)/pytest.log
 
 check: setup js-tools ## check format, types, imports between folders, protos, the reference, js/ and examples/

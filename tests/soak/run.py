@@ -56,11 +56,14 @@ async def report_each_minute(cluster, users):
         return [(each.io_counters().write_bytes, sum(each.cpu_times()[:2])) for each in processes]
 
     say(f"{LEGEND}\n{HEADINGS}")
+    clock = asyncio.get_running_loop().time
     minute, before, sent_before = 0, totals(), 0
     while True:
         memory = users.longest_delay_s = 0
-        for _ in range(60):
-            await asyncio.sleep(1)
+        # A second early, so that the last minute is reported before the users end.
+        due_s = users.began_s + 60 * (minute + 1) - 1
+        while not memory or clock() < due_s:
+            await asyncio.sleep(min(1, due_s - clock()))
             for peer in peers:
                 assert peer.running, f"{peer.node_id} has died:\n{peer.log_tail()[-1_500:]}"
             memory = max(memory, *(each.memory_info().rss for each in processes))

@@ -61,7 +61,8 @@ class Users:
         self._seconds = seconds
         self._bytes_per_s = megabytes_per_s * 1e6
         self._next_upload_s = self._time()
-        self._end_s = self._time() + seconds
+        self.began_s = self._time()
+        self._end_s = self.began_s + seconds
         self._runs = {}
         self._holder = None
         self._last_token = 0
@@ -91,7 +92,7 @@ class Users:
 
         Four of five callers schedule a short task for later. The others have long handlers.
         """
-        await asyncio.sleep(position / 50)
+        await asyncio.sleep(position / 25)
         seconds = LONGEST_HANDLER_S if position == 0 else self._draw(1, LONGEST_HANDLER_S)
         while self._left_s > 1:
             delay_s = min(seconds - 1, self._left_s - 1) if position % 5 else 0

@@ -16,7 +16,7 @@ SLOW = frozenset(
     for name in (
         "benchmarks", "chaos", "classroom", "cli", "client", "compat", "deploy", "e2e",
         "evaluation", "grading", "http2", "limits", "mutants", "node", "report", "rosters",
-        "server", "services/streams", "services/two_worlds", "sim", "soak", "state/detector",
+        "server", "services/streams", "services/two_worlds", "sim", "state/detector",
         "systemd", "testing", "web", "year", "services/test_batches.py",
         "storage/test_sealed_file.py", "test_recovery.py",
         # These read the whole source or manual, or need more than the extra `test`.
@@ -30,7 +30,6 @@ SLOW = frozenset(
 """All tests in these folders and files are slow, without a marker of their own."""
 LONGEST = (
     "tests/systemd/",
-    "tests/soak/",
     "tests/deploy/test_installed.py",
     "tests/year/",
     "tests/e2e/test_conformance.py",
