@@ -314,7 +314,8 @@ async def test_b22_damaged_snapshot_stops_the_start_and_deletes_nothing(tmp_path
         await enqueue_some(cluster, leader, 70)
         await cluster.agree()
         name = next(name for name in cluster.names if name != leader)
-        await until(partial(has_compacted, cluster.drivers[name], 60))
+        # Peers take turns, so the second snapshot may come before entry 60.
+        await until(partial(has_compacted, cluster.drivers[name], 40))
         await cluster.stop(name)
         files = sorted((tmp_path / name / "snapshots").glob("*.gaia"))
         flip(files[-1])
@@ -342,7 +343,7 @@ async def test_b22_damaged_snapshot_of_a_leader_is_not_sent_but_made_anew(tmp_pa
         await cluster.crash(lagging)
         await until(partial(is_not_heard, cluster, leader, lagging))
         await enqueue_some(cluster, leader, 70)
-        await until(partial(has_compacted, cluster.drivers[leader], 60))
+        await until(partial(has_compacted, cluster.drivers[leader], 40))
         snapshots = cluster.directories[leader].snapshots
         await until(partial(is_tidy, cluster.directories[leader].log, snapshots))
         damaged = snapshots.complete()[0].meta
@@ -370,7 +371,7 @@ async def test_follower_that_restores_answers_heartbeats_meanwhile(
         await cluster.agree()
         slow = next(name for name in cluster.names if name != leader)
         other = next(name for name in cluster.names if name not in (leader, slow))
-        await until(partial(has_compacted, cluster.drivers[slow], 60))
+        await until(partial(has_compacted, cluster.drivers[slow], 40))
         await cluster.crash(slow)
         await cluster.crash(other)
         gate = asyncio.Event()
@@ -406,7 +407,7 @@ async def test_leader_whose_state_is_not_there_yet_lets_another_lead(
         await enqueue_some(cluster, leader, 70)
         await cluster.agree()
         slow = next(name for name in cluster.names if name != leader)
-        await until(partial(has_compacted, cluster.drivers[slow], 60))
+        await until(partial(has_compacted, cluster.drivers[slow], 40))
         await cluster.crash(slow)
         gate = asyncio.Event()
         read = Restorer._read

@@ -77,7 +77,8 @@ class Year:
 
     def __init__(self, root, monkeypatch):
         kept = f"{PLAN.retention_days}d"
-        settings = (("alert.retention", kept), ("lesson.retention", kept))
+        names = "alert.retention", "lesson.retention", "task.dead_retention"
+        settings = tuple((name, kept) for name in names)
         self.peers = Peers(root, FIRST_MONDAY_MS, settings, monkeypatch)
         self.school = School(self.peers, Random(SEED))
         self.months = [Counter() for _ in range(PLAN.months)]

@@ -14,7 +14,7 @@ from tests.web.browser import find_chromium, launch
 
 @asynccontextmanager
 async def open_school(file, port):
-    chromium = find_chromium()
+    chromium = find_chromium(full=True)  # the headless shell does not block third-party cookies
     async with open_doors(secure=True, webs=0) as doors, async_playwright() as playwright:
         browser, web = await asyncio.gather(
             launch(playwright, "--test-third-party-cookie-phaseout", path=chromium),
