@@ -26,10 +26,13 @@ STALE_AT_LEAST = 1_024
 class FinishedTasks:
     """Calls `drop` for each finished task when its retention ends."""
 
-    def __init__(self, context: Context, drop: Callable[[Finish], None]) -> None:
+    def __init__(
+        self, context: Context, drop: Callable[[Finish], None], expire: Callable[[Finish], None]
+    ) -> None:
+        """`expire` is called instead of `drop` for a task that was kept for task.retention."""
         self._context = context
         self._drop = drop
-        self._sweep = Sweep[Finish](context, "task.purge", drop)
+        self._sweep = Sweep[Finish](context, "task.purge", expire)
         self._heap: list[FinishedItem] = []
         self._policy_due_ms = 0
         self._timer: Timer | None = None
