@@ -106,7 +106,7 @@ class NodeStatus:
     cell_id: str = ""
     """Name of this cluster among the cells of a platform; empty if it has none."""
     peer_address: str = ""
-    """Where its peer port listens; empty if it has none or does not know its host."""
+    """The address of its peer port; empty if it has none or does not know its host."""
     engine: str = "raft"
     """Where the order of the log comes from."""
     gaps: tuple[tuple[int, int], ...] = ()

@@ -117,3 +117,15 @@ async def test_a_log_with_tools_of_its_own_says_so(method: str, request_: Any) -
         call = getattr(peer.cluster, method)(request_, timeout=TIMEOUT_S)
         failure = await failure_of(call.read() if method == "DownloadSnapshot" else call)
     assert (failure.code, failure.reason) == (grpc.StatusCode.UNIMPLEMENTED, "UNIMPLEMENTED")
+
+
+@pytest.mark.twin_only
+async def test_a_peer_is_told_the_new_address_of_a_member_and_of_nobody_else(peer):
+    def moved(node_id):
+        request = cluster_pb2.RedirectPeerRequest(node_id=node_id, peer_address="127.0.0.1:7")
+        return peer.cluster.RedirectPeer(request, timeout=TIMEOUT_S)
+
+    member = peer.node.status().members[0].node_id
+    await moved(member)
+    assert (await failure_of(moved("n9"))).code is grpc.StatusCode.NOT_FOUND
+    assert peer.control.redirects == {member: "127.0.0.1:7"}
