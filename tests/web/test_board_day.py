@@ -33,9 +33,12 @@ DEVICE = """
     OscillatorNode.prototype.start = function (at) { told.tones++; start.call(this, at); };
     navigator.vibrate = () => told.pulses++;
     navigator.wakeLock.request = async () => (told.locks++, { release: () => told.locks-- });
-    window.notifications = async () => {
-        const worker = await navigator.serviceWorker.getRegistration("/static/board/");
-        return (await worker?.getNotifications() ?? []).map((each) => [each.title, each.body]);
+    // Chromium deletes a notification that is listed while it is about to be shown.
+    window.notifications = [];
+    const show = ServiceWorkerRegistration.prototype.showNotification;
+    ServiceWorkerRegistration.prototype.showNotification = async function (...values) {
+        await show.apply(this, values);
+        notifications = (await this.getNotifications()).map((each) => [each.title, each.body]);
     };
 """
 
@@ -246,6 +249,6 @@ async def test_names_and_seats_are_on_each_device_until_the_teacher_signs_out(sc
 
 async def until_told(page, notification):
     async def is_shown():
-        return await page.evaluate("notifications()") == [notification]
+        return await page.evaluate("notifications") == [notification]
 
     await until(is_shown)
