@@ -97,6 +97,5 @@ def keep_what_is_loaded() -> None:
 
     It collects garbage once more, so call it before there is a large state.
     """
-    gc.unfreeze()
     gc.collect()
     gc.freeze()

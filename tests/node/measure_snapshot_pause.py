@@ -113,6 +113,7 @@ async def main(tasks: int, root: Path) -> None:
         await cluster.leader()
         for number in range(tasks // PER_COMMAND):
             await cluster.drivers["n1"].propose(enqueue(PER_COMMAND, f"b{number}"), timeout_s=20)
+        gc.unfreeze()
         keep_what_is_loaded()
         stop = asyncio.Event()
         written = 0
