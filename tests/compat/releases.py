@@ -97,7 +97,9 @@ class Stored:
 
     @property
     def shift_ms(self) -> int:
-        return self.answers["wall_ms"] - EARLY_MS - time.time_ns() // 1_000_000
+        """It changes once a minute, so that the clusters of several tests share a fork server."""
+        next_minute_ms = (time.time_ns() // 60_000_000_000 + 1) * 60_000
+        return self.answers["wall_ms"] - EARLY_MS - next_minute_ms
 
     @property
     def clock(self) -> dict[str, str]:

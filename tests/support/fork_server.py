@@ -10,11 +10,11 @@ from __future__ import annotations
 import gc
 import json
 import os
+import runpy
 import sys
 from importlib import import_module
 
 from gaia_grpc.cli.commands import make_program
-from gaia_grpc.cli.main import main
 
 
 def become_peer(arguments, environment, folder, log):
@@ -25,12 +25,12 @@ def become_peer(arguments, environment, folder, log):
             os.dup2(file.fileno(), number)
     os.environ.clear()
     os.environ.update(environment)
-    sys.argv[1:] = arguments
-    sys.exit(main())
+    program, *sys.argv[1:] = arguments
+    runpy.run_module(program, run_name="__main__")
 
 
 if __name__ == "__main__":
-    for module in sys.argv[1:]:
+    for module in ("cli.main", *sys.argv[1:]):
         import_module(f"gaia_grpc.{module}")
     make_program("serve").commands["serve"].make_context("serve", ["--node-id", "n1"])
     gc.freeze()

@@ -1,13 +1,13 @@
 """Starts the peers and web processes of tests as forks of a process that has loaded their code.
 
 Imports are most of a peer's start, and the suite starts a great many. Each is still a process of
-its own that runs `gaia serve`. A peer with another program, interpreter setting or namespace starts
-the usual way, and so do all with GAIA_LONG=1 and in the folders of `USUAL_START`.
+its own that runs `gaia serve`. Each set of variables for the interpreter gets a server of its own.
+A peer with another program or in a namespace starts the usual way, and so do all with GAIA_LONG=1
+and in the folders of `USUAL_START`.
 """
 
 from __future__ import annotations
 
-import functools
 import json
 import os
 import signal
@@ -15,7 +15,7 @@ import subprocess
 import sys
 import threading
 import time
-from contextlib import ExitStack
+from contextlib import closing
 from importlib.util import find_spec
 from pathlib import Path
 from types import SimpleNamespace
@@ -30,21 +30,24 @@ SERVERS = 3
 quick run."""
 USUAL_START = ("benchmarks", "server", "testing")
 """Folders of tests that are about the processes themselves."""
-SERVE = [sys.executable, *process.PROGRAM, "serve", "--node-id"]
-WEB = [sys.executable, *process.PROGRAM, "web"]
+PROGRAMS = ("gaia_grpc", "tests.support.shifted_peer")
+"""Modules for `python -m`."""
+MAX_IDLE_SERVERS = 8
+READ_LATER = ("GAIA_", "PYTEST_", "PEER_")
+"""Prefixes of variables that no import reads."""
 WITH_EXTRAS = ("server.streamed", "tls.certificates")
 """Modules that only some peers load. The quick run and the categories lack their packages."""
 
 
 def _of_interpreter(environment):
-    return {
-        key: value for key, value in environment.items() if not key.startswith(("GAIA_", "PYTEST_"))
-    }
+    return {key: value for key, value in environment.items() if not key.startswith(READ_LATER)}
 
 
 class ForkServer(subprocess.Popen):
     def __init__(self, environment, modules):
         self._asking = threading.Lock()
+        self.forks = set()
+        """Those whose end nobody has seen yet."""
         super().__init__(
             [sys.executable, "-P", str(Path(__file__).with_name("fork_server.py")), *modules],
             stdin=subprocess.PIPE,
@@ -66,11 +69,14 @@ class Fork:
     def __init__(self, server, pid):
         self.pid, self._server, self.returncode = pid, server, None
         self._polling = threading.Lock()
+        server.forks.add(self)
 
     def poll(self):
         with self._polling:
             if self.returncode is None:
                 self.returncode = self._server.ask(self.pid)
+            if self.returncode is not None:
+                self._server.forks.discard(self)
         return self.returncode
 
     def send_signal(self, number):
@@ -93,35 +99,57 @@ class Fork:
         return self.returncode
 
 
+class ForkServers:
+    """Starts each server when it is first needed, and stops those that were idle for longest."""
+
+    def __init__(self, *, is_quick):
+        self._usual = _of_interpreter(peer_environment())
+        self._count = 1 if is_quick else SERVERS
+        self._extras = WITH_EXTRAS if not is_quick and find_spec("nats") else ()
+        self._servers, self._starting = {}, threading.Lock()
+
+    def fork(self, command, environment, log):
+        """Returns None if no server can run this command."""
+        own = _of_interpreter(environment)
+        match command:
+            case [sys.executable, "-m", program, "serve", "--node-id", node_id, *_]:
+                number = ord(node_id[-1]) % self._count if own == self._usual else 0
+                modules = ("server.process", *self._extras)
+            case [sys.executable, "-m", program, "web", *_] if own == self._usual:
+                number, modules = 0, ("cli.web", "web.server")
+            case _:
+                return None
+        if program not in PROGRAMS:
+            return None
+        with self._starting:
+            key = (number, modules, frozenset(own.items()))
+            server = self._servers.pop(key, None) or ForkServer(own, modules)
+            self.stop_idle(MAX_IDLE_SERVERS)
+            self._servers[key] = server
+            return Fork(server, server.ask([command[2:], environment, os.getcwd(), log]))
+
+    def stop_idle(self, kept):
+        idle = [key for key, server in reversed(self._servers.items()) if not server.forks]
+        for key in idle[kept:]:
+            self._servers.pop(key).communicate()
+
+    def close(self):
+        for server in self._servers.values():
+            server.communicate()
+
+
 @pytest.fixture(scope="session")
 def fork_servers(pytestconfig):
-    """Finds the server that can run a command, if any. Each starts when it is first needed."""
-    environment = _of_interpreter(peer_environment())
-    count, extras = (1, ()) if is_quick(pytestconfig) else (SERVERS, WITH_EXTRAS)
-    extras = extras if find_spec("nats") else ()
-
-    @functools.cache
-    def started(number, *modules):
-        return stack.enter_context(ForkServer(environment, modules))
-
-    def find(command, env):
-        if _of_interpreter(env) != environment:
-            return None
-        if command[: len(SERVE)] == SERVE:
-            return started(ord(command[len(SERVE)][-1]) % count, "server.process", *extras)
-        return started(0, "cli.web", "web.server") if command[: len(WEB)] == WEB else None
-
-    with ExitStack() as stack:
-        yield find
+    with closing(ForkServers(is_quick=is_quick(pytestconfig))) as servers:
+        yield servers
 
 
 @pytest.fixture(scope="module", autouse=not os.environ.get("GAIA_LONG"))
 def forked_peers(request, fork_servers):
     def start(command, *, env, stdout, **options):
-        if request.path.parent.name not in USUAL_START and (server := fork_servers(command, env)):
-            arguments = command[SERVE.index("serve") :]
-            return Fork(server, server.ask([arguments, env, os.getcwd(), stdout.name]))
-        return subprocess.Popen(command, env=env, stdout=stdout, **options)
+        may_fork = request.path.parent.name not in USUAL_START
+        fork = fork_servers.fork(command, env, stdout.name) if may_fork else None
+        return fork or subprocess.Popen(command, env=env, stdout=stdout, **options)
 
     forking = SimpleNamespace(**{**vars(subprocess), "Popen": start})
     with pytest.MonkeyPatch.context() as patch:
