@@ -150,7 +150,7 @@ format: setup js-tools ## format code and protos
 
 suite: setup js-tools evaluation-tools # only the tests, with branch coverage
 	@mkdir -p $(CACHE) .cache/coverage && rm -f .cache/coverage/*
-	@set -o pipefail; $(PY) -m coverage run $(ALL_TESTS) --times $(ARGS) | tee $(CACHE)/pytest.log
+	@tests/support/in-memory $(PY) -m coverage run $(ALL_TESTS) --times $(ARGS) | tee $(CACHE)/pytest.log
 
 gates: # coverage must reach 90 % of all code, and 95 % of raft/ and state/
 	@$(PY) -m coverage combine --quiet

@@ -1,4 +1,4 @@
-"""A data directory in memory, if the machine has such a file system: fsync is then free."""
+"""Directories on a real disk, and in memory, where fsync is free."""
 
 from __future__ import annotations
 
@@ -8,6 +8,15 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+
+
+@pytest.fixture
+def tmp_path(pytestconfig):
+    """Yields a directory on the project's disk. `make test` keeps the usual one in memory."""
+    parent = pytestconfig.rootpath / ".cache/test"
+    parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix="storage-", dir=parent) as name:
+        yield Path(name)
 
 
 @pytest.fixture
