@@ -72,7 +72,7 @@ async def school(bed: Bed) -> list[Figure]:
     pids = bed.pids
     before = [resident_bytes(pid) for pid in pids]
     timeline = bed.name("school")
-    students = SCHOOL_STUDENTS if not bed.quick else 20
+    students = SCHOOL_STUDENTS if not bed.quick else 5
     base_ms = time.time_ns() // 1_000_000
     begin_s = time.perf_counter()
     sent = 0

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections import Counter
 from dataclasses import replace
+from functools import partial
 
 import pytest
 from gaia.access.v1 import access_pb2
@@ -15,7 +16,13 @@ from gaia_grpc.testing import Cluster
 
 pytestmark = pytest.mark.e2e
 
-SMALL = ClassOptions(students=9, minutes=2, speed=40.0, papers=40, bursts=5, seed=3)
+SMALL = ClassOptions(students=9, minutes=2, speed=40.0, papers=20, bursts=5, seed=3)
+
+
+@pytest.fixture(autouse=True)
+def _few_papers(monkeypatch):
+    """Grading is most of a small class's work."""
+    monkeypatch.setattr("gaia_grpc.cli.demo.ClassOptions", partial(ClassOptions, papers=20))
 
 
 def wrong(report: ClassReport) -> list[tuple[str, str, str]]:

@@ -147,7 +147,7 @@ def test_a_killed_peer_is_told_and_started_again_where_asked(tmp_path: Path) -> 
 def test_how_a_killed_peer_comes_back_and_what_the_lost_majority_means(tmp_path: Path) -> None:
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path / "data"), "--no-grader")
-    with up(*options) as running:
+    with up(*options, "--no-web") as running:
         printed = running.read_until(READY)
         pids = dict(re.findall(r"^(n\d) .* pid (\d+)", printed, re.M))
         os.kill(int(pids["n2"]), signal.SIGKILL)
@@ -162,7 +162,7 @@ def test_how_a_killed_peer_comes_back_and_what_the_lost_majority_means(tmp_path:
 def test_a_peer_that_cannot_start_ends_it_with_one_line(tmp_path: Path) -> None:
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path), "--set", "no.such=1")
-    with up(*options) as running:
+    with up(*options, "--peers", "1") as running:
         assert running.finish() == 1
     lines = [line for line in running.text.splitlines() if line.startswith("error: ")]
     assert len(lines) == 1
@@ -173,7 +173,7 @@ def test_a_peer_that_cannot_start_ends_it_with_one_line(tmp_path: Path) -> None:
 @pytest.mark.e2e
 def test_a_secure_cluster_stays_secure(tmp_path: Path) -> None:
     data = tmp_path / "data"
-    options = ("--base-port", str(free_base_port()), "--data-dir", str(data))
+    options = ("--base-port", str(free_base_port()), "--data-dir", str(data), "--no-grader")
     for more in (["--secure"], []):
         with up(*options, *more) as running:
             printed = running.read_until(READY)

@@ -27,12 +27,14 @@ from tests.compat.releases import (
 )
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import NOBODY_IS_LOST, PATIENT
+from tests.support.quick_run import few
 
 pytestmark = pytest.mark.e2e
 
 SETTINGS = {**PATIENT, **NOBODY_IS_LOST, "metrics.window": "1h"}
 PROGRAM = ("-P", "-m", "gaia_grpc")
 """Without -P, Python would prefer the package in the working directory to that of the release."""
+NEWEST, *BETWEEN, OLDEST = releases_with("api.tar.xz")
 
 
 class App:
@@ -148,7 +150,7 @@ def assert_nothing_is_lost(cluster, rounds):
     assert len({each["token"] for each in rounds}) == 1
 
 
-@pytest.mark.parametrize("release", releases_with("api.tar.xz"))
+@pytest.mark.parametrize("release", few([NEWEST, OLDEST, *BETWEEN], 2))
 def test_peers_are_upgraded_one_by_one_under_an_app_of_the_release(release, tmp_path):
     code, answers = tmp_path / "code", read_json(HERE / release / "answers.json")
     for archive in (HERE / release / "api.tar.xz", program_of(HERE / release)):

@@ -47,9 +47,16 @@ class Installation:
         self.variables |= {"PYTHONUNBUFFERED": "1", "UV_PYTHON_DOWNLOADS": "never"}
         self.variables["PIP_COMPILE"] = "0"  # most modules are never loaded
 
-    def create(self, *options):
-        self.run(sys.executable, "-m", "venv", *options, self.venv)
+    def create(self):
+        self.run(sys.executable, "-m", "venv", "--without-pip", self.venv)
         return self
+
+    def pip(self, *words):
+        return self.run(sys.executable, "-m", "pip", "--python", self.venv, *words)
+
+    def compile_peer(self):
+        """Otherwise three peers would compile the same modules at the same time."""
+        self.python("-c", "import gaia_grpc.cli.serve, gaia_grpc.server.process")
 
     def run(self, *command):
         done = subprocess.run(
@@ -87,10 +94,12 @@ class Installation:
 
 def check_demo(installed, *options):
     """The demo exits with 1 if a number of its class disagrees with the plan."""
+    installed.compile_peer()
     installed.gaia("demo", "--students", "6", "--minutes", "1", *options)
 
 
 def check_web_demo(installed):
+    installed.compile_peer()
     with installed.running("Ctrl-C ends it", "demo", "--web") as printed:
         [base] = re.findall(r"^teachers +(http://[\d.:]+)", printed, re.M)
         with httpx.Client(base_url=base, timeout=PATIENCE_S, trust_env=False) as http:
@@ -104,7 +113,8 @@ def check_up(installed):
     """Hands in an answer at the HTTP door, which the grader marks."""
     port = free_base_port()
     cluster = ("--cluster", f"127.0.0.1:{port}")
-    with installed.running(READY, "up", "--base-port", port, "--web-port", free_port()) as printed:
+    options = ("--peers", "1", "--base-port", port, "--web-port", free_port())
+    with installed.running(READY, "up", *options) as printed:
         [(base, token)] = re.findall(r"^apps +(\S+) +token (\S+)", printed, re.M)
         installed.gaia("classrooms", "put", "5b", "--students", "ana", *cluster)
         question = ("5b", "float", "Why does ice float?", "--reference", REFERENCE)
@@ -136,13 +146,13 @@ def wheel(tmp_path_factory):
 
 def test_the_demos_and_a_local_cluster_work_outside_the_checkout(wheel, tmp_path):
     installed = Installation(tmp_path).create()
-    installed.python("-m", "pip", "install", f"gaia-grpc[web] @ {wheel.as_uri()}")
+    installed.pip("install", f"gaia-grpc[web] @ {wheel.as_uri()}")
     assert (installed.venv / "share/gaia/prometheus/gaia.rules.yml").exists()
     check_web_demo(installed)
     if (ROOT / ".git").exists():
         # Git gives the last commit. Debian 12's pip takes no such URL without a host.
         url = ROOT.as_uri().replace("file://", "git+file://localhost")
-        installed.python("-m", "pip", "install", "--force-reinstall", "--no-deps", url)
+        installed.pip("install", "--force-reinstall", "--no-deps", url)
     check_up(installed)
 
 
@@ -165,7 +175,7 @@ def install_lowest(folder, wheel, uv_program, extras=()):
         caps.append(f"{wanted.name}<{bound.major}.{bound.minor + 1}")
     # Without caps, uv raises a package silently if that suits another one that it chose before.
     (folder / "caps.txt").write_text("\n".join(caps))
-    installed = Installation(folder).create("--without-pip")
+    installed = Installation(folder).create()
     uv = (uv_program, "pip", "install", "--python", installed.venv)
     lowest = ("--resolution", "lowest-direct", "-c", "caps.txt", "-r", ROOT / "pyproject.toml")
     installed.run(*uv, *lowest, *(f"--extra={name}" for name in extras))
@@ -183,7 +193,7 @@ def test_the_extras_work_on_their_lowest_versions(wheel, uv, tmp_path):
     check_up(installed)
     with installed.running(
         READY, "up", "--secure", "--data-dir", "secure", "--base-port", free_base_port(),
-        "--web-port", free_port(),
+        "--web-port", free_port(), "--peers", "1",
     ) as printed:  # fmt: skip
         [base] = re.findall(r"^operators +(http://[\d.:]+)", printed, re.M)
         assert httpx.get(base, timeout=PATIENCE_S, trust_env=False).status_code == 200

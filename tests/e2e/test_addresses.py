@@ -8,6 +8,7 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.testing import free_ports
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 
 
 def test_one_address_is_enough_after_a_move(
@@ -54,7 +55,7 @@ def wait_for_start(cluster, node_id, started):
 
 
 @pytest.mark.parametrize(
-    ("verb", "count", "secure"), [("add", 1, False), ("move", 3, False), ("move", 3, True)]
+    ("verb", "count", "secure"), few([("add", 1, False), ("move", 3, True), ("move", 3, False)], 2)
 )
 def test_peers_move_to_other_peer_addresses(gaia_cluster, capsys, verb, count, secure):
     cluster = gaia_cluster(3, secure=secure)

@@ -23,6 +23,14 @@ from tests.support.quick_run import few
 LANGUAGES = ("node", "go", "python")
 ROLES = ("worker", "subscriber", "sender")
 TIMEOUT_S = 900
+FIRST_FAULTS = ("lose-responses", "freeze-follower", "cut-leader", "kill-follower", "fail-session")
+FAULTS_OF = {
+    name: [
+        each for each in FAULTS if os.environ.get("GAIA_LONG") or (each in FIRST_FAULTS) == first
+    ]
+    for name, first in zip(TRANSPORTS, (True, False), strict=True)
+}
+"""A fault takes 20 s, so each meets only one transport, except in `make long`."""
 NO_DEADLINES_OR_KEEPALIVE = {
     ", timeout=DEADLINE_S": "",
     "list(OPTIONS.items())": '[("grpc.max_reconnect_backoff_ms", 1000)]',
@@ -57,6 +65,7 @@ def run_conformance(arguments, transport):
     share = own if transport == TRANSPORTS[0] else spare
     variables = {"GAIA_PROTOS": str(ROOT / "protos"), "VIRTUAL_ENV": sys.prefix}
     arguments = [*arguments, "--transport", transport]
+    arguments += [f"--only={fault}" for fault in FAULTS_OF[transport]]
     return subprocess.run(
         [sys.executable, "-m", "gaia_grpc", "conformance", "--json", *arguments],
         cwd=ROOT,
@@ -93,7 +102,7 @@ def test_the_examples_pass_on_both_transports_and_spoilt_ones_fail(tmp_path):
         broken = {(each["role"], each["command"]): list(each["brokenRules"]) for each in programs}
         assert broken == expected, done.stderr
         assert ('broke the rule "failover": in freeze-' in done.stderr) == has_spoilt
-        assert tuple(programs[0]["pauseSeconds"]) == FAULTS
+        assert list(programs[0]["pauseSeconds"]) == FAULTS_OF[transport]
 
 
 def test_each_rule_has_a_spoilt_example_and_the_page_names_all(tmp_path):

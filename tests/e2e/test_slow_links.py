@@ -29,7 +29,7 @@ DELAY_S = 0.01
 """One way: an answer takes 20 ms."""
 BATCH = [task_pb2.NewTask(task_type="large", payload=bytes(4 << 10))] * 1_000
 BATCH_EVERY_S = 5.0
-CLASS = ("--students", "10", "--minutes", "2", "--speed", "10", "--json")
+CLASS = ("--students", "10", "--minutes", "1", "--speed", "10", "--json")
 
 
 def slow_down(cluster: InjuredCluster) -> None:

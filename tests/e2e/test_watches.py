@@ -95,6 +95,7 @@ class Queue:
         while not self._stopping:
             number += 1
             await persist(self._client.tasks.enqueue(TASK_TYPE, idempotency_key=f"roam-{number}"))
+            await asyncio.sleep(0.01)  # at full speed, a restarting peer would get no CPU time
 
     async def work(self) -> None:
         tasks = self._client.tasks

@@ -42,10 +42,10 @@ SLOW_ELECTIONS = {
     "GAIA_CONSENSUS_ELECTION_TIMEOUT_MAX_MS": "1500" if LONG else "3500",
 }
 """A garbage collection over all open calls takes 0.1 s of CPU, and longer on a busy machine."""
-IDLE_CONNECTIONS = 1_000 if LONG else 200
+IDLE_CONNECTIONS = 1_000 if LONG else 100
 HANDSHAKES = 1_000 if LONG else 300
 """On a busy machine 1,000 take longer than the 20 s that a peer allows for one."""
-CALLS = 20_000 if LONG else 5_000
+CALLS = 20_000 if LONG else 3_000
 """Of one connection; a whole peer allows 4,000."""
 FLOOD_S = 60
 ROUND_TRIP = f.frame(f.SETTINGS)

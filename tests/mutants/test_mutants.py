@@ -9,7 +9,8 @@ import pytest
 from tests.mutants.catalogue import BUG_CLASSES, ROOT, Mutant, all_mutants, named_tests, prefix_of
 from tests.mutants.runner import Verdict, judge, private_copy, run_mutants
 
-JOBS = 2
+JOBS = 1
+"""Each needs a compiled copy of the project, and other tests keep the second core busy."""
 
 
 @pytest.mark.parametrize("bug", BUG_CLASSES)

@@ -28,6 +28,7 @@ from tests.support.local_cluster import (
     until,
 )
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 from tests.support.virtual_time import in_virtual_time
 
 TASKS = 100
@@ -69,7 +70,7 @@ async def test_a_small_command_passes_a_large_one(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", few(range(6), 3))
 async def test_a_leader_that_dies_between_pieces_leaves_nothing_behind(
     tmp_path: Path, seed: int
 ) -> None:

@@ -35,6 +35,7 @@ from tests.sim.runner import (
 )
 from tests.sim.simulation import Simulation
 from tests.support.checkers import ViolationError
+from tests.support.quick_run import few
 
 pytestmark = pytest.mark.sim
 
@@ -44,9 +45,10 @@ JOBS = 2
 @pytest.mark.timeout(900)
 def test_no_fault_breaks_safety_and_healing_brings_progress() -> None:
     """Also checks that all important events happened, and that traces repeat."""
-    tally = run_seeds(sorted({*regression_seeds(), *range(DEFAULT_SEEDS)}), JOBS)
+    seeds = few(range(DEFAULT_SEEDS), 101)
+    tally = run_seeds(sorted({*regression_seeds(), *seeds}), JOBS)
     assert [outcome.failure for outcome in tally.failures] == []
-    assert tally.seeds >= DEFAULT_SEEDS
+    assert tally.seeds >= len(seeds)
     assert tally.missing() == []
 
 

@@ -9,8 +9,8 @@ from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
 from pathlib import Path
 
-from gaia.cluster.v1 import cluster_pb2
 from gaia.command.v1 import query_pb2
+from gaia.lock.v1 import lock_pb2
 
 from gaia_grpc.config import ConsensusConfig
 from gaia_grpc.node.api import Applied, LogEntrySummary, NodeStatus, ReadConsistency, ReplicatedLog
@@ -63,7 +63,7 @@ class RealNode(HandledLog):
     async def let_pass(self, milliseconds: int) -> None:
         """Lets time pass in steps short enough that the leader keeps its lead."""
         until_ms = self._clock.now_ms + milliseconds
-        query = query_pb2.Query(get_settings=cluster_pb2.GetSettingsRequest()).SerializeToString()
+        query = query_pb2.Query(list_locks=lock_pb2.ListLocksRequest()).SerializeToString()
         while self._clock.now_ms < until_ms:
             self._clock.now_ms = min(self._clock.now_ms + MAX_ADVANCE_MS, until_ms)
             # A linearizable read makes the leader read its clock.

@@ -1,4 +1,4 @@
-"""What the containers boot and install from: Debian, wheels, and a repository of three versions."""
+"""What the containers boot and install from: Debian, wheels, and a repository of the versions."""
 
 import hashlib
 import shutil
@@ -10,13 +10,15 @@ from pathlib import Path
 import pytest
 
 from tests.support.pages import ROOT
+from tests.support.quick_run import few
 
 CACHE = ROOT / ".cache/systemd"
 PACKAGES = (
     "systemd,systemd-sysv,systemd-container,dbus,python3,python3-venv,git,iproute2,hostname,mount"
 )
 SUITE, PYTHON = "bookworm", "3.11"
-RELEASES = {"0.2.0": "c36acfa", "0.3.0": "f9eb1102"}
+RELEASES = dict(reversed(few([("0.3.0", "f9eb1102"), ("0.2.0", "c36acfa")], 1)))
+"""From which machines are upgraded, the oldest first."""
 TODAY = "today"
 TIMEOUT_S = 900
 
@@ -73,9 +75,10 @@ def make_repository(folder):
 
 def _download_wheels(requirements):
     """The containers have no way out, so their pip reads a folder."""
-    done = CACHE / "wheels" / f".{hashlib.sha256(requirements.read_bytes()).hexdigest()}"
-    if not done.exists():
-        pip = (sys.executable, "-m", "pip", "download", "--dest", done.parent)
-        for wanted in (("--require-hashes", "-r", requirements), ("hatchling",)):
+    for wanted in (("--require-hashes", "--no-deps", "-r", requirements), ("hatchling",)):
+        key = requirements.read_bytes() if requirements in wanted else wanted[0].encode()
+        done = CACHE / "wheels" / f".{hashlib.sha256(key).hexdigest()}"
+        if not done.exists():
+            pip = (sys.executable, "-m", "pip", "download", "--dest", done.parent)
             run(*pip, "--python-version", PYTHON, "--only-binary=:all:", *wanted)
-        done.touch()
+            done.touch()

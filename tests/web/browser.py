@@ -115,14 +115,22 @@ async def visit(
     await context.close()
 
 
+async def find_violations(page):
+    """Returns what axe-core finds. It would also describe each element that passes a rule."""
+    if await page.evaluate("!window.axe"):
+        await page.evaluate(AXE)
+    return await page.evaluate(
+        "axe.run({ resultTypes: ['violations'] }).then((result) => result.violations)"
+    )
+
+
 async def check_access(page: Page) -> None:
     """Checks with axe-core that everybody can use the page as it is now: wide and light, narrow and
     dark."""
-    await page.evaluate(AXE)
     for width, scheme in ((390, "dark"), (1440, "light")):
         await page.set_viewport_size({"width": width, "height": 900})
         await page.emulate_media(color_scheme=scheme)
-        found = await page.evaluate("axe.run().then((result) => result.violations)")
+        found = await find_violations(page)
         serious = [
             (each["id"], [node["html"] for node in each["nodes"]])
             for each in found

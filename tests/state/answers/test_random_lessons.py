@@ -8,6 +8,7 @@ import pytest
 from tests.state.answers.sets import CLOSED, NUMBER, OPEN, OwnClass
 from tests.state.snapshot_checks import check_frozen, check_restored
 from tests.state.snapshots import restored, whole_snapshot
+from tests.support.quick_run import few
 
 NAMES = ("Ana", "Ben")
 ACTIONS = {
@@ -103,7 +104,9 @@ class Lessons(OwnClass):
             self.machine = cached
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in (1, 2, 3))])
+@pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in few((1, 2, 3), 1))]
+)
 def test_each_device_sees_its_own_and_snapshots_hold_it_all(seed):
     lessons = Lessons(seed)
     for _ in range(400):

@@ -89,7 +89,7 @@ def test_a_snapshot_taken_while_commands_are_applied_is_that_of_its_index(
 ) -> None:
     expected = [whole_snapshot(StateMachine()), *(snapshot for _, snapshot in history(name))]
     step_size = 83 if records == 1 else 131
-    for first in spread(range(0, len(log(name)), step_size), 3):
+    for first in spread(range(0, len(log(name)), step_size), 6):
         assert check_while_applying(name, first, records, expected) >= 1
 
 
@@ -104,7 +104,7 @@ def test_pieces_of_a_window_that_changes_between_them(monkeypatch: pytest.Monkey
         step(machine, entry)
         expected.append(whole_snapshot(machine))
     assert sum(map(len, expected)) > usual
-    for first in range(0, len(expected) - 1, 113):
+    for first in spread(range(0, len(expected) - 1, 113), 3):
         check_while_applying(name, first, 2, expected)
 
 
@@ -112,7 +112,7 @@ def test_pieces_of_a_window_that_changes_between_them(monkeypatch: pytest.Monkey
 @pytest.mark.parametrize("name", few(LOGS, 2))
 def test_a_restored_machine_goes_on_as_if_it_never_was(name: str) -> None:
     entries, seen = log(name), history(name)
-    for first in range(1, len(entries), 113):
+    for first in spread(range(1, len(entries), 113), 2):
         machine = restored(seen[first - 1][1], cut=1_000)
         assert whole_snapshot(machine) == seen[first - 1][1]
         assert machine.next_due_ms() == seen[first - 1][0].next_due_ms

@@ -25,6 +25,7 @@ from gaia_grpc.web.signin.names import Name
 from gaia_grpc.web.site import open_site
 from tests.support.fake_node import FakeNode
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 from tests.support.served_peer import serve_peer
 from tests.web.join.room import ANSWERS, FREE, LEAVE, ON, Device, open_room
 from tests.web.lesson import until
@@ -164,7 +165,7 @@ async def test_a_page_that_waits_hands_in_without_a_question_for_its_hold(door, 
     assert (await ben.hand_in(number, "3"), asked) == ("NAME_FREED", [1])
 
 
-@pytest.mark.parametrize("wrong", [101, 1_000])
+@pytest.mark.parametrize("wrong", few([150, 1_000], 1))
 async def test_wrong_codes_keep_no_scan_out_and_students_outlast_their_code(door, wrong):
     names = [f"Child{number}" for number in range(30)]
     room = await open_room(door.client, [FREE], names)

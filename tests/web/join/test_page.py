@@ -23,7 +23,7 @@ from gaia_grpc.web.access import load_tokens
 from gaia_grpc.web.doors.passes import Pass, Seal
 from gaia_grpc.web.join.codes import scan_path
 from tests.support.ports import free_port
-from tests.web.browser import AXE, open_browser, visit
+from tests.web.browser import find_violations, open_browser, visit
 from tests.web.join.room import FREE, NUMBER, ON, TEXT, WICKED, join_in, open_room, pick
 from tests.web.lesson import app_site, until
 
@@ -80,9 +80,7 @@ async def stored(page):
 
 
 async def check_screen(page):
-    if await page.evaluate("!window.axe"):
-        await page.evaluate(AXE)
-    found = await page.evaluate("axe.run().then((result) => result.violations)")
+    found = await find_violations(page)
     assert [(each["id"], each["nodes"][0]["html"]) for each in found] == []
     assert await page.evaluate("document.documentElement.scrollWidth") == PHONE["width"]
 

@@ -31,7 +31,7 @@ from gaia_grpc.testing import Cluster, WebProcess
 from gaia_grpc.web.access import load_tokens
 from gaia_grpc.web.join.codes import scan_path
 from gaia_grpc.web.messages import MAX_JOINED
-from tests.support.quick_run import few
+from tests.support.quick_run import few, spread
 from tests.web.browser import AXE, check_access, open_browser, visit
 from tests.web.sets.ice import NAMES, QUESTIONS, SETTINGS, begin_ice, go_on, make_room
 from tests.web.support import open_socket
@@ -538,7 +538,8 @@ async def test_everybody_can_use_each_page_in_each_language(school, locale):
     room = await begin_ice(school.client, locale)
     await go_on(room)
     async with school.teach("/names", locale, locale=locale) as kim:
-        for address in (*addresses_of(room), f"/class/{room.classroom_id}"):
+        # `test_everybody_can_use_the_pages` has each of them before the lesson goes on.
+        for address in spread([f"/class/{room.classroom_id}", *addresses_of(room)], 2):
             await kim.page.goto(school.web.origin + address)
             await kim.page.locator("main h1").first.wait_for(state="attached")
             await check_access(kim.page)
