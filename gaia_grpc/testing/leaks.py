@@ -134,6 +134,7 @@ def _files() -> Things:
     for link in Path("/proc/self/fd").glob("*"):
         with suppress(OSError):  # the descriptor of this loop itself
             target = os.readlink(link)
-            if not target.startswith(("anon_inode:", "/dev/", "/proc/")):
+            is_system = target.startswith(("anon_inode:", "/dev/", "/proc/"))
+            if not is_system or target.startswith("/dev/shm/"):
                 found["file", link.name, target] = f"descriptor {link.name} ({target})"
     return found
