@@ -1,11 +1,12 @@
 """The transport `nghttp2`: gRPC on the event loop, without grpcio's threads.
 
 `Server` and `Channel` are used like those of `grpc.aio`, with the same stubs and handlers, and the
-bytes on the wire are plain gRPC. Other folders import only choice.py, types.py and tls.py, which
-need no extra.
+bytes on the wire are plain gRPC. Other folders import only choice.py, types.py, duplex.py and
+tls.py, which need no extra.
 
 choice.py             the names of the transports; makes their servers and channels
 types.py              options, trailers and the flat path, for either transport
+duplex.py             the messages of a stream as function calls, for either transport
 limits.py             all bounds on a connection and on a server
 headers.py            metadata, deadlines and statuses as HTTP/2 headers
 messages.py           the length prefix of a message, and gzip

@@ -121,6 +121,9 @@ class ClientCall(Stream):
         else:
             self.fail(*parse_status({b":status": fields[b":status"]}))
 
+    def parse(self, data: bytes) -> Any:
+        return self._method.parse(data)
+
     def on_end(self) -> None:
         super().on_end()
         self._end(StatusCode.INTERNAL, "the response has no status")
@@ -210,7 +213,7 @@ class ClientCall(Stream):
             raise
         if data is not None:
             try:
-                return self._method.parse(data)
+                return self.parse(data)
             except Exception:
                 self.fail(StatusCode.INTERNAL, "the response can't be parsed")
         self._raise_for_status()
@@ -248,6 +251,12 @@ class ClientCall(Stream):
         except asyncio.CancelledError:
             self.cancel()
             raise
+
+    def write_now(self, message: Any) -> bool:
+        """See `DirectStream`."""
+        if self._code is not None or self._has_written_all or not self.number:
+            return False
+        return self.send_now(self._method.serialize(message))
 
     async def done_writing(self) -> None:
         await self._until(lambda: self.number)

@@ -326,7 +326,7 @@ class Connection(asyncio.Protocol):
         before, self._queued_bytes = self._queued_bytes, self._h2.queued_body_size()
         if self._queued_bytes < before:
             self.has_sent = True
-            for number in [each for each in self._writers if self._has_room(each)]:
+            for number in [each for each in self._writers if self.has_room(each)]:
                 self.wake_writers(number)
         self.on_progress()
 
@@ -356,7 +356,8 @@ class Connection(asyncio.Protocol):
 
     # --- back pressure
 
-    def _has_room(self, number: int) -> bool:
+    def has_room(self, number: int) -> bool:
+        """Returns whether a writer of this stream need not wait."""
         return self._h2.queued_body_size(number) <= UNSENT_BYTES
 
     def has_sent_all(self, number: int) -> bool:
@@ -366,7 +367,7 @@ class Connection(asyncio.Protocol):
     async def drain(self, number: int) -> None:
         """Writes now, and waits while the other end does not take this stream's bytes."""
         self.flush()
-        if number in self.streams and not self._has_room(number):
+        if number in self.streams and not self.has_room(number):
             await self._writers.setdefault(number, asyncio.Event()).wait()
 
     def wake_writers(self, number: int) -> None:

@@ -203,9 +203,12 @@ class ServerCall(Stream):
             raise asyncio.CancelledError  # no handler may take this for the end of the requests
         return data
 
+    def parse(self, data: bytes) -> Any:
+        return data if self._parse is None else self._parse(data)
+
     def _to_request(self, data: bytes) -> Any:
         try:
-            return data if self._parse is None else self._parse(data)
+            return self.parse(data)
         except Exception as error:
             self.fail(StatusCode.INTERNAL, "the request can't be parsed")
             raise asyncio.CancelledError from error
@@ -319,6 +322,12 @@ class ServerCall(Stream):
     async def write(self, response: Any) -> None:
         self._send(response)
         await self.drain()
+
+    def write_now(self, message: Any) -> bool:
+        """See `DirectStream`."""
+        if self._has_ended or not self._has_headers:
+            return False
+        return self.send_now(message if self._serialize is None else self._serialize(message))
 
     async def send_initial_metadata(self, metadata: Sequence[tuple[str, Any]]) -> None:
         self._send_headers(_RESPONSE + to_headers(metadata))

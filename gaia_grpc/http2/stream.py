@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
-from typing import Final
+from collections.abc import Callable, Sequence
+from typing import Any, Final
 
 from grpc import StatusCode
 
@@ -31,6 +31,8 @@ class Stream(ABC):
     is_complete = False
     """Whether no more messages come."""
     is_closed = False
+    on_message: Callable[[Any], object] | None = None
+    """See `DirectStream`."""
     _overhead_bytes = 0
     _owed_bytes = 0
     """Received bytes for which the sender has got no new room."""
@@ -43,6 +45,10 @@ class Stream(ABC):
     @abstractmethod
     def fail(self, code: StatusCode, text: str) -> None:
         """Ends the call with an error of this end, and drops its messages."""
+
+    @abstractmethod
+    def parse(self, data: bytes) -> Any:
+        """Returns the message for a reader."""
 
     @abstractmethod
     def on_headers(self, headers: Sequence[Header], ends: bool) -> None:
@@ -86,7 +92,8 @@ class Stream(ABC):
         self._owed_bytes += len(data)
         self.connection.held_bytes += len(data)
         try:
-            size = first_size(self._buffer, self.connection.limits.max_received_bytes)
+            while (size := self._first_size()) and self._hand_over(size):
+                pass
         except BadMessageError as error:
             self.fail(error.code, error.text)
             return
@@ -94,6 +101,27 @@ class Stream(ABC):
             self.wake_reader()
         else:
             self._acknowledge()
+
+    def _hand_over(self, size: int) -> bool:
+        """Gives the first message to `on_message`; returns False if the reader must take it."""
+        take, reader, is_compressed = self.on_message, self._reader, self._buffer[0]
+        if take is None or reader is None or reader.done() or is_compressed:
+            return False
+        if self._burst >= MAX_BURST:
+            return False
+        self._burst += 1
+        try:
+            message = self.parse(bytes(memoryview(self._buffer)[PREFIX.size : size]))
+        except Exception:
+            return False  # the reader reports it
+        self._consume(size)
+        try:
+            take(message)
+        except Exception as error:
+            self.on_message = None
+            if not reader.done():
+                reader.set_exception(error)
+        return True
 
     def on_end(self) -> None:
         """Notes that no more messages come."""
@@ -184,6 +212,17 @@ class Stream(ABC):
 
     def send(self, message: bytes, *, ends: bool = False) -> None:
         self.connection.send_data(self.number, frame(message), ends=ends)
+
+    def send_now(self, message: bytes) -> bool:
+        """Writes a message, unless its writer would have to wait or to fail."""
+        connection = self.connection
+        if self.is_closed or not connection.has_room(self.number):
+            return False
+        if len(message) > connection.limits.max_sent_bytes:
+            return False
+        self.send(message)
+        connection.flush()
+        return True
 
     async def drain(self) -> None:
         """Writes now, and waits while the other end does not read."""

@@ -5,6 +5,7 @@ grpc_transport.py     implements it over gRPC
 servicer.py           the receiving side: `RaftService` on the peer port
 channels.py           opens connections, with TLS if this peer has certificates
 append_stream.py      log entries and heartbeats to one follower
+append_session.py     the follower's side
 forward_stream.py     clients' calls to the leader: the follower's side
 forward_session.py    the leader's side
 snapshot_stream.py    snapshots over gRPC, both sides

@@ -17,6 +17,7 @@ from gaia.raft.v1 import raft_pb2 as pb
 from gaia.raft.v1 import raft_pb2_grpc
 
 from gaia_grpc.errors import IdentityRefusedError, InvalidArgumentError
+from gaia_grpc.http2.duplex import Duplex, direct_writer
 from gaia_grpc.raft.messages import AppendRequest
 from gaia_grpc.raft.types import NodeId, Term
 from gaia_grpc.transport.api import InboundHandler
@@ -30,6 +31,8 @@ from gaia_grpc.transport.wire import (
 
 if TYPE_CHECKING:
     AppendCall = grpc.aio.StreamStreamCall[pb.AppendEntriesRequest, pb.AppendEntriesResponse]
+
+Frames = Duplex[pb.AppendEntriesResponse, pb.AppendEntriesRequest]
 
 
 class AppendStream:
@@ -53,6 +56,7 @@ class AppendStream:
         self._queue: FrameQueue[AppendRequest] = FrameQueue(
             options.max_queue_frames, options.max_queue_size_bytes
         )
+        self._frames: Frames | None = None
         self._established = False
         self._broken = False
         self._closing = asyncio.Event()
@@ -63,16 +67,22 @@ class AppendStream:
         return len(self._queue)
 
     def send(self, term: Term, payload: AppendRequest) -> bool:
-        """Queues a message; returns False if it was dropped."""
+        """Sends or queues a message; returns False if it was dropped."""
         size_bytes = 0
         for entry in payload.entries:
             size_bytes += len(entry.data)
-        return not self._closing.is_set() and self._queue.put(term, payload, size_bytes)
+        if self._closing.is_set() or not self._queue.put(term, payload, size_bytes):
+            return False
+        if self._frames is not None:
+            self._frames.flush()
+        return True
 
     def close(self) -> None:
         """Lets `run` end, after a CLOSING frame if a stream is open. Later answers are ignored."""
         self._closing.set()
         self._queue.changed.set()
+        if self._frames is not None:
+            self._frames.finish()
 
     async def run(self) -> None:
         """Connects whenever a message waits, with growing pauses while that fails."""
@@ -84,7 +94,6 @@ class AppendStream:
             await self._serve()
             if self._closing.is_set():
                 return
-            self._broken = False  # that stream is gone: only new frames are a reason to connect
             self._counters.breaks += 1
             self._counters.dropped += self._queue.clear()
             self._inbound.on_stream_broken(self._peer)
@@ -94,7 +103,7 @@ class AppendStream:
             backoff_ms = min(2 * backoff_ms, self._options.backoff_max_ms)
 
     async def _wait_for_frames(self) -> None:
-        while not self._queue and not self._closing.is_set() and not self._broken:
+        while not self._queue and not self._closing.is_set():
             self._queue.changed.clear()
             await self._queue.changed.wait()
 
@@ -102,60 +111,59 @@ class AppendStream:
         """Opens and uses one stream; returns when it broke or was closed."""
         self._established = self._broken = False
         call: AppendCall = self._stub.AppendEntries()
-        reader = asyncio.create_task(self._read(call), name=f"append-answers-{self._peer}")
+        self._frames = frames = Frames(call, self._take, self._give, direct_writer(call))
+        frames.pause_reading()  # until the other side's identity is checked
+        reader = asyncio.create_task(self._read(frames), name=f"append-answers-{self._peer}")
         try:
             async with asyncio.timeout(self._options.connect_timeout_ms / 1000):
-                await call.write(self._frame(first=True))
+                await call.write(self._first_frame())
                 if not await accepted(call, self._peer, self._inbound):
                     await asyncio.wait([reader])
                     return
             self._established = True
             self._counters.connects += 1
             self._refusal = ""
-            await self._write(call)
+            frames.resume_reading()
+            await self._write(call, frames, reader)
         except IdentityRefusedError as error:
             self._note_refusal(error.message)
         except (TimeoutError, grpc.RpcError, asyncio.InvalidStateError):
             # The call's status has the reason, and the reader reports it.
             pass
         finally:
+            self._frames = None
             await end_call(call, reader)
 
-    async def _write(self, call: AppendCall) -> None:
-        queue = self._queue
-        while not self._broken:
-            while queue:
-                await call.write(self._frame())
-                self._counters.sent += 1
-            if self._closing.is_set():
-                async with asyncio.timeout(self._options.closing_timeout_ms / 1000):
-                    await call.write(pb.AppendEntriesRequest(closing=True))
-                    await call.done_writing()
-                    while not self._broken:
-                        queue.changed.clear()
-                        await queue.changed.wait()
-                return
-            await self._wait_for_frames()
+    async def _write(self, call: AppendCall, frames: Frames, reader: asyncio.Task[None]) -> None:
+        async for frame in frames:
+            await call.write(frame)
+        if not self._broken:
+            async with asyncio.timeout(self._options.closing_timeout_ms / 1000):
+                await call.write(pb.AppendEntriesRequest(closing=True))
+                await call.done_writing()
+                await asyncio.wait([reader])
 
-    def _frame(self, *, first: bool = False) -> pb.AppendEntriesRequest:
+    def _first_frame(self) -> pb.AppendEntriesRequest:
+        self._counters.sent += 1
         frame = append_request_to_proto(*self._queue.pop())
-        if first:
-            self._counters.sent += 1
-            frame.hello.CopyFrom(hello_to_proto(self._inbound.hello(self._peer)))
+        frame.hello.CopyFrom(hello_to_proto(self._inbound.hello(self._peer)))
         return frame
 
-    async def _read(self, call: AppendCall) -> None:
+    def _give(self) -> pb.AppendEntriesRequest | None:
+        if self._broken or not self._queue:
+            return None
+        self._counters.sent += 1
+        return append_request_to_proto(*self._queue.pop())
+
+    def _take(self, message: pb.AppendEntriesResponse) -> None:
+        self._counters.received += 1
+        # After `close` the name may belong to another directory without these entries.
+        if not self._closing.is_set():
+            self._inbound.on_message(append_response_from_proto(message, self._peer, self._node_id))
+
+    async def _read(self, frames: Frames) -> None:
         try:
-            while True:
-                message = await call.read()
-                if not isinstance(message, pb.AppendEntriesResponse):
-                    return
-                self._counters.received += 1
-                # After `close` the name may belong to another directory without these entries.
-                if not self._closing.is_set():
-                    self._inbound.on_message(
-                        append_response_from_proto(message, self._peer, self._node_id)
-                    )
+            await frames.read()
         except grpc.aio.AioRpcError as error:
             if error.code() is grpc.StatusCode.FAILED_PRECONDITION:
                 self._note_refusal(error.details() or "")
@@ -163,7 +171,7 @@ class AppendStream:
             log.warning("append stream broken", peer=self._peer, error=error.message)
         finally:
             self._broken = True
-            self._queue.changed.set()
+            frames.finish()
 
     def _note_refusal(self, details: str) -> None:
         self._counters.refused += 1

@@ -9,9 +9,8 @@ later. They contain no rules of Raft.
 from __future__ import annotations
 
 import asyncio
-import contextlib
 from collections import deque
-from collections.abc import Callable, Coroutine, Mapping
+from collections.abc import AsyncIterable, Callable, Coroutine, Mapping
 from typing import Any, Never
 
 import grpc
@@ -35,10 +34,10 @@ from gaia_grpc.errors import (
 from gaia_grpc.raft.messages import AppendResponse, PreVoteResponse, VoteResponse
 from gaia_grpc.raft.types import NodeId, Term
 from gaia_grpc.transport.api import Hello, InboundHandler
+from gaia_grpc.transport.append_session import AppendSession
 from gaia_grpc.transport.forward_session import ForwardSession
 from gaia_grpc.transport.links import (
     Counters,
-    FrameQueue,
     TaskSet,
     acceptance,
     end_task,
@@ -49,8 +48,6 @@ from gaia_grpc.transport.port_probe import refuses_connections
 from gaia_grpc.transport.snapshot_intake import SnapshotIntake
 from gaia_grpc.transport.snapshot_stream import SnapshotSession
 from gaia_grpc.transport.wire import (
-    append_request_from_proto,
-    append_response_to_proto,
     hello_from_proto,
     timeout_now_from_proto,
     vote_request_from_proto,
@@ -81,7 +78,7 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
         self._options = options
         self._inbound: InboundHandler | None = None
         self._counters = counters
-        self._append_answers: dict[NodeId, FrameQueue[AppendResponse]] = {}
+        self._appends: dict[NodeId, AppendSession] = {}
         self._votes: dict[tuple[NodeId, bool], deque[asyncio.Future[pb.RequestVoteResponse]]] = {}
         self._streams: dict[asyncio.Task[None], Hello] = {}
         self._probes = TaskSet()
@@ -113,8 +110,8 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
 
     def answer_append(self, peer: NodeId, term: Term, payload: AppendResponse) -> bool:
         """Puts an answer on the newest stream of `peer`; False if there is none."""
-        queue = self._append_answers.get(peer)
-        return queue is not None and queue.put(term, payload)
+        stream = self._appends.get(peer)
+        return stream is not None and stream.respond(term, payload)
 
     def answer_vote(
         self, peer: NodeId, term: Term, payload: PreVoteResponse | VoteResponse
@@ -189,7 +186,7 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
         return session.response
 
     async def AppendEntries(  # type: ignore[override]  # aio handlers may write through the context
-        self, request_iterator: object, context: Context[Any, Any]
+        self, request_iterator: AsyncIterable[pb.AppendEntriesRequest], context: Context[Any, Any]
     ) -> None:
         first = await context.read()
         if not isinstance(first, pb.AppendEntriesRequest):
@@ -197,17 +194,16 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
         inbound, hello = await self._accept(first.hello, context)
         peer = hello.from_node
         await context.send_initial_metadata(acceptance(inbound, hello))
-        answers: FrameQueue[AppendResponse] = FrameQueue(self._options.max_queue_frames, 0)
-        self._append_answers[peer] = answers
-        stream = _AppendSession(
-            inbound, self._node_id, peer, self._counters.get(peer) or Counters()
+        counters = self._counters.get(peer) or Counters()
+        self._appends[peer] = stream = AppendSession(
+            inbound, self._node_id, peer, counters, self._options, request_iterator
         )
-        writer = asyncio.create_task(_write_answers(answers, context), name=f"answers-to-{peer}")
+        writer = asyncio.create_task(stream.write(context), name=f"answers-to-{peer}")
         try:
-            await self._run_stream(stream.read(first, context), hello, context)
+            await self._run_stream(stream.read(first), hello, context)
         finally:
-            if self._append_answers.get(peer) is answers:
-                del self._append_answers[peer]
+            if self._appends.get(peer) is stream:
+                del self._appends[peer]
             refused = inbound.accepts(hello) is not None
             if not (stream.closed_by_leader or self._closing or refused):
                 self._probes.spawn(self._probe(inbound, peer, stream.term), f"probe-{peer}")
@@ -325,40 +321,3 @@ async def _end_with(
     status = status_pb2.Status(code=code.value[0], message=message, details=[detail])
     await context.abort_with_status(rpc_status.to_status(status))
     raise InvariantError("abort_with_status has returned")
-
-
-class _AppendSession:
-    """State of one inbound append stream."""
-
-    def __init__(
-        self, inbound: InboundHandler, node_id: NodeId, peer: NodeId, counters: Counters
-    ) -> None:
-        self._inbound = inbound
-        self._node_id = node_id
-        self._peer = peer
-        self._counters = counters
-        self.term = Term(0)
-        self.closed_by_leader = False
-
-    async def read(self, first: pb.AppendEntriesRequest, context: Context[Any, Any]) -> None:
-        """Delivers frames until the stream ends; raises `InvalidArgumentError`."""
-        message: object = first
-        while isinstance(message, pb.AppendEntriesRequest):
-            if message.closing:
-                self.closed_by_leader = True
-                return
-            envelope = append_request_from_proto(message, self._peer, self._node_id)
-            self.term = max(self.term, envelope.term)
-            self._counters.received += 1
-            self._inbound.on_message(envelope)
-            message = await context.read()
-
-
-async def _write_answers(answers: FrameQueue[AppendResponse], context: Context[Any, Any]) -> None:
-    # gRPC's own errors mean that the stream is gone, which ends the reading side too.
-    with contextlib.suppress(grpc.aio.BaseError):
-        while True:
-            while answers:
-                await context.write(append_response_to_proto(*answers.pop()))
-            answers.changed.clear()
-            await answers.changed.wait()

@@ -207,18 +207,19 @@ async def test_a_full_queue_drops_and_counts(cluster: Cluster) -> None:
         max_queue_size_bytes=1_000,
         connect_timeout_ms=int(WAIT_S * 1_000),  # a connection that fails empties the queue
     )
-    a, b = await cluster(2, options)
+    a, b, c = await cluster(3, options)
     for number in range(20):
         a.append("b", round_number=number)
     assert a.transport is not None
     assert (a.transport.stats()[B].queued, a.transport.stats()[B].dropped) == (5, 15)
     await b.recorder.until(lambda: rounds(b) == [0, 1, 2, 3, 4])
+    # Frames wait while a stream is being opened. An open one may take them immediately.
     for number in range(20, 24):
-        a.append("b", round_number=number, data=bytes(600))
-    await b.recorder.until(lambda: 20 in rounds(b))
-    a.append("b", round_number=30, data=bytes(5_000))
-    await b.recorder.until(lambda: 30 in rounds(b))
-    assert rounds(b)[5:] == [20, 30]
+        a.append("c", round_number=number, data=bytes(600))
+    await c.recorder.until(lambda: 20 in rounds(c))
+    a.append("c", round_number=30, data=bytes(5_000))
+    await c.recorder.until(lambda: 30 in rounds(c))
+    assert rounds(c) == [20, 30]
 
 
 async def test_the_newest_stream_of_a_peer_gets_the_answers(cluster: Cluster) -> None:

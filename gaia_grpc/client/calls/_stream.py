@@ -13,6 +13,7 @@ from __future__ import annotations
 import asyncio
 import math
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -29,8 +30,10 @@ from gaia_grpc.errors import (
     UnauthenticatedError,
     UnavailableError,
 )
+from gaia_grpc.http2.duplex import Duplex, direct_writer
 
 Metadata = tuple[tuple[str, str], ...]
+Messages = Duplex[batch_pb2.StreamCallsResponse, batch_pb2.StreamCallsRequest]
 
 ON_THEIR_WAY = 2
 GATHER_S = 0.005
@@ -99,7 +102,9 @@ class CallStream:
         self._sent: dict[int, StreamedCall] = {}
         self._last_id = 0
         self._on_their_way = 0
-        self._may_write = asyncio.Event()
+        self._is_due = False
+        """Whether the gathered calls are to be sent."""
+        self._messages: Messages | None = None
         self._gather_timer: asyncio.TimerHandle | None = None
         self._watch_timer: asyncio.TimerHandle | None = None
         self._watch_s = math.inf
@@ -146,16 +151,15 @@ class CallStream:
 
     async def _run(self) -> None:
         rpc = self._peer.batches.StreamCalls(metadata=self.metadata)
-        writing = self._loop.create_task(self._write(rpc))
+        self._messages = Messages(rpc, self._take_answers, self._give, direct_writer(rpc))
+        writing = self._loop.create_task(_write(rpc, self._messages))
         error = _rpc_error(grpc.StatusCode.UNAVAILABLE, "the stream of calls has ended")
         try:
-            while isinstance(message := await rpc.read(), batch_pb2.StreamCallsResponse):
-                self.is_open = True
-                self._take_answers(message)
+            await self._messages.read()
         except grpc.aio.AioRpcError as ended:
             error = ended
         finally:
-            self.is_open = False
+            self.is_open, self._messages = False, None
             rpc.cancel()
             writing.cancel()
             self._end_calls(error)
@@ -211,7 +215,7 @@ class CallStream:
             self._is_pressing = True
             self._send_within(GATHER_S if self._on_their_way >= ON_THEIR_WAY else 0.0)
         elif len(self._gathered) >= MOST_CALLS:
-            self._may_write.set()
+            self._send_soon()
         elif len(self._gathered) == 1:
             self._send_within(SHARE_S if self._sent else 0.0)
         return answer
@@ -224,29 +228,31 @@ class CallStream:
                 call.look_s = min(call.look_s, look_s)
             self._watch_at(min(self._watch_s, look_s))
             self._must_hurry = True
-            self._may_write.set()
+            self._send_soon()
 
     def _send_within(self, wait_s: float) -> None:
         if self._gather_timer is not None:
             self._gather_timer.cancel()
             self._gather_timer = None
         if wait_s:
-            self._gather_timer = self._loop.call_later(wait_s, self._may_write.set)
+            self._gather_timer = self._loop.call_later(wait_s, self._send_soon)
         else:
-            self._may_write.set()
+            self._send_soon()
 
-    async def _write(self, rpc: Any) -> None:
-        while True:
-            await self._may_write.wait()
-            self._send_within(0.0)
+    def _send_soon(self) -> None:
+        self._is_due = True
+        if self._messages is not None:
+            self._messages.flush_soon()
+
+    def _give(self) -> batch_pb2.StreamCallsRequest | None:
+        message = None
+        while self._is_due and message is None:
+            if self._gather_timer is not None:
+                self._gather_timer.cancel()
+                self._gather_timer = None
             message = self._take_message()
-            if not self._gathered:
-                self._may_write.clear()
-            if message is not None:
-                try:
-                    await rpc.write(message)
-                except (grpc.aio.AioRpcError, asyncio.InvalidStateError):
-                    return  # the stream has ended, and reading tells why
+            self._is_due = bool(self._gathered)
+        return message
 
     def _take_message(self) -> batch_pb2.StreamCallsRequest | None:
         calls: list[StreamedCall] = []
@@ -290,7 +296,7 @@ class CallStream:
     # --- answers
 
     def _take_answers(self, message: batch_pb2.StreamCallsResponse) -> None:
-        self.leader_address = message.leader_address
+        self.is_open, self.leader_address = True, message.leader_address
         self._look_pause_s = FIRST_LOOK_S
         if message.received_below and self.series and self.series.name == message.series:
             self.series.received(message.received_below)
@@ -313,7 +319,7 @@ class CallStream:
             if not call.message[0]:
                 self._on_their_way -= 1
                 if self._is_pressing:
-                    self._may_write.set()
+                    self._send_soon()
         return call
 
     # --- deadlines and silence
@@ -350,6 +356,13 @@ class CallStream:
                     _fail(call, OutcomeUnknownError(text))
         finally:
             self._looking = None
+
+
+async def _write(rpc: Any, messages: Messages) -> None:
+    # These errors mean that the stream has ended, and reading tells why.
+    with suppress(grpc.aio.AioRpcError, asyncio.InvalidStateError):
+        async for message in messages:
+            await rpc.write(message)
 
 
 def _rpc_error(code: grpc.StatusCode, text: str, *trailers: Any) -> grpc.aio.AioRpcError:

@@ -10,6 +10,7 @@ from typing import Self
 
 from gaia.batch.v1 import batch_pb2
 
+from gaia_grpc.http2.duplex import Duplex
 from gaia_grpc.services.batches.merging import MOST_CALLS, Group, Merger, SmallCall, without_news
 from gaia_grpc.services.batches.single import CallContext, Result, perform
 from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
@@ -34,7 +35,7 @@ class Parts:
 
 
 class CallStream:
-    """Yields the messages of the answers, until `aclose`."""
+    """Yields the messages that `duplex` can't send directly, until `aclose`."""
 
     is_port = False
 
@@ -47,28 +48,24 @@ class CallStream:
         self._answers: deque[tuple[int, Result, Callable[[], None] | None]] = deque()
         """A large one counts in the peer's budget until its function is called."""
         self._received: batch_pb2.Receipt | None = None
-        self._has_news = asyncio.Event()
-        self._has_room = asyncio.Event()
         self._has_greeted = False
-        self._reading = asyncio.get_running_loop().create_task(self._read(requests))
-        self._reading.add_done_callback(lambda _: self._has_news.set())
+        self.duplex = Duplex(requests, self._take, self._give)
+        self._reading = asyncio.get_running_loop().create_task(self.duplex.read())
+        self._reading.add_done_callback(lambda _: self._finish_if_done())
 
     def owes_answers(self) -> bool:
         """Returns whether a call has been started whose answer is not on its way."""
-        return self._owed > 0
+        return self._owed > 0 or self.duplex.has_unsent
 
     def __aiter__(self) -> Self:
         return self
 
     async def __anext__(self) -> batch_pb2.StreamCallsResponse:
-        while self._has_greeted and not self._answers:
-            if self._reading.done() and not self._owed:
-                self._reading.result()  # raises why the requests could not be read
-                raise StopAsyncIteration
-            self._has_news.clear()
-            await self._has_news.wait()
-        self._has_greeted = True
-        return self._take_answers()
+        try:
+            return await anext(self.duplex)
+        except StopAsyncIteration:
+            self._reading.result()  # raises why the requests could not be read
+            raise
 
     async def aclose(self) -> None:
         """Reads no more. Calls that have begun go on."""
@@ -78,6 +75,21 @@ class CallStream:
                 release()
         self._reading.cancel()
         await asyncio.gather(self._reading, return_exceptions=True)
+
+    def _finish_if_done(self) -> None:
+        if not self._owed and self._reading.done():
+            self.duplex.finish()
+
+    def _give(self) -> batch_pb2.StreamCallsResponse | None:
+        if self._has_greeted and not self._answers:
+            return None
+        self._has_greeted = True
+        was_full = self._owed >= MAX_OWED
+        message = self._take_answers()
+        if was_full and self._owed < MAX_OWED:
+            self.duplex.resume_reading()
+        self._finish_if_done()
+        return message
 
     def _take_answers(self) -> batch_pb2.StreamCallsResponse:
         message = batch_pb2.StreamCallsResponse(leader_address=self._parts.leader_address())
@@ -105,19 +117,16 @@ class CallStream:
                 message.failures.append(result)
         message.call_ids.extend(call_ids)
         message.responses.extend(responses)
-        self._has_room.set()
         return message
 
-    async def _read(self, requests: AsyncIterator[batch_pb2.StreamCallsRequest]) -> None:
-        async for message in requests:
-            self._parts.check(message)
-            self._start_calls(message)
-            if message.hurry:
-                # In turn after the calls before it, which have yet to reach their queue.
-                asyncio.get_running_loop().call_soon(self._parts.hurry, self._context.peer())
-            while self._owed >= MAX_OWED:
-                self._has_room.clear()
-                await self._has_room.wait()
+    def _take(self, message: batch_pb2.StreamCallsRequest) -> None:
+        self._parts.check(message)
+        self._start_calls(message)
+        if message.hurry:
+            # In turn after the calls before it, which have yet to reach their queue.
+            asyncio.get_running_loop().call_soon(self._parts.hurry, self._context.peer())
+        if self._owed >= MAX_OWED:
+            self.duplex.pause_reading()
 
     def _start_calls(self, message: batch_pb2.StreamCallsRequest) -> None:
         """Merges neighbours of one kind, and so keeps the order."""
@@ -149,7 +158,12 @@ class CallStream:
         if isinstance(result, bytes) and len(result) > SMALL_BYTES and not self._context.is_closed:
             release = self._parts.merger.calls.budget.hold(self._context.peer(), len(result))
         self._answers.append((call_id, result, release))
-        self._has_news.set()
+        if release is not None:
+            self.duplex.wake_writer()  # only that task counts the message in the budget
+        elif len(self._answers) == self._owed:
+            self.duplex.flush()
+        else:
+            self.duplex.flush_soon()
 
     def go_alone(self, call: SmallCall, context: Context) -> None:
         self._parts.merger.start(self._perform_alone(call, context))

@@ -25,8 +25,9 @@ import time
 import uuid
 from collections.abc import Awaitable, Callable, Collection, Iterator, Mapping
 from contextlib import ExitStack, aclosing, contextmanager
+from contextvars import copy_context
 from functools import partial
-from typing import Any, TypeAlias
+from typing import Any, Protocol, TypeAlias
 
 import grpc
 import structlog
@@ -60,11 +61,19 @@ OK, CANCELLED = grpc.StatusCode.OK.name, grpc.StatusCode.CANCELLED.name
 Behavior: TypeAlias = Callable[[Any, Context], Any]
 """A handler: returns an awaitable answer, or an async generator of answers.
 
-A stream of calls also has `OpenStream.owes_answers`."""
+A stream of calls also has `OpenStream.owes_answers`, and its `duplex`."""
 Send: TypeAlias = Callable[[Any], Awaitable[None]]
 """Hands one message of a stream to the client, and waits while the client does not read."""
 UnaryCall: TypeAlias = Callable[[Any, Context], Awaitable[Any]]
-StreamCall: TypeAlias = Callable[[Any, Context, Send], Awaitable[None]]
+SendNow: TypeAlias = Callable[[Any], bool]
+"""Hands a small message to the client without waiting; returns False if it needs `Send`."""
+
+
+class StreamCall(Protocol):
+    def __call__(
+        self, request: Any, context: Context, send: Send, send_now: SendNow | None = None, /
+    ) -> Awaitable[None]: ...
+
 
 _LEVELS: Mapping[grpc.StatusCode, str] = {
     grpc.StatusCode.INTERNAL: "error",
@@ -228,16 +237,19 @@ class Calls:
         quorum = self._quorum if method in self._following else None
         reads = method in self._reading or method.startswith("/grpc.")
 
-        async def call(request: Any, context: Context, send: Send) -> None:
+        async def call(
+            request: Any, context: Context, send: Send, send_now: SendNow | None = None
+        ) -> None:
             started_s = time.monotonic()
             clear_origin()
             stream = OpenStream(asyncio.current_task())
 
+            audit = bool if guard is None else partial(guard.sent, method, request, context)
+
             def noted(answer: Any) -> Awaitable[None]:
                 if reads and not self.budget.fits(answer, context):
                     raise with_cursor(no_room(), stream.last_sent)
-                if guard is not None:
-                    guard.sent(method, request, context, answer)
+                audit(answer)
                 return send(answer)
 
             try:
@@ -252,7 +264,10 @@ class Calls:
                     if quorum is not None:
                         await quorum.wait(context)
                         ends.enter_context(quorum.on_loss(lambda: stream.end(no_quorum())))
-                    await self._pump(behavior(checked(request), context), noted, stream)
+                    answers = behavior(checked(request), context)
+                    if send_now is not None and hasattr(answers, "duplex"):
+                        answers.duplex.write_now = self._directly(send_now, audit, stream)
+                    await self._pump(answers, noted, stream)
             except asyncio.CancelledError:
                 if stream.task is None or not (self._drain.started or stream.error):
                     self.cancelled(method, started_s)
@@ -281,6 +296,21 @@ class Calls:
         except errors.GaiaError as denied:
             error = denied
         return await self.failure("unknown", context, error, time.monotonic())
+
+    def _directly(
+        self, send_now: SendNow, audit: Callable[[Any], object], stream: OpenStream
+    ) -> SendNow:
+        """Returns a function for the messages after which `_pump` would only wait for the next."""
+        in_call = copy_context().run
+
+        def write_now(answer: Any) -> bool:
+            if stream.error is not None or self._drain.started or not send_now(answer):
+                return False
+            stream.last_sent = answer
+            in_call(audit, answer)
+            return True
+
+        return write_now
 
     async def _pump(self, answers: Any, send: Send, stream: OpenStream) -> None:
         """Sends the answers of a service."""

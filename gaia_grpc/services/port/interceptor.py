@@ -12,7 +12,9 @@ from typing import Any, TypeAlias
 
 import grpc
 
+from gaia_grpc.http2.duplex import direct_writer
 from gaia_grpc.http2.types import FlatPath, Hold, Trailers
+from gaia_grpc.services.port.budget import SMALL_BYTES
 from gaia_grpc.services.port.calls import Calls, StreamCall, UnaryCall
 from gaia_grpc.services.port.error_table import CallFailed, WireError, error_trailers
 from gaia_grpc.services.port.reading import Deserializer, deferring, tolerant
@@ -191,8 +193,14 @@ class CallInterceptor(grpc.aio.ServerInterceptor):
                     raise
                 release()
 
+            write_now = direct_writer(context)
+
+            def send_now(answer: Any) -> bool:
+                message = serialize(answer)
+                return write_now is not None and len(message) <= SMALL_BYTES and write_now(message)
+
             try:
-                await call(request, context, send)
+                await call(request, context, send, send_now if write_now else None)
             except CallFailed as failed:
                 wire = failed.wire  # its traceback holds messages, and the status may wait long
             else:

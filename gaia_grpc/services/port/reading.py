@@ -14,6 +14,7 @@ from typing import Any
 from google.protobuf.message import DecodeError
 
 from gaia_grpc import errors
+from gaia_grpc.http2.duplex import DirectStream
 
 Deserializer = Callable[[bytes], Any]
 
@@ -91,11 +92,34 @@ def checked(request: Any) -> Any:
     """Returns the request or stream of requests; raises the error of an `Unreadable`."""
     if isinstance(request, Unreadable):
         raise request.error()
-    return _checked_stream(request) if hasattr(request, "__aiter__") else request
+    if not hasattr(request, "__aiter__"):
+        return request
+    if isinstance(request, DirectStream):
+        return _CheckedDirectStream(request)
+    return _checked_stream(request)
 
 
-async def _checked_stream(requests: AsyncIterator[Any]) -> AsyncIterator[Any]:
+async def _checked_stream(requests: Any) -> AsyncIterator[Any]:
     async for request in requests:
         if isinstance(request, Unreadable):
             raise request.error()
         yield request
+
+
+class _CheckedDirectStream:
+    """Keeps the stream a `DirectStream`, and checks the requests that come by a call too."""
+
+    def __init__(self, requests: DirectStream) -> None:
+        self.write_now = requests.write_now
+        self._requests = requests
+
+    def __aiter__(self) -> AsyncIterator[Any]:
+        return _checked_stream(self._requests)
+
+    @property
+    def on_message(self) -> Callable[[Any], object] | None:
+        return self._requests.on_message
+
+    @on_message.setter
+    def on_message(self, take: Callable[[Any], object] | None) -> None:
+        self._requests.on_message = None if take is None else lambda each: take(checked(each))

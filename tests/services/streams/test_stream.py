@@ -19,6 +19,7 @@ from gaia_grpc.client.calls import _carrier, _stream
 from gaia_grpc.errors import UnauthenticatedError, UnavailableError
 from gaia_grpc.services import tasks as task_service
 from gaia_grpc.services.batches import stream as served_stream
+from gaia_grpc.services.batches.stream import CallStream
 from gaia_grpc.state.base.commands import MERGING_LEVEL
 from tests.services.test_access import BATCH
 from tests.support.fake_node import FakeNode
@@ -361,3 +362,24 @@ async def test_a_program_with_opentelemetrys_instrumentation_has_a_span_for_each
         )
         names, _ = await program.communicate()
     assert names.decode().split().count(ENQUEUE) == 40
+
+
+async def test_on_nghttp2_no_task_carries_a_small_call_or_its_response(transport, monkeypatch):
+    in_task = []
+
+    def note(method):
+        def noted(*arguments):
+            in_task.append(asyncio.current_task() is not None)
+            return method(*arguments)
+
+        return noted
+
+    async with serve_peer() as peer:
+        for name in ("_start_calls", "_take_answers"):
+            monkeypatch.setattr(CallStream, name, note(getattr(CallStream, name)))
+        stream = await raw_stream(peer)
+        del in_task[:]
+        await exchange(stream, enqueue("direct"))
+        assert in_task == [transport != "nghttp2"] * 2
+        await stream.write(message_of(enqueue(), requests=[]))
+        assert await stream.code() is grpc.StatusCode.INVALID_ARGUMENT
