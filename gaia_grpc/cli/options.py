@@ -48,7 +48,8 @@ TransportOption = Annotated[
     typer.Option(
         "--transport",
         metavar="NAME",
-        help="Implementation of gRPC: grpcio, or nghttp2 with the extra of that name.",
+        help="Implementation of gRPC for both ports: grpcio or nghttp2. The default, auto, is "
+        "grpcio for clients, and nghttp2 between peers if it is installed.",
     ),
 ]
 JsonOption = Annotated[bool, typer.Option("--json", help="Print JSON instead of a table.")]
@@ -62,10 +63,10 @@ def use_transport(context: typer.Context, name: str | None) -> None:
 
     Raises `ConfigError`, also if GAIA_TRANSPORT names one that can't be used.
     """
-    chosen = choose_transport(name and name.lower(), "--transport")
+    choose_transport(name and name.lower(), "--transport")
     if name is not None:
         before = os.environ.get(TRANSPORT)
-        os.environ[TRANSPORT] = chosen
+        os.environ[TRANSPORT] = name.lower()
         context.call_on_close(partial(_restore_transport, before))
 
 

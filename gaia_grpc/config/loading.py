@@ -12,7 +12,7 @@ from gaia_grpc.config.limits import ConsensusConfig, LimitsConfig, StorageConfig
 from gaia_grpc.config.peer import PeerConfig, check
 from gaia_grpc.config.saved import derive_options, find_saved
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.http2.choice import GRPCIO
+from gaia_grpc.http2.choice import AUTO
 
 _REQUIRED = ("node_id", "listen")
 _NOT_WITH_ENGINE: Mapping[str, object] = {"peer_listen": "", "peers": (), "data_dir": ""}
@@ -159,7 +159,7 @@ def _parse(name: str, value: object, source: str) -> object:
         if name == "metrics_listen" and value.isdecimal():
             return f"127.0.0.1:{value}"
         if name == "transport":
-            return value.lower() or GRPCIO  # Compose passes a variable that is not set as empty
+            return value.lower() or AUTO  # Compose passes a variable that is not set as empty
         return value.lower() if name in ("log_level", "log_format") else value
     if name in _SWITCHES:
         word = str(value).lower()

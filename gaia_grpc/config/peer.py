@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from gaia_grpc.common.addresses import is_wildcard, split_address
 from gaia_grpc.config.limits import ConsensusConfig, LimitsConfig, StorageConfig, StreamConfig
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.http2.choice import GRPCIO, choose_transport
+from gaia_grpc.http2.choice import AUTO, choose_peer_transport, choose_transport
 
 LOG_LEVELS = ("debug", "info", "warning", "error")
 LOG_FORMATS = ("text", "json")
@@ -41,8 +41,9 @@ class PeerConfig:
     do that themselves."""
     engine_credentials: str = ""
     """File with the credential for these servers."""
-    transport: str = GRPCIO
-    """The implementation of gRPC for both ports and the calls to other peers."""
+    transport: str = AUTO
+    """The implementation of gRPC for both ports: grpcio or nghttp2. With `auto`, clients get
+    grpcio, and other peers nghttp2 if it is installed."""
     traces: bool = False
     """Whether calls are traced by OpenTelemetry."""
     tls_cert: str = ""
@@ -73,6 +74,15 @@ class PeerConfig:
         """The address that clients are told; empty if `listen` is a wildcard and nothing else is
         known. They then stay at the addresses that they were given."""
         return self.advertise or ("" if is_wildcard(self.listen) else self.listen)
+
+    @property
+    def client_transport(self) -> str:
+        return choose_transport(self.transport)
+
+    @property
+    def peer_transport(self) -> str:
+        """The transport of the peer port; empty with an external stream, which needs none."""
+        return "" if self.engine else choose_peer_transport(self.transport)
 
     @property
     def engine_name(self) -> str:

@@ -17,6 +17,8 @@ if TYPE_CHECKING:  # the command line reads the names, and must show its help at
 GRPCIO: Final = "grpcio"
 NGHTTP2: Final = "nghttp2"
 TRANSPORTS: Final = (GRPCIO, NGHTTP2)
+AUTO: Final = "auto"
+"""No choice: grpcio, except between peers that have nghttp2."""
 VARIABLE: Final = "GAIA_TRANSPORT"
 
 
@@ -27,12 +29,33 @@ def choose_transport(name: str | None = None, source: str = "transport") -> str:
     that is not installed.
     """
     if name is None:
-        name, source = os.environ.get(VARIABLE, "").strip().lower() or GRPCIO, VARIABLE
+        name, source = _from_variable(), VARIABLE
+    if name == AUTO:
+        return GRPCIO
     if name not in TRANSPORTS:
-        raise ConfigError(f"{source} must be {' or '.join(TRANSPORTS)}, not {name!r}")
+        raise ConfigError(f"{source} must be {GRPCIO}, {NGHTTP2} or {AUTO}, not {name!r}")
     if name == NGHTTP2:
         import_module("gaia_grpc.http2.connection")
     return name
+
+
+def choose_peer_transport(name: str | None = None) -> str:
+    """Returns the transport between peers. Without a choice it is nghttp2, if that is installed."""
+    if (name or _from_variable()) != AUTO:
+        return choose_transport(name)
+    try:
+        return choose_transport(NGHTTP2)
+    except ConfigError:
+        return GRPCIO
+
+
+def describe_transports(for_clients: str, between_peers: str) -> str:
+    """Returns both names for a reader. A replica of JetStream has no peer port."""
+    return f"{for_clients} for clients" + (between_peers and f", {between_peers} between peers")
+
+
+def _from_variable() -> str:
+    return os.environ.get(VARIABLE, "").strip().lower() or AUTO
 
 
 def create_nghttp2_server(

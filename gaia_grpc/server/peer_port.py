@@ -41,7 +41,7 @@ class PeerPort:
         config: PeerConfig,
         tls: PeerCredentials | None = None,
     ) -> None:
-        self._credentials = tls.of_peer_port(config.transport) if tls else None
+        self._credentials = tls.of_peer_port(config.peer_transport) if tls else None
         self.health = HealthService(driver, (RAFT_NAME, HEALTH_NAME))
         self._drain = Drain()
         self._config = config
@@ -89,7 +89,7 @@ def create_peer_server(
 def transport_options(config: PeerConfig) -> TransportOptions:
     """Returns the transport's options from the configuration."""
     return TransportOptions(
-        transport=config.transport,
+        transport=config.peer_transport,
         vote_timeout_ms=config.consensus.election_timeout_min_ms,
         max_message_size_bytes=config.limits.peer_max_message_size_bytes,
         max_queue_frames=config.limits.peer_queue_frames,

@@ -88,7 +88,9 @@ class PeerServer:
             replicated, tls, peer_port = hosted.log, hosted.tls, hosted.peer_port
             security = None
             if tls is not None:
-                security = ClientSecurity(tls.of_client_port(config.transport), tls.authority)
+                security = ClientSecurity(
+                    tls.of_client_port(config.client_transport), tls.authority
+                )
             client_port = ClientPort(
                 replicated, config, hosted.control, security, hosted.traces, replicated
             )
@@ -152,7 +154,8 @@ class PeerServer:
             cluster=status.cluster_id,
             applied_index=status.applied_index,
             version=__version__,
-            transport=self.config.transport,
+            transport=self.config.client_transport,
+            peer_transport=self.config.peer_transport or "none",
         )
         if self._owns_process:
             # No collection first: this peer takes part already. Over a large state it would take

@@ -44,7 +44,7 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--bug", choices=sorted(BUGS), help="peers with a bug: runs must fail")
     parser.add_argument("--engine", choices=("raft", "jetstream"), default="raft", help="the log")
     parser.add_argument(
-        "--transport", choices=(*TRANSPORTS, MIXED), help="of the peers; by default GAIA_TRANSPORT"
+        "--transport", choices=(*TRANSPORTS, MIXED), help="of both ports; by default as installed"
     )
     chosen = parser.parse_args(arguments)
     possible, skipped = possible_faults() if chosen.engine == "raft" else (STREAM_FAULTS, [])

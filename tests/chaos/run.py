@@ -18,7 +18,7 @@ from pathlib import Path
 
 from gaia.cluster.v1 import cluster_pb2
 
-from gaia_grpc.http2.choice import TRANSPORTS, VARIABLE
+from gaia_grpc.http2.choice import AUTO, TRANSPORTS, VARIABLE
 from gaia_grpc.testing.injured import InjuredCluster
 from gaia_grpc.testing.process import PROGRAM
 from tests.chaos.caller import SETTING, Caller, Channels
@@ -127,7 +127,7 @@ class Outcome:
 
 
 def _transport_of(chosen: str | None, place: int) -> dict[str, str]:
-    name = TRANSPORTS[place % len(TRANSPORTS)] if chosen == MIXED else chosen
+    name = (*TRANSPORTS, AUTO)[place % 3] if chosen == MIXED else chosen
     return {VARIABLE: name} if name else {}
 
 

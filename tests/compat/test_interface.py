@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from gaia_grpc.errors import InvalidArgumentError
+from gaia_grpc.http2.choice import AUTO, GRPCIO
 from gaia_grpc.state.base.setting_table import ORDERED_PAIRS
 from gaia_grpc.state.base.settings import BY_NAME, parse_setting
 from tests.compat.calls import differences
@@ -126,6 +127,8 @@ def test_more_than_before_is_no_loss() -> None:
 def test_every_released_configuration_file_and_variable_works(released: dict[str, Any]) -> None:
     for each in released["configurations"]:
         config = load(each["file"], each["variables"])
+        if config["transport"] == AUTO:  # the client port has what it had; see transport.md
+            config["transport"] = GRPCIO
         assert list(differences(each["config"], config)) == []
 
 

@@ -20,7 +20,7 @@ from gaia_grpc.config import load_peer_config
 from gaia_grpc.config.saved import save_options
 from gaia_grpc.errors import ConfigError, GaiaError
 from gaia_grpc.http2.channel import Channel
-from gaia_grpc.http2.choice import GRPCIO, NGHTTP2, VARIABLE
+from gaia_grpc.http2.choice import AUTO, GRPCIO, NGHTTP2, VARIABLE
 from gaia_grpc.testing import Cluster, peer_environment
 from tests.e2e.test_other_clients import need
 from tests.support.patience import PATIENCE_S
@@ -37,15 +37,32 @@ def test_a_peer_takes_the_flag_then_the_variable_then_the_file_and_a_secure_one_
     def loaded(flag=None, **variables):
         return load_peer_config({**flags, "transport": flag}, environ=variables)
 
-    assert loaded().transport == loaded(GAIA_TRANSPORT="").transport == GRPCIO
+    assert loaded().transport == loaded(GAIA_TRANSPORT="").transport == AUTO
     save_options(loaded(GAIA_TRANSPORT="NGHTTP2"))
     assert loaded().transport == NGHTTP2
     assert loaded(GAIA_TRANSPORT=GRPCIO).transport == GRPCIO
     assert loaded(NGHTTP2, GAIA_TRANSPORT=GRPCIO).transport == NGHTTP2
     save_options(loaded(GRPCIO))
+    assert loaded().peer_transport == GRPCIO
+    save_options(loaded(AUTO))
     assert "transport" not in (tmp_path / "serve.toml").read_text()  # so 0.3.0 can read it
-    with pytest.raises(ConfigError, match="must be grpcio or nghttp2, not 'h2'"):
+    with pytest.raises(ConfigError, match="must be grpcio, nghttp2 or auto, not 'h2'"):
         loaded("h2")
+
+
+def test_without_a_choice_peers_use_nghttp2_between_themselves_if_it_is_installed(monkeypatch):
+    def ports(name=None):
+        config = load_peer_config(
+            {"secure": True, "host": "127.0.0.1", "transport": name}, environ={}
+        )
+        return config.client_transport, config.peer_transport
+
+    assert [ports(), ports(GRPCIO), ports(NGHTTP2)] == [
+        (GRPCIO, NGHTTP2), (GRPCIO, GRPCIO), (NGHTTP2, NGHTTP2)
+    ]  # fmt: skip
+    monkeypatch.setitem(sys.modules, "ngh2", None)
+    monkeypatch.delitem(sys.modules, "gaia_grpc.http2.connection")
+    assert ports() == (GRPCIO, GRPCIO)
 
 
 async def test_the_sdk_takes_its_argument_then_the_variable(monkeypatch):
@@ -101,24 +118,27 @@ def test_init_writes_the_choice_into_the_peers_file_and_keeps_it(tmp_path):
         return load_peer_config({}, config_file=tmp_path / "etc/gaia/peer.toml").transport
 
     assert [written("--transport", NGHTTP2), written()] == [NGHTTP2, NGHTTP2]
-    assert written("--transport", GRPCIO) == GRPCIO
+    assert [written("--transport", GRPCIO), written("--transport", AUTO)] == [GRPCIO, AUTO]
 
 
 @pytest.fixture(scope="module")
 def mixed():
-    """n1 and n2 use nghttp2."""
-    chosen = {"n1": NGHTTP2, "n2": NGHTTP2, "n3": GRPCIO}
+    chosen = {"n1": NGHTTP2, "n2": AUTO, "n3": GRPCIO}
     variables = {node: {VARIABLE: name} for node, name in chosen.items()}
     with Cluster(3, secure=True, environment_of=variables) as cluster:
         yield cluster
 
 
 @pytest.mark.e2e
-def test_only_a_peer_that_has_chosen_nghttp2_loads_it(mixed):
-    for node, name in (("n1", NGHTTP2), ("n3", GRPCIO)):
-        assert f"transport={name}" in mixed.log(node)
+def test_the_ready_line_and_the_doctor_name_both_transports(mixed, capsys):
+    main(["doctor", "--credentials", mixed.credentials])
+    said = " ".join(capsys.readouterr().out.split())
+    expected = {"n1": (NGHTTP2, NGHTTP2), "n2": (GRPCIO, NGHTTP2), "n3": (GRPCIO, GRPCIO)}
+    for node, (clients, peers) in expected.items():
+        assert f" transport={clients} peer_transport={peers}" in mixed.log(node)
+        assert f"{node}: {clients} for clients, {peers} between peers" in said
         maps = Path(f"/proc/{mixed.peer(node).pid}/maps")
-        assert not maps.exists() or ("/ngh2/" in maps.read_text()) == (name == NGHTTP2)
+        assert not maps.exists() or ("/ngh2/" in maps.read_text()) == (peers == NGHTTP2)
 
 
 @pytest.mark.e2e

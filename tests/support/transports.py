@@ -13,7 +13,7 @@ import zlib
 
 import pytest
 
-from gaia_grpc.http2.choice import GRPCIO, NGHTTP2, TRANSPORTS, VARIABLE, choose_transport
+from gaia_grpc.http2.choice import AUTO, GRPCIO, NGHTTP2, TRANSPORTS, VARIABLE, choose_transport
 from gaia_grpc.testing.process import PeerProcess
 from tests.support.quick_run import TESTS
 
@@ -44,14 +44,17 @@ def is_mixed(path):
 
 
 def mix_transports(patch, path):
-    """Lets the peers take turns. The SDK and n1 have grpcio in half of the files."""
+    """Gives the peers both transports and the default in turn.
+
+    The SDK and n1 have grpcio in half of the files.
+    """
     first = zlib.crc32(path.stem.encode()) % 2
     spawn = PeerProcess.spawn
 
     def spawn_in_turn(peer, arguments, environment, *others):
         if environment.get(VARIABLE) == TRANSPORTS[first]:  # otherwise the test has chosen one
             turn = first + ord(peer.node_id[-1]) - ord("1")
-            environment = {**environment, VARIABLE: TRANSPORTS[turn % 2]}
+            environment = {**environment, VARIABLE: (*TRANSPORTS, AUTO)[turn % 3]}
         spawn(peer, arguments, environment, *others)
 
     patch.setenv(VARIABLE, TRANSPORTS[first])

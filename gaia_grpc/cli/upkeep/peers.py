@@ -9,6 +9,7 @@ from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.clock import length_text, troubles
 from gaia_grpc.cli.upkeep.finding import Finding
+from gaia_grpc.http2.choice import describe_transports
 
 Answers = Mapping[str, cluster_pb2.GetStatusResponse | None]
 Living = Sequence[cluster_pb2.GetStatusResponse]
@@ -67,6 +68,7 @@ def check_peers(
         yield _check_leader(answers, living, stuck)
     if living:
         yield _check_versions(living)
+        yield from _describe_transports(living)
         if not misdated:
             yield _check_clocks(living, began_ms, ended_ms)
         yield from _check_log_time(living)
@@ -165,6 +167,18 @@ def _check_versions(living: Living) -> Finding:
         return Finding("versions", True, f"all peers run {versions[0]}")
     shown = ", ".join(f"{name} {version}" for name, version in sorted(found.items()))
     return Finding("versions", False, f"{shown}: upgrade the others too")
+
+
+def _describe_transports(living: Living) -> Iterator[Finding]:
+    """Names the transports. Any mix works, and peers before 0.6.0 don't report theirs."""
+    names_of: dict[str, list[str]] = {}
+    for answer in sorted(living, key=lambda each: each.node_id):
+        if answer.client_transport:
+            text = describe_transports(answer.client_transport, answer.peer_transport)
+            names_of.setdefault(text, []).append(answer.node_id)
+    if names_of:
+        shown = [f"{', '.join(names)}: {text}" for text, names in names_of.items()]
+        yield Finding("transports", True, "; ".join(shown))
 
 
 def _own_release(answer: cluster_pb2.GetStatusResponse) -> str:
