@@ -6,6 +6,9 @@ from dataclasses import dataclass, fields
 
 from gaia_grpc.errors import ConfigError
 
+MAX_METRIC_DELAY_MS = 3_000
+"""After 3 s without a response, the SDK checks whether its peer is alive."""
+_MAY_BE_ZERO = ("heartbeat_collect_ms", "drain_timeout_ms", "max_metric_delay_ms")
 MAX_HEARTBEAT_COLLECT_MS = 100
 
 
@@ -137,6 +140,9 @@ class LimitsConfig:
     max_metrics_in_log: int = 10_000
     """Metrics in flight that one peer may have in the log, not yet applied. So a new task waits
     behind at most so many of each peer. A larger batch passes alone."""
+    max_metric_delay_ms: int = 2_750
+    """A peer that is short of CPU time delays its responses to ordinary metrics by up to this time,
+    so that devices make fewer calls. 0 turns that off; at most 3,000."""
     max_page_size: int = 1_000
     """Most items that a page of a list may have."""
     default_page_size: int = 100
@@ -163,12 +169,14 @@ class LimitsConfig:
 
     def __post_init__(self) -> None:
         for limit in fields(self):
-            least = 0 if limit.name in ("heartbeat_collect_ms", "drain_timeout_ms") else 1
+            least = 0 if limit.name in _MAY_BE_ZERO else 1
             if getattr(self, limit.name) < least:
                 raise ConfigError(f"limits.{limit.name} must be at least {least}")
         if self.heartbeat_collect_ms > MAX_HEARTBEAT_COLLECT_MS:
             raise ConfigError(
                 f"limits.heartbeat_collect_ms must be at most {MAX_HEARTBEAT_COLLECT_MS}"
             )
+        if self.max_metric_delay_ms > MAX_METRIC_DELAY_MS:
+            raise ConfigError(f"limits.max_metric_delay_ms must be at most {MAX_METRIC_DELAY_MS}")
         if self.default_page_size > self.max_page_size:
             raise ConfigError("limits.default_page_size must not exceed limits.max_page_size")

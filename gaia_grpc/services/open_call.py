@@ -13,12 +13,14 @@ from gaia_grpc.services.port.error_table import copy_error
 class OpenCall:
     """Ends once: by `end`, or because its caller leaves."""
 
-    __slots__ = ("_on_end", "has_ended", "on_leave", "request")
+    __slots__ = ("_on_end", "can_hurry", "has_ended", "on_leave", "request")
 
     def __init__(self, request: Any, on_end: Callable[[Any, Any], object]) -> None:
         """`on_end` gets this call, and its response or its exception."""
         self.request = request
         self.has_ended = False
+        self.can_hurry = False
+        """Whether it came on a stream, on which its sender can say `hurry`."""
         self.on_leave: Callable[[], object] | None = None
         """Set by a handler that can drop work which nobody waits for."""
         self._on_end = on_end

@@ -212,11 +212,16 @@ async def test_calls_beyond_the_room_are_refused_and_succeed_later(serve: Serve)
         assert shown.acknowledged_per_second > 0
 
 
+def batch_of_device(number):
+    """Batches of one student would wait for each other."""
+    return make_batch(source_id=f"app-{number}", student_id=f"student-{number}")
+
+
 async def test_what_gathers_behind_a_full_log_shares_its_entries(peer: ServedPeer) -> None:
     peer.node.answers.clear()
     calls = []
     for number in range(50):
-        calls.append(asyncio.create_task(publish(peer, make_batch(source_id=f"app-{number}"))))
+        calls.append(asyncio.create_task(publish(peer, batch_of_device(number))))
         if number < MAX_COMMANDS_IN_LOG:
             await proposed(peer, number + 1)
     await eventually(lambda: peer.port.metric_gate.metrics == 50)
@@ -225,7 +230,7 @@ async def test_what_gathers_behind_a_full_log_shares_its_entries(peer: ServedPee
     answers = await asyncio.gather(*calls)
     assert len(peer.node.commands) <= MAX_COMMANDS_IN_LOG + 2
     assert {answer.results[0].source_id for answer in answers} == {f"app-{n}" for n in range(50)}
-    assert (await get_aggregate(peer)).metrics[0].count == 50
+    assert peer.port.metric_gate.stats.accepted == 50
 
 
 async def test_batches_without_metrics_fill_an_entry_too(peer: ServedPeer) -> None:
@@ -261,7 +266,7 @@ async def test_a_caller_that_gives_up_before_its_turn_stores_nothing(peer: Serve
     peer.node.answers.clear()
     calls = []
     for number in range(MAX_COMMANDS_IN_LOG):
-        calls.append(asyncio.create_task(publish(peer, make_batch(source_id=f"app-{number}"))))
+        calls.append(asyncio.create_task(publish(peer, batch_of_device(number))))
         await proposed(peer, number + 1)
     request = metrics_pb2.PublishMetricsRequest(batches=[make_batch(source_id="gone")])
     failure = await failure_of(peer.metrics.PublishMetrics(request, timeout=0.2))
@@ -270,7 +275,8 @@ async def test_a_caller_that_gives_up_before_its_turn_stores_nothing(peer: Serve
     peer.node.answers.set()
     await asyncio.gather(*calls)
     await eventually(lambda: peer.port.metric_gate.metrics == 0)
-    assert (await get_aggregate(peer)).metrics[0].count == MAX_COMMANDS_IN_LOG
+    stored = [len(command.publish_metrics.batches) for command in peer.node.commands]
+    assert sum(stored) == MAX_COMMANDS_IN_LOG
 
 
 async def test_a_stream_is_not_read_beyond_the_room_and_loses_nothing(serve: Serve) -> None:

@@ -125,9 +125,9 @@ async def test_a_large_request_becomes_several_entries(peer: ServedPeer) -> None
     assert (await get_aggregate(peer)).metrics[0].count == 4 * count
 
 
-@pytest.mark.parametrize(("timeline", "commands"), [("", 2), ("lesson", 1)])
+@pytest.mark.parametrize("timeline", ["", "lesson"])
 async def test_a_timelines_batches_never_get_ahead_of_those_before_them(
-    peer: ServedPeer, timeline: str, commands: int
+    peer: ServedPeer, timeline: str
 ) -> None:
     """The batches of a timeline move its clock. If the second half of a recording is stored before
     the first, the first half is late."""
@@ -141,12 +141,12 @@ async def test_a_timelines_batches_never_get_ahead_of_those_before_them(
     failure = await failure_of(peer.metrics.PublishMetrics(request, timeout=1.5))
     unknown = (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED)
     assert failure.code in unknown
-    assert len(peer.node.commands) == commands
+    assert len(peer.node.commands) == 1
     peer.node.answers.set()
     response = await publish(peer, *batches)
     late = [result.late_count for result in response.results]
     assert late == [0] * 4
-    assert len(peer.node.commands) == commands + 2
+    assert len(peer.node.commands) == 3
 
 
 async def test_a_batch_that_fills_more_than_a_command_is_one(peer: ServedPeer) -> None:

@@ -239,7 +239,7 @@ class Group:
         way = merger.mergeable.get(call.method) or merger.shared[call.method]
         try:
             member = _Member(way.parse(call.request), self._ended)
-            member.call = call
+            member.call, member.can_hurry = call, not self._answers.is_port
             if isinstance(way, Shared):
                 return member
             merger.ingress.check(member.request)

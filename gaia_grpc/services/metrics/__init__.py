@@ -2,7 +2,9 @@
 
 service.py           the RPCs
 stream.py            one stream of batches
-sharing.py           lets calls that nobody waits for rest, and go on together
+backlog.py           the queue before the log, and who may pass whom
+pace.py              measures the load, and derives how long ordinary metrics wait
+waiting.py           delays responses to such metrics; ends their waits early
 gate.py              limits how many metrics a peer holds; says when to retry
 publishing.py        packs batches of many callers into log entries
 refused_batches.py   the error for a batch that was not stored

@@ -18,6 +18,7 @@ from dataclasses import dataclass
 
 from gaia_grpc.config import LimitsConfig
 from gaia_grpc.errors import OverloadedError
+from gaia_grpc.services.metrics.pace import Pace
 
 SHARE_OF_A_SOURCE = 4
 """A source may use a quarter of the room, so that it can't block the others."""
@@ -118,6 +119,7 @@ class MetricGate:
         self.size_bytes = 0
         self.stats = IngestStats()
         self.rate = DrainRate(now_s)
+        self.pace = Pace(limits.max_metric_delay_ms / 1000, now_s)
         self._now_s = now_s
         self._streamed = 0
         self._of_source: Counter[str] = Counter()

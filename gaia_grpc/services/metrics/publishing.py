@@ -1,11 +1,11 @@
 """Packs the metric batches of many callers into few log entries.
 
-Calls and streams submit their batches here. One task packs as many batches as a command
+Calls and streams submit their batches to the backlog. One task packs as many batches as a command
 holds and proposes the command. Meanwhile more batches gather, so many small calls need few entries.
 At most `max_metrics_in_log` metrics are proposed at once. So another command waits behind no more
 than that many in the log, however many metrics wait here.
 
-An entry whose work is done leaves its last batches (state/base/work.py). They return to the queue.
+An entry whose work is done leaves its last batches (state/base/work.py). They wait again.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ import time
 from collections import deque
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
@@ -23,11 +24,12 @@ from gaia_grpc import errors
 from gaia_grpc.services.access.caller import CALLER, Origin, origin
 from gaia_grpc.services.access.rights import OPERATOR
 from gaia_grpc.services.ingress import Ingress, Outcome, propose
+from gaia_grpc.services.metrics.backlog import Backlog, subjects_of
 from gaia_grpc.services.metrics.gate import Hold, MetricGate
-from gaia_grpc.services.metrics.sharing import Rest, Sharing
+from gaia_grpc.services.metrics.waiting import Wait, Waits
 from gaia_grpc.services.settings_cache import SettingsCache
 from gaia_grpc.state.base.commands import OMISSIONS_LEVEL
-from gaia_grpc.state.windows.packing import Packing, pack_batch
+from gaia_grpc.state.windows.packing import MAX_TIME_MS, Packing, pack_batch
 
 MAX_METRICS_PER_COMMAND = 5_000
 MAX_PARTS_PER_COMMAND = 600
@@ -37,13 +39,12 @@ MAX_WINDOW_BATCHES = 32
 """Limits the batches of one student in one app, so that others get their turn."""
 MAX_COMMANDS_IN_LOG = 4
 """While so many are proposed, batches gather for the next one."""
+PATIENT_BATCHES = 80
+"""Calls that may wait have one command at a time, which takes no further call after so many
+batches. A larger one would cost less, but urgent calls would wait longer while it is applied."""
+MIN_COUNTED_WAIT_S = 0.02
 PACK_SLICE_NS = 2_000_000
 """Packing pauses after this time, since peers wait for heartbeats."""
-
-Order = dict[tuple[str, ...], object]
-"""Timelines, sources and windows, each with the value that batches give it."""
-ANY = object()
-"""A value that differs from every other."""
 
 
 @dataclass(slots=True)
@@ -66,6 +67,9 @@ class Submission:
     deadline_s: float
     finish: Finish
     origin: Origin
+    subjects: frozenset[str]
+    waiting_since_s: float | None
+    """Set for a call that may wait."""
     max_sources: int = 0
     """The most sources that the caller's principal may have; 0 is no limit."""
     results: dict[int, metrics_pb2.BatchResult] = field(default_factory=dict)
@@ -77,7 +81,6 @@ class Submission:
     packed: deque[Packed] = field(default_factory=deque)
     """Packed batches for which a command or an entry had no room."""
     proposed: bool = False
-    is_queued: bool = False
     is_done: bool = False
 
     def settle(self, place: int, result: metrics_pb2.BatchResult, outcome: Outcome) -> None:
@@ -122,30 +125,14 @@ class Packed:
     window: tuple[str, str, str]
     """Timeline, student and app."""
 
-    @property
-    def order(self) -> Order:
-        """Returns what the batch sets. It must not pass a batch that sets one of these otherwise.
-
-        A timeline's clock makes earlier batches late. A source's later epoch makes the first batch
-        of an earlier one too old. A window stays in the classroom of its last batch.
-        """
-        batch = self.packing.batch
-        if batch.timeline_id:
-            return {("timeline", batch.timeline_id): ANY}
-        order: Order = {self.window: batch.classroom_id}
-        if batch.source_id:
-            order["source", batch.source_id] = batch.source_epoch
-        return order
-
 
 @dataclass(slots=True)
 class Gathered:
     """The batches of the next command, with their submissions; limits the work to apply them."""
 
     room: int
-    ahead: Order
-    """That of earlier batches that may yet be left or lost, or that did not fit."""
-    order: Order = field(default_factory=dict)
+    is_patient: bool
+    """Whether it is for the calls that may wait."""
     parts: list[tuple[Submission, Packed]] = field(default_factory=list)
     metrics: int = 0
     pieces: int = 0
@@ -158,18 +145,14 @@ class Gathered:
 
     def take(self, submission: Submission, packed: Packed) -> bool:
         """Adds a batch, or returns False if it does not fit. An empty command has room for any."""
-        order = packed.order
         if self.parts:
             pieces = self.pieces + packed.parts
             if self.metrics + packed.metrics > self.room or pieces > MAX_PARTS_PER_COMMAND:
                 self.full = True
                 return False
         before = self._windows.get(packed.window, 0)
-        is_due = packed.window[0] or before < MAX_WINDOW_BATCHES
-        if not is_due or _conflicts(self.ahead, order):
-            self.ahead.update(dict.fromkeys(order, ANY))
+        if before >= MAX_WINDOW_BATCHES and not packed.window[0]:
             return False
-        _join(self.order, order)
         self.parts.append((submission, packed))
         self.metrics += packed.metrics
         self.pieces += packed.parts
@@ -177,22 +160,10 @@ class Gathered:
         return True
 
 
-def _conflicts(order: Order, other: Order) -> Sequence[tuple[str, ...]]:
-    """Returns the keys that both set, but not to the same value."""
-    if order.keys().isdisjoint(other.keys()):
-        return ()
-    return [
-        key
-        for key, value in other.items()
-        if key in order and (value is ANY or order[key] != value)
-    ]
-
-
-def _join(order: Order, other: Order) -> None:
-    conflicts = _conflicts(order, other)
-    order.update(other)
-    for key in conflicts:
-        order[key] = ANY
+def _add_to_age(batch: metrics_pb2.MetricBatch, waited_s: float) -> None:
+    """A live metric is placed by its age. Without its wait, it could land after later ones."""
+    if waited_s >= MIN_COUNTED_WAIT_S and batch.sent_at_ms and not batch.timeline_id:
+        batch.sent_at_ms = min(batch.sent_at_ms + int(waited_s * 1000), MAX_TIME_MS)
 
 
 class Publisher:
@@ -203,15 +174,18 @@ class Publisher:
         self._ingress = ingress
         self._settings = settings
         self._max_in_log = ingress.limits.max_metrics_in_log
-        self.sharing = Sharing(self._enqueue)
-        self._queue: deque[Submission] = deque()
-        self._left: list[tuple[Submission, Packed, bool]] = []
-        """Batches that their entries have left, and whether that entry has served their caller."""
+        self._backlog: Backlog[Submission] = Backlog()
+        # Delayed calls count as running, and must leave room for others.
+        self._waits = Waits(gate.pace, ingress.limits.max_concurrent_calls // 2, self._make_urgent)
+        self._may_wait = True
+        self._linger: asyncio.TimerHandle | None = None
+        """Runs from a round of patient calls to the earliest time for the next one."""
         self._gathering: asyncio.Task[None] | None = None
         self._commands: dict[asyncio.Task[None], Gathered] = {}
         self._in_log = 0
-        self._woken = asyncio.Event()
-        """Set when a command is done or a new submission is queued."""
+        self._is_woken = False
+        self._is_patient_first = False
+        """Set if they found the log full. Otherwise urgent calls could keep them out for ever."""
 
     def submit(
         self,
@@ -219,7 +193,7 @@ class Publisher:
         hold: Hold,
         timeout_s: float,
         finish: Finish,
-        rest: Rest | None = None,
+        wait: Wait | None = None,
     ) -> Callable[[], None]:
         """Queues batches; frees their room once they have results or an error.
 
@@ -229,110 +203,131 @@ class Publisher:
 
         def end(outcome: Published | Exception) -> None:
             expiries.remove(submission)
-            self.sharing.discard(submission)
+            self._backlog.discard(submission)
             submission.finish = bool  # or the two would be left to the garbage collector
             self.gate.release(hold)
-            finish(outcome)
+            is_stored = isinstance(outcome, Published)
+            self._waits.respond(submission, partial(finish, outcome), is_stored=is_stored)
 
-        submission = Submission(
-            batches, time.monotonic() + timeout_s, end, origin(), is_queued=True
-        )
+        deadline_s = time.monotonic() + timeout_s
+        since_s = None if wait is None else wait.since_s
+        submission = Submission(batches, deadline_s, end, origin(), subjects_of(batches), since_s)
         if (caller := CALLER.get()) is not None and caller.role != OPERATOR:
             submission.max_sources = self._ingress.limits.max_sources_per_principal
         expiries.add(submission, timeout_s, submission.expire)
-        self.sharing.add(submission, rest)
+        wait = wait if self._may_wait else None
+        self._backlog.add(submission, may_wait=wait is not None)
+        if wait is not None:
+            self._waits.add(submission, wait)
+        if wait is None or self._linger is None:
+            self._wake()
         return lambda: submission.end(errors.OutcomeUnknownError("the caller has left"))
 
-    def _enqueue(self, submissions: Sequence[Submission]) -> None:
-        self._queue += submissions
-        self._wake()
+    def hurry(self, connection: str) -> None:
+        """Ends the waits of the calls that came on this connection."""
+        self._waits.hurry(connection)
 
-    def _wake(self) -> None:
-        """Sends what is queued, as soon as the log has room."""
-        self._woken.set()
-        if self._gathering is None or self._gathering.done():
-            self._gathering = asyncio.get_running_loop().create_task(self._serve())
+    def end_waits(self) -> None:
+        """Lets no call wait any more, since the peer stops."""
+        self._may_wait = False
+        self._waits.hurry()
 
     async def close(self) -> None:
         """Waits for all commands; each has a deadline."""
-        self.sharing.wake()
+        self.end_waits()
         while busy := [
             each for each in (self._gathering, *self._commands) if each and not each.done()
         ]:
             await asyncio.wait(busy)
 
+    def _make_urgent(self, submission: Submission) -> None:
+        self._backlog.hurry(submission)
+        self._wake()
+
+    def _end_linger(self) -> None:
+        self._linger = None
+        self._wake()
+
+    def _wake(self) -> None:
+        """Looks whether a further command can be proposed."""
+        self._is_woken = True
+        if self._backlog and (self._gathering is None or self._gathering.done()):
+            self._gathering = asyncio.get_running_loop().create_task(self._serve())
+
     async def _serve(self) -> None:
-        """Makes commands until the queue is empty."""
-        while self._queue or self._left:
-            self._queue_again()
-            room = min(MAX_METRICS_PER_COMMAND, self._max_in_log - self._in_log)
-            if len(self._commands) >= MAX_COMMANDS_IN_LOG or (self._commands and room <= 0):
-                self._woken.clear()
-                await self._woken.wait()
-                continue
-            self._woken.clear()
-            gathered = Gathered(room, {})
-            for other in self._commands.values():
-                _join(gathered.ahead, other.order)
-            try:
-                max_future_ms = await self._settings.number("metrics.max_future")
-                one_in = await self._settings.number("metrics.sampling")
-                await self._gather(gathered, max_future_ms, one_in)
-            except Exception as error:  # for every caller; the interceptor maps it
-                for submission in [*self._queue, *gathered.submissions]:
-                    submission.end(error)
-                self._queue.clear()
-                return
-            if gathered.parts:
-                self._in_log += gathered.metrics
-                task = asyncio.get_running_loop().create_task(self._send(gathered))
-                self._commands[task] = gathered
-                task.add_done_callback(self._sent)
-            elif self._commands:
-                await self._woken.wait()
+        """Proposes commands until the log has no room, or no waiting call may go."""
+        while self._is_woken:
+            self._is_woken = False
+            for is_patient in (self._is_patient_first, not self._is_patient_first):
+                if self._is_patient_due() if is_patient else self._backlog.urgent:
+                    await self._propose_next(is_patient=is_patient)
 
-    async def _gather(self, gathered: Gathered, max_future_ms: int, one_in: int) -> None:
-        """Fills the next command with batches from the front of the queue.
+    def _is_patient_due(self) -> bool:
+        if self._linger is not None or not self._backlog.patient:
+            return False
+        return not any(each.is_patient for each in self._commands.values())
 
-        A caller whose batches fill a whole command goes to the end of the queue.
-        """
-        passed: list[Submission] = []
+    async def _propose_next(self, *, is_patient: bool) -> None:
+        room = min(MAX_METRICS_PER_COMMAND, self._max_in_log - self._in_log)
+        is_full = len(self._commands) >= MAX_COMMANDS_IN_LOG or (room <= 0 and bool(self._commands))
+        if is_patient:
+            self._is_patient_first = is_full
+        if is_full:
+            return
+        gathered, loop = Gathered(room, is_patient), asyncio.get_running_loop()
         try:
-            await self._take_queued(gathered, passed, max_future_ms, one_in)
-        finally:
-            if len(passed) == 1 and gathered.submissions == passed:
-                self._queue.append(passed[0])
-            else:
-                self._queue.extendleft(reversed(passed))
+            await self._settings.refresh()
+            await self._gather(gathered)
+        except Exception as error:  # for every caller; the interceptor maps it
+            backlog = self._backlog
+            for submission in [*backlog.urgent, *backlog.patient, *gathered.submissions]:
+                submission.end(error)
+            backlog.release(gathered.submissions)
+            return
+        if not gathered.parts:
+            return
+        self._is_woken |= gathered.full
+        self._in_log += gathered.metrics
+        self._commands[task := loop.create_task(self._send(gathered))] = gathered
+        task.add_done_callback(self._sent)
+        if is_patient and not gathered.full and (linger_s := self.gate.pace.linger_s):
+            self._linger = loop.call_later(linger_s, self._end_linger)
 
-    async def _take_queued(
-        self, gathered: Gathered, passed: list[Submission], max_future_ms: int, one_in: int
-    ) -> None:
-        """Fills the command; adds submissions with batches left to `passed`."""
-        slice_end_ns = time.perf_counter_ns() + PACK_SLICE_NS
-        while self._queue and not gathered.full:
-            submission = self._queue.popleft()
-            while submission.unpacked:
-                if not submission.packed and not self._pack(submission, max_future_ms, one_in):
-                    break
+    async def _gather(self, gathered: Gathered) -> None:
+        """Fills a command with the batches that may go, in the order of their calls."""
+        backlog, slice_end_ns = self._backlog, time.perf_counter_ns() + PACK_SLICE_NS
+        for submission in list(backlog.patient if gathered.is_patient else backlog.urgent):
+            gathered.full |= gathered.is_patient and len(gathered.parts) >= PATIENT_BATCHES
+            if gathered.full:
+                break
+            if submission.is_done or not backlog.may_go(submission, gathered):
+                continue
+            before = len(gathered.parts)
+            while submission.unpacked and (submission.packed or self._pack(submission)):
                 if not gathered.take(submission, submission.packed[0]):
                     break
                 submission.packed.popleft()
                 if time.perf_counter_ns() >= slice_end_ns:
                     await asyncio.sleep(0)
                     slice_end_ns = time.perf_counter_ns() + PACK_SLICE_NS
-            submission.is_queued = submission.unpacked
-            if submission.is_queued:
-                passed.append(submission)
+            if len(gathered.parts) > before:
+                backlog.reserve(submission, gathered)
+            if not submission.unpacked:
+                backlog.discard(submission)
+            elif gathered.full and not before:
+                backlog.let_others_go_first(submission)  # it has filled a command alone
 
-    def _pack(self, submission: Submission, max_future_ms: int, one_in: int) -> bool:
+    def _pack(self, submission: Submission) -> bool:
         """Packs the next batch. If it is invalid, fails the submission and returns False."""
         batch = submission.batches[submission.next_batch]
+        if submission.waiting_since_s is not None:
+            _add_to_age(batch, time.monotonic() - submission.waiting_since_s)
+        one_in = self._settings.last_number("metrics.sampling")
         try:
             counted = not batch.omissions or self._ingress.has_level(OMISSIONS_LEVEL)
             packing = pack_batch(
                 batch,
-                max_future_ms=max_future_ms,
+                max_future_ms=self._settings.last_number("metrics.max_future"),
                 with_omissions=counted,
                 keep_one_in=one_in if one_in > 1 and self.gate.under_pressure else 1,
             )
@@ -371,30 +366,22 @@ class Publisher:
                 submission.end(error)
 
     def _sent(self, task: asyncio.Task[None]) -> None:
-        self._in_log -= self._commands.pop(task).metrics
-        self._woken.set()
+        gathered = self._commands.pop(task)
+        self._in_log -= gathered.metrics
+        self._backlog.release(gathered.submissions)
+        self._wake()
 
     def _settle(self, gathered: Gathered, outcome: Outcome) -> None:
         results = outcome.result.publish.results
         for (submission, packed), result in zip(gathered.parts, results, strict=False):
             self._complete(packed, result)
             submission.settle(packed.place, result, outcome)
-        if left := gathered.parts[len(results) :]:
-            served = gathered.parts[len(results) - 1][0] if results else None
-            self._left += [(each, packed, each is served) for each, packed in left]
-            self._wake()
-
-    def _queue_again(self) -> None:
-        """Returns batches to the front of the queue; a caller who was served in part goes last."""
-        while self._left:
-            submission, packed, was_served = self._left.pop()
-            submission.packed.appendleft(packed)
-            if not submission.is_queued:
-                submission.is_queued = True
-                if was_served:
-                    self._queue.append(submission)
-                else:
-                    self._queue.appendleft(submission)
+        for submission, packed in reversed(gathered.parts[len(results) :]):
+            if not submission.is_done:
+                submission.packed.appendleft(packed)
+                self._backlog.put_back(submission)
+        if results:
+            self._backlog.let_others_go_first(gathered.parts[len(results) - 1][0])
 
     def _complete(self, packed: Packed, result: metrics_pb2.BatchResult) -> None:
         """Adds rejected and sampled metrics to the result, and updates the counters."""

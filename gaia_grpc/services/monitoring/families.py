@@ -225,6 +225,14 @@ def _of_student_metrics(gate: MetricGate) -> Iterator[Metric]:
         },
     )
     yield _gauge("gaia_student_metrics_waiting", "Metrics not acknowledged yet", gate.metrics)
+    pace = gate.pace
+    yield _gauge("gaia_event_loop_load", "Share of time in which the peer wants a core", pace.load)
+    yield _gauge(
+        "gaia_student_metrics_delay_seconds", "Delay of responses to ordinary metrics", pace.delay_s
+    )
+    yield _counter(
+        "gaia_student_metrics_delayed_calls", "Calls whose response was delayed", pace.delayed_total
+    )
 
 
 def _gauge(name: str, text: str, value: float) -> Metric:

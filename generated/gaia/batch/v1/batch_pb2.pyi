@@ -147,7 +147,9 @@ class StreamCallsRequest(_message.Message):
     RECEIPT_FIELD_NUMBER: _builtins.int
     HURRY_FIELD_NUMBER: _builtins.int
     hurry: _builtins.bool
-    """Asks the peer to log at once the metrics that this connection has sent with `may_wait`."""
+    """Asks the peer to log at once the metrics that this connection has sent with `may_wait`, and not to
+    delay their responses.
+    """
     @_builtins.property
     def call_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """Ids of the client's choice, which the answers repeat."""

@@ -240,9 +240,11 @@ class PublishMetricsRequest(_message.Message):
     MAY_WAIT_FIELD_NUMBER: _builtins.int
     SENDER_ID_FIELD_NUMBER: _builtins.int
     may_wait: _builtins.bool
-    """Nobody is waiting for these metrics. A peer then holds them until 50 ms after the last such ones,
-    so that many devices share one write to the log; an overloaded peer for up to half of the call's
-    time. Leave it unset for errors and requests for help, which pass those of other students.
+    """Nobody is waiting for these metrics. A busy peer then holds them for up to 250 ms, so that many
+    devices share one write to the log; an overloaded peer for up to half of the call's time. That wait
+    is added to sent_at_ms. On StreamCalls, a peer that is short of CPU time also delays the response
+    by up to 3 s, or until `hurry`. Leave it unset for errors and requests for help, which pass the
+    metrics of other students.
     """
     sender_id: _builtins.str
     """For a program that forwards the batches of others, as `gaia web` does: whose they are. The
