@@ -12,6 +12,8 @@ depth.py            a queue of 100,000 or 1,000,000 pending tasks
 coordination.py     registering a session; applying an entry on every peer
 stream.py           metrics in large calls, aggregates, and a teacher's live view
 ingest.py           metrics in small calls, in streams and through the SDK
+metric_ages.py      how old the metrics of such devices are when they are stored
+machine_speed.py    how fast the machine is while a case runs
 devices.py          metrics from devices with a connection each
 simulated.py        such a device that costs little
 windows.py          metrics of up to 100,000 students; memory of a full school and of a term

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import gc
+import os
 import tempfile
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
-from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
+from contextlib import AsyncExitStack, asynccontextmanager, contextmanager, suppress
 from itertools import chain, cycle, islice
 from pathlib import Path
 
@@ -17,10 +18,12 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.benchmarks.bed import Bed
 from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, peak_resident_mb, repeat_until
+from gaia_grpc.benchmarks.metric_ages import MetricAges
 from gaia_grpc.benchmarks.simulated import Device, encode_metrics
 from gaia_grpc.client import Client
 from gaia_grpc.common.credentials import Credentials, read_credentials
 from gaia_grpc.common.open_files import raise_limit
+from gaia_grpc.errors import ConfigError
 from gaia_grpc.testing._principals import keep_principal
 
 DEVICES = 1_000
@@ -70,6 +73,34 @@ async def short_lesson(bed: Bed) -> list[Figure]:
     return await _hold_lesson(bed, SHORT_BATCHES, ALERTS, is_late=True)
 
 
+async def one_core_lesson(bed: Bed) -> list[Figure]:
+    """The same with the peers and the load on one core, as on a machine that is too small."""
+    with _on_one_core([os.getpid(), *bed.pids]):
+        return await _hold_lesson(bed, SHORT_BATCHES, ALERTS, is_late=True, where="one core")
+
+
+async def small_lesson(bed: Bed) -> list[Figure]:
+    """One class, for which no peer needs to delay anything."""
+    return await _hold_lesson(bed, SHORT_BATCHES, CLASS_SIZE, count=CLASS_SIZE)
+
+
+@contextmanager
+def _on_one_core(pids: Sequence[int]) -> Iterator[None]:
+    def pin(cores: set[int]) -> None:
+        for thread in [each for pid in pids for each in Path(f"/proc/{pid}/task").glob("*")]:
+            with suppress(ProcessLookupError):
+                os.sched_setaffinity(int(thread.name), cores)
+
+    if not hasattr(os, "sched_setaffinity"):
+        raise ConfigError("only Linux can keep processes on one core")
+    usual = os.sched_getaffinity(0)
+    pin({min(usual)})
+    try:
+        yield
+    finally:
+        pin(usual)
+
+
 async def reconnect(bed: Bed) -> list[Figure]:
     """Lets all devices of a secure cluster connect again at once, as after a break of the Wi-Fi."""
 
@@ -93,11 +124,13 @@ async def reconnect(bed: Bed) -> list[Figure]:
 
 
 @asynccontextmanager
-async def _simulate(bed: Bed, *, is_late: bool = False) -> AsyncIterator[list[Device]]:
+async def _simulate(
+    bed: Bed, count: int = DEVICES, *, is_late: bool = False
+) -> AsyncIterator[list[Device]]:
     """Yields connected devices that have sent for a while; a third of them uses each peer."""
     raise_limit()
     name, addresses = bed.name("device"), bed.cluster.addresses
-    students = [f"{name}.{number}" for number in range(bed.scaled(DEVICES))]
+    students = [f"{name}.{number}" for number in range(bed.scaled(count))]
     credentials = await _admit_apps(bed, students) if bed.cluster.credentials else {}
     simulated = []
     for number, student_id in enumerate(students):
@@ -216,29 +249,40 @@ async def _measure_real_clients(bed: Bed) -> Figure:
 
 
 async def _hold_lesson(
-    bed: Bed, seconds: int, alerts: int, *, is_late: bool = False
+    bed: Bed,
+    seconds: int,
+    alerts: int,
+    *,
+    is_late: bool = False,
+    count: int = DEVICES,
+    where: str = "",
 ) -> list[Figure]:
-    async with _simulate(bed, is_late=is_late) as simulated, asyncio.TaskGroup() as group:
+    async with _simulate(bed, count, is_late=is_late) as simulated, asyncio.TaskGroup() as group:
+        first_index = (await bed.client.cluster.status()).commit_index
+        ages = MetricAges(first_index, simulated)
+        watching = group.create_task(ages.watch(bed))
         stuck = simulated[:: len(simulated) // bed.scaled(alerts)]
         delays = group.create_task(_get_stuck(bed, stuck, bed.seconds(seconds)))
-        first_index = (await bed.client.cluster.status()).commit_index
-        before = sum(each.acknowledged for each in simulated)
+        before = sum(each.sent for each in simulated)
         peers_s, client_s = -sum(map(cpu_seconds, bed.pids)), -time.process_time()
         begin_s = time.perf_counter()
         batches = await _work(bed, [each.send for each in simulated], PLAN, seconds)
         took_s = time.perf_counter() - begin_s
-        stored = sum(each.acknowledged for each in simulated) - before
         await _wait_for_responses(simulated)
+        stored = sum(each.acknowledged for each in simulated) - before
         snapshots = await _count_snapshots(bed, first_index, bed.seconds(WAIT_S) if is_late else 0)
         peers_s += sum(map(cpu_seconds, bed.pids))
         client_s += time.process_time()
         # Peers that fall behind must not look cheap.
-        done = max((sum(each.acknowledged for each in simulated) - before) // len(WORK), 1)
+        done = max(len(ages.ages_s), 1)
         await delays
         await _wait_for_responses(simulated)
+        watching.cancel()
     missing = sum(each.sent - each.acknowledged for each in simulated)
     term = (await bed.client.cluster.status()).term
-    named = f"{len(simulated):,} devices with {len(WORK)} metrics a second each"
+    named = f"{len(simulated):,} devices with {len(WORK)} metrics a second each" + (
+        where and f", {where}"
+    )
     how = (
         f"{SIMULATED}; {'secure' if bed.cluster.credentials else 'open'}, {len(APPS)} apps, "
         f"{len(set(WORK))} types in a batch, {len(set(RIGHT))} with an answer; "
@@ -251,7 +295,6 @@ async def _hold_lesson(
             stored / took_s,
             "/s",
             how,
-            # A batch more or less is under way at the start than at the end.
             first=0.99 * len(simulated) * len(WORK),
             higher_is_better=True,
             samples=batches,
@@ -263,6 +306,7 @@ async def _hold_lesson(
         Figure.of_durations(
             f"from errors in a device to the alert, p99, {named}", delays.result(), how, guide=100.0
         ),
+        ages.figure(named, how, goal_ms=1_100.0 if count == CLASS_SIZE else 4_500.0),
     ]
 
 

@@ -42,6 +42,8 @@ class Figure:
     """Bytes of log entries (one replica) for one operation."""
     peak_peer_mb: float | None = None
     """The most memory that any peer has used so far, in megabytes."""
+    machine_speed: float | None = None
+    """Steps of a Python loop in a microsecond of CPU time, while the figure was measured."""
 
     @classmethod
     def of_durations(

@@ -37,12 +37,13 @@ from gaia_grpc.benchmarks import (
 from gaia_grpc.benchmarks.bed import Bed, make_bed
 from gaia_grpc.benchmarks.echo import measure_echo
 from gaia_grpc.benchmarks.figures import Figure, Report
+from gaia_grpc.benchmarks.machine_speed import with_machine_speed
 from gaia_grpc.benchmarks.others.compare import ETCD, JETSTREAM, SYSTEMS, compare
 from gaia_grpc.benchmarks.others.lines import lines
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
 from gaia_grpc.benchmarks.web import browsers, capacity, grid, imports, pages, passes
 from gaia_grpc.errors import ConfigError, GaiaError
-from gaia_grpc.http2.choice import choose_transport
+from gaia_grpc.http2.choice import choose_peer_transport, choose_transport, describe_transports
 from gaia_grpc.testing.cluster import Cluster
 
 Case = Callable[[Bed], Awaitable[list[Figure]]]
@@ -86,6 +87,8 @@ FRESH_CASES: Mapping[str, Case] = {
     "term": windows.term,
     "devices": devices.devices,
     "short-lesson": devices.short_lesson,
+    "one-core-lesson": devices.one_core_lesson,
+    "small-lesson": devices.small_lesson,
     "long-lesson": devices.long_lesson,
     "reconnect": devices.reconnect,
     "browsers": browsers.browsers,
@@ -110,8 +113,10 @@ SECURE_CASES = (
     "passes",
     "reconnect",
     "short-lesson",
+    "one-core-lesson",
+    "small-lesson",
 )
-ENVIRONMENTS = {"short-lesson": devices.SHORT_PEERS}
+ENVIRONMENTS = dict.fromkeys(("short-lesson", "one-core-lesson"), devices.SHORT_PEERS)
 ECHO = "echo"
 OTHERS = "peers"
 ONE_OTHER = {"jetstream": JETSTREAM, "etcd": ETCD}
@@ -121,6 +126,8 @@ ONLY_WHEN_NAMED = (
     "term",
     "devices",
     "short-lesson",
+    "one-core-lesson",
+    "small-lesson",
     "long-lesson",
     "reconnect",
     "browsers",
@@ -174,11 +181,15 @@ async def run_benchmarks(
                 await _run_case(report, name, FRESH_CASES[name], bed)
     if ECHO in chosen:
         tell(ECHO)
-        report.figures += await _measure_ceilings(quick)
+        report.figures += await with_machine_speed(_measure_ceilings(quick))
     others = {system: SYSTEMS[system] for name, system in ONE_OTHER.items() if name in chosen}
     if systems := SYSTEMS if OTHERS in chosen else others:
-        figures, report.left_out = await compare(systems, quick=quick, tell=tell)
-        report.figures += figures
+
+        async def compared() -> list[Figure]:
+            figures, report.left_out = await compare(systems, quick=quick, tell=tell)
+            return figures
+
+        report.figures += await with_machine_speed(compared())
     report.seconds = time.perf_counter() - begin_s
     return report
 
@@ -186,7 +197,7 @@ async def run_benchmarks(
 async def _run_case(report: Report, name: str, case: Case, bed: Bed) -> None:
     """Adds the figures of a case. If it fails, the others still count."""
     try:
-        report.figures += await case(bed)
+        report.figures += await with_machine_speed(case(bed))
     except (GaiaError, TimeoutError, ExceptionGroup) as error:
         report.failed.append(f"{name}: {error}")
 
@@ -244,7 +255,8 @@ def _describe_machine() -> str:
     return (
         f"{os.cpu_count()} cores ({platform.machine()}), {platform.system()} "
         f"{platform.release()}, {interpreter.describe()}, grpcio {version('grpcio')}, "
-        f"transport {choose_transport()}; load average before the run {os.getloadavg()[0]:.1f}"
+        f"transport {describe_transports(choose_transport(), choose_peer_transport())}; "
+        f"load average before the run {os.getloadavg()[0]:.1f}"
     )
 
 
@@ -277,16 +289,17 @@ def markdown(report: Report) -> str:
         f"{report.started}; {report.machine}; took {report.seconds:.0f} s. Peers and client share "
         "the machine. Made by `make bench`.",
         "",
-        "The target is required. The goal is that of this version.",
+        "The target is required. The goal is that of this version. The machine's speed is the "
+        "number of steps that a Python loop made in a microsecond during the measurement.",
         "",
-        "| figure | measured | p50 | target | goal | | setup |",
-        "| --- | --- | --- | --- | --- | --- | --- |",
+        "| figure | measured | p50 | target | goal | | machine's speed | setup |",
+        "| --- | --- | --- | --- | --- | --- | --- | --- |",
     ]
     for each in report.figures:
         lines.append(
             f"| {each.name} | {number(each.value, each.unit)} | {number(each.p50)} | "
             f"{number(each.guide, each.unit)} | {number(each.first, each.unit)} | "
-            f"{verdict(each)} | {each.how}; n = {each.samples:,} |"
+            f"{verdict(each)} | {number(each.machine_speed)} | {each.how}; n = {each.samples:,} |"
         )
     with_costs = [each for each in report.figures if each.operations]
     if with_costs:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import cache
 from typing import Any
@@ -74,6 +74,8 @@ class Device:
         self.sent = 0
         self.acknowledged = 0
         """Metrics that the cluster has stored."""
+        self.on_stored: Callable[[int, float], object] | None = None
+        """Gets the log index of each stored batch, and the time at which the batch was made."""
         self._address = address
         self._credentials = credentials
         self._head = metrics_pb2.MetricBatch(
@@ -155,6 +157,12 @@ class Device:
         self._sequence += 1
         request.batches.add(sequence=self._sequence).MergeFromString(self._head + metrics)
 
+    def _note_stored(self, response: metrics_pb2.PublishMetricsResponse) -> None:
+        for result, made_s in zip(response.results[:], self._made_s, strict=False):
+            self.acknowledged += result.accepted_count
+            if self.on_stored is not None and result.accepted_count:
+                self.on_stored(response.applied_index, made_s)
+
     def _check(self) -> None:
         if self._reading.done():
             raise UnavailableError(f"the stream of a device to {self._address} has ended")
@@ -165,9 +173,7 @@ class Device:
                 while (message := await self._stream.read()) is not grpc.aio.EOF:
                     greeted.set()
                     for data in message.responses[:]:
-                        response = metrics_pb2.PublishMetricsResponse.FromString(data)
-                        for result in response.results[:]:
-                            self.acknowledged += result.accepted_count
+                        self._note_stored(metrics_pb2.PublishMetricsResponse.FromString(data))
                     if message.failures:
                         await self._take_back(message.failures[0])
                     self.is_calling = False

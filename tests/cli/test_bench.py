@@ -145,7 +145,7 @@ def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_pat
     assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     # 80 tasks; then 6 and 20 devices with two batches each, and 4 alerts
-    assert [figure["samples"] for figure in figures] == [80, 12, 40, 4]
+    assert [figure["samples"] for figure in figures[:4]] == [80, 12, 40, 4]
     assert figures[2]["value"] > 0
     assert figures[3]["value"] < devices.WAIT_S * 1000, "an alert did not come"
 
@@ -153,9 +153,13 @@ def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_pat
 @pytest.mark.benchmark
 @pytest.mark.uncounted
 def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_path):
-    only = ["--only", "short-lesson", "--only", "long-lesson", "--only", "reconnect"]
+    only = ["--only", "one-core-lesson", "--only", "long-lesson", "--only", "reconnect"]
     assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
+    assert all(figure["machine_speed"] > 0 for figure in figures)
+    for ages in (figures.pop(5), figures.pop(2)):
+        assert ages["samples"] >= 44, "batches of the warm-up count if they are stored late"
+        assert 1_000 < ages["p50"] < devices.WAIT_S * 1000
     assert [figure["samples"] for figure in figures] == [40, 4, 40, 20, 20, 20]
     for alerts in (figures[1], figures[3]):
         assert alerts["value"] < devices.WAIT_S * 1000, "an alert did not come"

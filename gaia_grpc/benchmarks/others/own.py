@@ -16,7 +16,7 @@ from gaia_grpc.benchmarks.others.system import PAYLOAD, System
 from gaia_grpc.benchmarks.queue import register_session, run_cycle
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.http2.choice import GRPCIO, VARIABLE, choose_transport, open_channel
+from gaia_grpc.http2.choice import AUTO, GRPCIO, VARIABLE, choose_transport, open_channel
 from gaia_grpc.testing.cluster import Cluster
 
 
@@ -34,8 +34,8 @@ async def _start_peers(transport: str) -> AsyncIterator[Bed]:
 
 
 @asynccontextmanager
-async def start_gaia(folder: Path, transport: str = GRPCIO) -> AsyncIterator[System]:
-    """Starts three peers; their client is the SDK, on the same transport."""
+async def start_gaia(folder: Path, transport: str = AUTO) -> AsyncIterator[System]:
+    """Starts three peers; their client is the SDK, with the same choice of transport."""
     async with _start_peers(transport) as bed:
         session_id, tasks = await register_session(bed), bed.client.tasks
 
@@ -56,7 +56,7 @@ async def start_gaia(folder: Path, transport: str = GRPCIO) -> AsyncIterator[Sys
 
 
 @asynccontextmanager
-async def start_gaia_with_stubs(folder: Path, transport: str = GRPCIO) -> AsyncIterator[System]:
+async def start_gaia_with_stubs(folder: Path, transport: str = AUTO) -> AsyncIterator[System]:
     """Starts three peers; each write is a call of grpcio to the leader, as etcd's is."""
     async with _start_peers(transport) as bed:
         leader = bed.cluster.address(await bed.cluster.aio.leader())
