@@ -43,7 +43,8 @@ FEATURE_LEVEL = 26
    23  an LMS that registers itself, and teachers of some groups
    24  numbers with powers of ten and all vulgar fractions; students and teachers who have left
    25  devices that go on in the next lesson, closed sets to read, pause and pace, places
-   26  bounds in bytes, dead letters that last, tasks that are suspected of killing their workers
+   26  bounds in bytes, dead letters that last, tasks that are suspected of killing their workers,
+       runs of batches that are stored as one
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -119,6 +120,8 @@ LOCK_PLACE_LEVEL: Final = 26
 """A caller that waits again for a lock keeps its place in the queue."""
 SUSPECTS_LEVEL: Final = 26
 """A session holds at most one task whose worker was lost twice in a row."""
+RUNS_LEVEL: Final = 26
+"""Consecutive batches of one device are stored, and shown to the detector, as one."""
 
 
 def tag_of(name: str) -> bytes:

@@ -1,6 +1,7 @@
 """Batches of metrics: each is counted once, however often its sender repeats it.
 
     table.py           admits batches
+    runs.py            reads their columns, and finds those that can be stored together
     writer.py          puts a batch into its window, its past, the lesson and the detector
     late.py            writes a long past over several entries
     sources.py         remembers which batches of each sender were applied

@@ -204,6 +204,12 @@ class Sources:
             return known.find(sequence, digest)
         return NEW if epoch > max(record.epochs) else TOO_OLD
 
+    def continues(self, source_id: str, epoch: int, sequence: int) -> bool:
+        """Returns whether the epoch is known, and this sequence and all later ones are new."""
+        record = self._records.get(source_id)
+        known = None if record is None else record.epochs.get(epoch)
+        return known is not None and sequence > known.high_water
+
     def record(
         self,
         source_id: str,

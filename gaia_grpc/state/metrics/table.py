@@ -7,7 +7,7 @@ has fewer results than batches, and its proposer sends the rest again.
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from typing import Final
+from typing import TYPE_CHECKING, Final, TypeAlias
 
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
@@ -17,6 +17,7 @@ from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import (
     DOORS_LEVEL,
     OMISSIONS_LEVEL,
+    RUNS_LEVEL,
     SHARES_LEVEL,
 )
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
@@ -27,19 +28,24 @@ from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.events import Events, event_key
 from gaia_grpc.state.metrics.queries import WindowQueries
+from gaia_grpc.state.metrics.runs import decode, decode_run, runs_of
 from gaia_grpc.state.metrics.sources import NEW, Admission, Sources
-from gaia_grpc.state.metrics.writer import Counts, WindowWriter
+from gaia_grpc.state.metrics.writer import Counts, Target, WindowWriter
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 from gaia_grpc.state.schools.sight import Sight
 from gaia_grpc.state.schools.table import SchoolTable
 from gaia_grpc.state.windows.omissions import decode_marks
-from gaia_grpc.state.windows.packing import MAX_TIME_MS, DecodedColumn, decode_column
+from gaia_grpc.state.windows.packing import MAX_TIME_MS
 from gaia_grpc.state.windows.room import Content
 from gaia_grpc.state.windows.student_window import StudentWindow
-from gaia_grpc.state.windows.timelines import Timelines
+from gaia_grpc.state.windows.timelines import LIVE, Timelines
 
-MAX_BATCH_METRICS: Final = 60_000
-"""More than ingress lets through. The counts kept for duplicates can hold it."""
+if TYPE_CHECKING:
+    from google.protobuf.internal.containers import RepeatedCompositeFieldContainer
+
+Results: TypeAlias = "RepeatedCompositeFieldContainer[metrics_pb2.BatchResult]"
+RUN_BATCH_US: Final = 15
+"""The cost of each batch of a run, beside that of storing the run."""
 _REASONS: Final = {
     Admission.OTHER_CONTENT: ("ALREADY_EXISTS", "the sequence came before with other content"),
     Admission.TOO_OLD: ("OUT_OF_RANGE", "the sequence is older than those that are remembered"),
@@ -95,14 +101,14 @@ class MetricsTable:
         self._history.begin_command()
         if self._context.work.is_bounded:
             self._writer.evict_idle()  # after the batches a busy peer would never have room for it
-        for batch in body.batches[:]:
-            result = results.add()
-            try:
-                if not self._publish_batch(batch, result):
-                    del results[-1]
+        batches = body.batches[:]
+        if self._context.feature_level < RUNS_LEVEL:
+            self._publish_each(batches, results)
+        else:
+            for run in runs_of(batches):
+                is_stored = len(run) > 1 and self._publish_run(run, results)
+                if not is_stored and not self._publish_each(run, results):
                     break
-            except Refused as error:
-                _refuse(result, error.refusal)
         self.evict_idle()
         self._lessons.store.tidy()
         return answer
@@ -113,6 +119,54 @@ class MetricsTable:
         self.sources.evict_idle(work_ms)
         self.events.evict_old(work_ms)
         self._writer.evict_idle()
+
+    def _publish_each(self, batches: Sequence[command_pb2.PackedBatch], results: Results) -> bool:
+        """Adds the result of each batch; returns False if the entry had no room for all."""
+        for batch in batches:
+            result = results.add()
+            try:
+                if not self._publish_batch(batch, result):
+                    del results[-1]
+                    return False
+            except Refused as error:
+                _refuse(result, error.refusal)
+        return True
+
+    def _publish_run(self, run: Sequence[command_pb2.PackedBatch], results: Results) -> bool:
+        """Stores a run as one batch, if all its batches are new and all its metrics are accepted.
+
+        Otherwise it stores nothing and returns False, since each batch needs a result of its own.
+        """
+        context, first = self._context, run[0]
+        source_id, epoch, sequence = first.source_id, first.source_epoch, first.sequence
+        if not self.sources.continues(source_id, epoch, sequence):
+            return False
+        try:
+            if context.secure and context.judge is not None:
+                context.judge.batch(first)
+            self._check_school(first)
+            content, counts = decode_run(run)
+            if content is None or not content.columns:
+                return False
+            target = self._find_target(first, LIVE, 0, content)
+        except Refused:
+            return False
+        if self._writer.write(target, content, only_whole=True) is None:
+            return False
+        context.work.spent_us += RUN_BATCH_US * len(run)
+        now_ms, work_ms = context.now_ms, context.work_ms
+        for batch, count in zip(run, counts, strict=True):
+            result = results.add()
+            result.source_id, result.source_epoch, result.sequence = source_id, epoch, sequence
+            result.status, result.accepted_count = metrics_pb2.BATCH_STATUS_ACCEPTED, count
+            if sent_at_ms := batch.sent_at_ms:
+                result.time_shift_ms = now_ms - sent_at_ms
+            self.sources.record(
+                source_id, epoch, sequence, batch.content_digest, accepted_count=count,
+                late_count=0, now_ms=work_ms, kept=0,
+            )  # fmt: skip
+            sequence += 1
+        return True
 
     def _publish_batch(
         self, batch: command_pb2.PackedBatch, result: metrics_pb2.BatchResult
@@ -172,13 +226,24 @@ class MetricsTable:
     ) -> Counts | None:
         """Checks a new batch and hands it to the writer. Raises `Refused`."""
         # After the duplicates: a batch that was stored before the school moved is not sent again.
+        self._check_school(batch)
+        content = decode(batch)
+        if content is None:
+            raise _refused("INVALID_ARGUMENT", "the batch's columns are malformed")
+        return self._writer.write(
+            self._find_target(batch, timeline_id, sent_at_ms, content), content
+        )
+
+    def _check_school(self, batch: command_pb2.PackedBatch) -> None:
         if school_id := batch.school_id:
             self._schools.check(school_id, COMMANDS["publish_metrics"].scope)
             if self._is_for_another_school(batch):
                 raise _refused("NOT_YOUR_CLASS", "name a classroom of the call's own school")
-        content = _decode(batch)
-        if content is None:
-            raise _refused("INVALID_ARGUMENT", "the batch's columns are malformed")
+
+    def _find_target(
+        self, batch: command_pb2.PackedBatch, timeline_id: str, sent_at_ms: int, content: Content
+    ) -> Target:
+        """Adds the batch's omissions to `content`. Raises `Refused` if there is no room for it."""
         key = (batch.student_id, batch.app_name)
         target = self._writer.find(timeline_id, key, batch.classroom_id, sent_at_ms)
         if target is None:
@@ -190,7 +255,7 @@ class MetricsTable:
             content.gaps = gaps
         if why := self._writer.lack_of_room(target, content):
             raise _refused("RESOURCE_EXHAUSTED", why)
-        return self._writer.write(target, content)
+        return target
 
     def _is_for_another_school(self, batch: command_pb2.PackedBatch) -> bool:
         """A batch that names no classroom stays in that of its window."""
@@ -235,24 +300,3 @@ def _refuse(result: metrics_pb2.BatchResult, refusal: command_pb2.Refusal) -> No
     result.status = metrics_pb2.BATCH_STATUS_REFUSED
     result.reason, result.message = refusal.reason, refusal.message
     result.cause = {each.key: each.value for each in refusal.details}.get("cause", "")
-
-
-def _decode(batch: command_pb2.PackedBatch) -> Content | None:
-    """The batch's columns; None if they are malformed.
-
-    Ingress never packs such a batch. Apply checks all the same, because an exception here would
-    stop every peer at this entry.
-    """
-    columns: list[DecodedColumn] = []
-    total = 0
-    for packed in batch.columns[:]:  # a walk through the field itself ends with an exception
-        offsets, values = packed.time_offsets_ms, packed.values_micro
-        size = len(offsets)
-        if not size or size % 8 or size != len(values):
-            return None
-        column = DecodedColumn(packed.metric_type, decode_column(offsets), decode_column(values))
-        if column.oldest_ms < -MAX_TIME_MS or column.newest_ms > MAX_TIME_MS:
-            return None
-        total += size // 8
-        columns.append(column)
-    return Content(columns, [], total) if total <= MAX_BATCH_METRICS else None

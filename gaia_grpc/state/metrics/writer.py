@@ -120,8 +120,11 @@ class WindowWriter:
             return "too much of the past changes at once"
         return ""
 
-    def write(self, target: Target, content: Content) -> Counts | None:
-        """Stores a batch. Returns None, and has stored none of it, if the entry has no room."""
+    def write(self, target: Target, content: Content, *, only_whole: bool = False) -> Counts | None:
+        """Stores a batch. Returns None, and has stored none of it, if the entry has no room.
+
+        With `only_whole` it does the same if a metric is late or over a limit.
+        """
         if not content.columns and not content.gaps:
             return 0, 0, 0, 0
         timeline = target.timeline
@@ -132,6 +135,8 @@ class WindowWriter:
         elif not self._catch_up(timeline, target):
             return None
         content, plan, cost_us = self._plan(timeline, target, content)
+        if only_whole and (plan is not NOTHING_LATE or content.dropped):
+            return None
         if not self._context.work.has_room(cost_us) or (plan.leaves_some and self.late.backlog):
             return None
         self._context.work.spent_us += cost_us

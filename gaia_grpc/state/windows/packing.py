@@ -13,6 +13,7 @@ sequence). It covers all that the sender wrote, invalid metrics too, but neither
 from __future__ import annotations
 
 import re
+import struct
 import sys
 from array import array
 from collections.abc import Mapping, Sequence
@@ -172,12 +173,11 @@ def _content_digest(texts: Sequence[str], times: Sequence[int], values: Sequence
     attempts. Lengths come before all strings, so that no two contents share one encoding.
     """
     text = "".join(texts)
-    sizes = list(map(len, texts if text.isascii() else map(str.encode, texts)))
-    doubles = array("d", values)
-    if not LITTLE_ENDIAN:
-        doubles.byteswap()
-    parts = (b"gaia.metrics.1", encode_column(sizes), text.encode(), encode_column(times), doubles)
-    return sha256(b"".join(parts)).digest()[:DIGEST_BYTES]
+    sizes = map(len, texts if text.isascii() else map(str.encode, texts))
+    data, count = text.encode(), len(times)
+    layout = f"<14s{len(texts)}q{len(data)}s{count}q{count}d"
+    content = struct.pack(layout, b"gaia.metrics.1", *sizes, data, *times, *values)
+    return sha256(content).digest()[:DIGEST_BYTES]
 
 
 def _digest(content: bytes, omissions: Sequence[metrics_pb2.Omission]) -> bytes:

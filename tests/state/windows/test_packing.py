@@ -192,9 +192,6 @@ def test_a_machine_of_the_other_byte_order_swaps(monkeypatch: pytest.MonkeyPatch
     monkeypatch.setattr(packing, "LITTLE_ENDIAN", not packing.LITTLE_ENDIAN)
     assert encode_column([1, 258]) == b"".join(n.to_bytes(8, "little") for n in swapped)
     assert list(decode_column(encode_column([1, 258]))) == [1, 258]
-    ours = digest(("a", 1.5, NOW))  # bytes swapped without need: another digest
-    monkeypatch.undo()
-    assert digest(("a", 1.5, NOW)) != ours
 
 
 @given(
