@@ -82,7 +82,7 @@ class Peer:
         self._disk = disk
         self._tell_failed = on_failed
         self._on_state_loaded = on_state_loaded
-        self._led = self._was_left_behind = False
+        self._led = self._was_left_behind = self._was_slow = self._was_behind = False
         self._settled: tuple[Term, Index] | None = None
         self._restored = directory.log.load()
         self.membership = restored_membership(config, directory, self._restored)
@@ -196,7 +196,8 @@ class Peer:
             return False
         if engine.core.role is RoleName.LEADER:
             return engine.time.running and not engine.disk.stalled
-        return engine.core.leader_id != NO_NODE and not engine.core.is_left_behind
+        is_behind = engine.core.is_left_behind or engine.lag.is_behind
+        return engine.core.leader_id != NO_NODE and not is_behind
 
     def _touch_status(self) -> None:
         self._topics.touch((STATUS_TOPIC,))
@@ -247,6 +248,14 @@ class Peer:
             self._was_left_behind = core.is_left_behind
             if core.is_left_behind and core.lost is None:
                 log.warning("left_behind", index=core.commit_index)
+            self._touch_status()
+        lag, applied = self.engine.lag, self.engine.applier.machine.applied_index
+        if lag.is_slow != self._was_slow:
+            self._was_slow = lag.is_slow
+            event = "applies_too_slowly" if lag.is_slow else "applies_in_time_again"
+            log.warning(event, applied=applied, committed=core.commit_index)
+        if lag.is_behind != self._was_behind:
+            self._was_behind = lag.is_behind
             self._touch_status()
 
     def _end_streams_of_removed(self) -> None:

@@ -12,6 +12,7 @@ leader_time.py   log time, while this peer leads
 real_time.py     compares log time with the wall clocks, and lets it catch up
 outbox.py        outgoing messages: saves needless frames, adds the state's hash
 writer.py        the thread that writes the log to disk
+apply_lag.py     notices that a follower applies the log too late
 disk_watch.py    notices a disk that hangs
 applier.py       applies committed entries, and answers the callers that wait for them
 """

@@ -28,6 +28,7 @@ from gaia_grpc.node.api import Applied
 from gaia_grpc.node.clock import Clock
 from gaia_grpc.node.loop.admission import Admission
 from gaia_grpc.node.loop.applier import Applier
+from gaia_grpc.node.loop.apply_lag import ApplyLag
 from gaia_grpc.node.loop.bundles import pack
 from gaia_grpc.node.loop.disk_watch import DiskWatch
 from gaia_grpc.node.loop.events import EngineEvents
@@ -84,6 +85,7 @@ class Engine(Turns):
         super().__init__(config.tick_ms)
         self.core = core
         self.applier = applier
+        self.lag = ApplyLag()
         self.stats = EngineStats()
         self.admission = admission
         real = RealTime(
@@ -286,6 +288,7 @@ class Engine(Turns):
             self._tick_due = False
             self.core.tick()
             self.disk.tick()
+            self.lag.check(self.applier.machine.applied_index, self._loop.time())
             self.time.on_tick(may_propose=not self.disk_full)
             for _ in range(self._ticks_in_turn):
                 self.stats.ticks += 1
@@ -298,6 +301,7 @@ class Engine(Turns):
         is_writing = bool(self._after_write) and self.core.role is RoleName.FOLLOWER
         more = (may_apply or not (is_writing or self._rests())) and self.applier.run()
         self._may_apply = more
+        self.lag.note_loading(is_restoring=self.applier.restoring, has_entries=self.applier.behind)
         self._outbox.send_urgent(self.applier.urgent_index)
         if self.time.start_if_ready():
             self._events.on_role_change(self._role_now())
@@ -330,8 +334,11 @@ class Engine(Turns):
             core.step(checked(envelope))
             # Not by `core.lost`: one append may both tell of the loss and mend it.
             payload = envelope.payload
-            if isinstance(payload, AppendRequest) and payload.lost_index > self._lost_index:
-                self._log_loss(held, payload.lost_index)
+            if isinstance(payload, AppendRequest):
+                if payload.lost_index > self._lost_index:
+                    self._log_loss(held, payload.lost_index)
+                if payload.checksum is not None:
+                    self.lag.note_leader(payload.checksum.index, self._loop.time())
         if self._is_catching_up and core.lost is None:
             self._is_catching_up = False
             log.info("caught_up", index=core.last_index)

@@ -17,7 +17,9 @@ from gaia_grpc.services.port.deadlines import Context, log_timeout_s
 
 
 def no_quorum() -> UnavailableError:
-    return UnavailableError("this peer has no quorum, or can't store; continue at another one")
+    return UnavailableError(
+        "this peer has no quorum, is behind the others, or can't store; continue at another one"
+    )
 
 
 class Quorum:
