@@ -18,7 +18,7 @@ from gaia_grpc.client.calls._text import clean_text
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency, duration
-from gaia_grpc.client.streams import ResumableStream, Subscription
+from gaia_grpc.client.streams import ResumableStream, Subscription, silence_after
 
 
 class AlertListener(Subscription[alert_pb2.AlertEvent]):
@@ -64,7 +64,7 @@ class AlertListener(Subscription[alert_pb2.AlertEvent]):
                 connection,
                 lambda peer: peer.alerts.SubscribeAlerts,
                 self._request,
-                silence=3 * progress_interval + 1,
+                silence=silence_after(progress_interval),
                 timeout=timeout,
                 address=address,
             )

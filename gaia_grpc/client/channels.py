@@ -5,17 +5,25 @@ wrong from here: a container's port is mapped to another one, or a cluster has m
 else has its port now. So before the first call on each new connection to it, the peer there is
 asked for its cluster. That must be the cluster which the given addresses lead to at this time.
 Until it is known, another peer forwards the calls.
+
+An address that is not that of exactly one member may be a load balancer, or a DNS name for all
+peers. Another connection to it may reach another peer. So a connection whose peer is silent or
+accepts no writes is replaced by a new one, as soon as that reaches a peer which does.
 """
 
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Iterable
+from contextlib import suppress
 from weakref import WeakSet
 
 import grpc
-from gaia.cluster.v1 import cluster_pb2
 
+from gaia_grpc.client._statuses import Status as Status
+from gaia_grpc.client._statuses import Statuses, ask_and_close, lost_members
+from gaia_grpc.client._statuses import peer_status as peer_status
 from gaia_grpc.client.peer import CHANNEL_OPTIONS as CHANNEL_OPTIONS
 from gaia_grpc.client.peer import MAX_MESSAGE_SIZE_BYTES as MAX_MESSAGE_SIZE_BYTES
 from gaia_grpc.client.peer import Peer as Peer
@@ -24,14 +32,22 @@ from gaia_grpc.common.credentials import Credentials
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.http2.choice import GRPCIO
 
-Status = cluster_pb2.GetStatusResponse
-
 CHECK_TIMEOUT_S = 5.0
 """Time for a new connection and its first answer, also on a slow line."""
 CHECK_WAIT_S = 1.0
 """A call waits this long for a check, and then tries another peer. The check goes on."""
 GIVEN_TIMEOUT_S = 0.25
 """A given peer that does not answer in this time counts with its last answer."""
+SILENT_S = 2.0
+"""A connection is kept until it has been silent for so long. New connections with TLS would make
+the load of a slow peer worse."""
+NEW_CONNECTION_S = 2.0
+RENEW_EVERY_S = 0.5
+MAX_REPLACED = 4
+"""So many replaced connections without a call stay open, for streams that still work on them."""
+HEALTH_CHECK_S = 5.0
+"""For so long after the loss of a peer, a load balancer may still give it calls."""
+_OPEN = (grpc.ChannelConnectivity.READY, grpc.ChannelConnectivity.CONNECTING)
 
 
 class PeerSet:
@@ -48,15 +64,27 @@ class PeerSet:
         addresses: Iterable[str],
         credentials: Credentials | None = None,
         transport: str = GRPCIO,
+        *,
+        discover: bool = True,
     ) -> None:
+        """Without `discover`, it uses no address that the peers name."""
         self._transport = transport
         self._credentials = credentials
+        self._discovers = discover
         self._peers = {address: Peer(address, credentials, transport) for address in addresses}
-        self._given = tuple(self._peers.values())
-        self._preferred = self._given[0].address
+        self.given = tuple(self._peers)
+        self._preferred = self.given[0]
         self._cluster_ids: set[str] = set()
-        self._looks: dict[str, tuple[float, asyncio.Task[Status | None]]] = {}
+        self._advertised: list[str] = []
+        """The client address of each member."""
+        self._lost: set[str] = set()
+        self._lost_at = -math.inf
+        """The members that the leader does not reach, and when the latest of them was noticed."""
+        self._looks: dict[Peer, tuple[float, asyncio.Task[Statuses]]] = {}
         """The newest request for each peer's status, with the loop time of its start."""
+        self._renewals: dict[str, tuple[float, asyncio.Task[None]]] = {}
+        """The same for the attempts to replace a connection."""
+        self._replaced: list[Peer] = []
         self._checks: dict[str, asyncio.Task[bool]] = {}
         self.streams: WeakSet[object] = WeakSet()
         """The open streams at all these peers."""
@@ -66,7 +94,27 @@ class PeerSet:
     @property
     def addresses(self) -> tuple[str, ...]:
         """Client addresses of all known peers."""
-        return tuple(self._peers)
+        return tuple(self._peers) if self._discovers else self.given
+
+    @property
+    def members(self) -> int:
+        """The size of the cluster; 1 until it is known."""
+        return len(self._advertised) or 1
+
+    def is_shared(self, address: str) -> bool:
+        """Returns whether another connection to this address may reach another peer."""
+        count = self._advertised.count(address)
+        return count > 1 or (not count and address in self.given)
+
+    def may_be_balancer(self, address: str) -> bool:
+        """Returns whether it may be the only way to some peers."""
+        has_several = len(self.get(address).node_ids) > 1
+        is_short = len(self.given) < self.members or not self._advertised
+        return self.is_shared(address) and (has_several or is_short)
+
+    def connect(self, address: str) -> Peer:
+        """Returns a further connection, which the caller must close."""
+        return Peer(address, self._credentials, self._transport, shuffle=True)
 
     @property
     def preferred(self) -> Peer:
@@ -93,17 +141,27 @@ class PeerSet:
         """Takes the present answers of peers: their cluster, and the addresses that they name."""
         told = [(peer, answer) for peer, answer in answers if answer is not None]
         # A restored cluster has a new id, so the present answers replace the earlier ones.
-        given = {answer.cluster_id for peer, answer in told if peer in self._given} - {""}
-        self._cluster_ids = given or self._cluster_ids
+        given = {answer.cluster_id for peer, answer in told if peer.address in self.given}
+        self._cluster_ids = given - {""} or self._cluster_ids
         for peer, answer in told:
             if self.is_ours(peer, answer):
+                self._note_members([answer])
                 for member in answer.peers:
-                    if member.client_address:
+                    if member.client_address and self._discovers:
                         self.get(member.client_address)
+
+    def _note_members(self, statuses: Statuses) -> None:
+        for status in statuses:
+            if status is not None and status.peers:
+                self._advertised = [member.client_address for member in status.peers]
+        if (lost := lost_members(statuses)) is not None:
+            if lost - self._lost:
+                self._lost_at = asyncio.get_running_loop().time()
+            self._lost = lost
 
     def is_ours(self, peer: Peer, answer: Status) -> bool:
         """Returns whether the peer was given, or has answered as part of the same cluster."""
-        return peer in self._given or answer.cluster_id in self._cluster_ids
+        return peer.address in self.given or answer.cluster_id in self._cluster_ids
 
     # --- the next peer ---
 
@@ -112,11 +170,16 @@ class PeerSet:
 
         The exception is for a follower that still names a dead leader.
         """
-        if now - self.get(leader).failed_at >= self.SUSPECT_S:
+        if self._may_use(leader) and now - self.get(leader).failed_at >= self.SUSPECT_S:
             self._preferred = leader
+
+    def _may_use(self, address: str) -> bool:
+        return self._discovers or address in self.given
 
     def suggest(self, leader: str, now: float) -> asyncio.Task[bool] | None:
         """Prefers `leader` as soon as it may be called; returns the check, if one is needed."""
+        if not self._may_use(leader):
+            return None
         peer = self.get(leader)
         if self.may_call(peer):
             self.follow(leader, now)
@@ -137,7 +200,7 @@ class PeerSet:
 
         No call waits for a connection to it, or tries it soon after a failure.
         """
-        peer = self._peers[self.addresses[int(share * len(self._peers))]]
+        peer = self._peers[self.addresses[int(share * len(self.addresses))]]
         if now - peer.failed_at >= self.SPREAD_AGAIN_S:
             if not self.may_call(peer):
                 self._check(peer)
@@ -149,26 +212,94 @@ class PeerSet:
         """Prefers another peer; returns False if all of them failed within `SUSPECT_S`."""
         if silent:
             peer.failed_at = now
+        following, is_fresh = self.choose_after(peer, now)
+        self._preferred = following.address
+        return is_fresh
+
+    def choose_after(self, peer: Peer, now: float) -> tuple[Peer, bool]:
+        """Returns the peer to ask after a failure at this one, and whether it seems to work."""
+        if (present := self._peers[peer.address]) is not peer:
+            return present, True
         others = self.after(peer.address)
-        fresh = [other for other in others if now - other.failed_at >= self.SUSPECT_S]
+        if any(map(self.is_shared, self.given)):
+            # Behind a load balancer, the peers' own addresses may be out of reach for good.
+            doubtful = [each for each in others if each.failed_check and not self.may_call(each)]
+            others = [each for each in others if each not in doubtful]
+            for each in doubtful:
+                self._check(each)
+        fresh = [each for each in others if now - each.failed_at >= self.SUSPECT_S]
+        if not fresh or self.is_shared(peer.address):
+            self.renew(peer)
         if fresh:
-            self._preferred = fresh[0].address
-            return True
-        if others:
-            self._preferred = min(others, key=lambda other: other.failed_at).address
-        return False
+            return fresh[0], True
+        return min(others, key=lambda each: each.failed_at, default=peer), False
 
     def after(self, address: str) -> list[Peer]:
         """Returns all other peers, as a ring that begins after `address`."""
-        ring = list(self._peers)
-        at = ring.index(address) if address in self._peers else -1
+        ring = self.addresses
+        at = ring.index(address) if address in ring else -1
         return [self._peers[name] for name in ring[at + 1 :] + ring[: max(at, 0)]]
+
+    # --- new connections to the same address ---
+
+    def renew(self, peer: Peer) -> None:
+        """Begins to replace a connection, if it does not work and a new one does."""
+        now_s, state = asyncio.get_running_loop().time(), peer.channel.get_state()
+        if self._peers[peer.address] is not peer or state not in _OPEN:
+            return  # the channel reconnects by itself
+        began_s, renewal = self._renewals.get(peer.address, (now_s, None))
+        if renewal is None or (renewal.done() and now_s - began_s >= RENEW_EVERY_S):
+            self._renewals[peer.address] = now_s, asyncio.create_task(self._renew(peer))
+
+    async def renewed(self, address: str, timeout_s: float | None = None) -> Peer:
+        """Returns the connection to an address, once a running attempt to replace it has ended."""
+        _, renewal = self._renewals.get(address, (0.0, None))
+        if renewal is not None and not renewal.done():
+            await asyncio.wait({renewal}, timeout=timeout_s)
+        return self.get(address)
+
+    async def _renew(self, peer: Peer) -> None:
+        silent_s = max(asyncio.get_running_loop().time() - peer.silent_since, 0.0)
+        own = await peer_status(peer, max(SILENT_S - silent_s, GIVEN_TIMEOUT_S))
+        if own is not None and (
+            own.writable or not own.node_id or not self.is_shared(peer.address)
+        ):
+            return
+        fresh = self.connect(peer.address)
+        unused = [fresh]
+        try:
+            # On a busy line, a new connection needs longer too.
+            status = await peer_status(fresh, min(max(silent_s, NEW_CONNECTION_S), CHECK_TIMEOUT_S))
+            if status is not None and status.writable:
+                self._peers[peer.address] = fresh
+                self._replaced.append(peer)
+                idle = [each for each in self._replaced if not (each.calls or each.is_lent)]
+                unused = idle[:-MAX_REPLACED]
+                self._replaced = [each for each in self._replaced if each not in unused]
+        finally:
+            for each in unused:
+                self._looks.pop(each, None)
+                await each.channel.close()
+
+    async def look_anew(self, address: str) -> Statuses:
+        """Asks for the status on new connections, one for each peer that may be there."""
+        count = self.members if self.is_shared(address) else 1
+        found = await ask_and_close([self.connect(address) for _ in range(count)], NEW_CONNECTION_S)
+        if address in self.given:
+            self._note_members(found)
+        return found
+
+    def shows_failure(self, statuses: Statuses, since_s: float) -> bool:
+        """Returns whether a call that went to their address at this time may be at a lost peer."""
+        if not all(each is not None and each.writable for each in statuses):
+            return True
+        return len(statuses) > 1 and since_s < self._lost_at + HEALTH_CHECK_S
 
     # --- the cluster behind an address ---
 
     def may_call(self, peer: Peer) -> bool:
         """Returns whether the address was given, or leads to the same cluster by its connection."""
-        return peer in self._given or (
+        return peer.address in self.given or (
             peer.cluster_id in self._cluster_ids
             and peer.channel.get_state() is grpc.ChannelConnectivity.READY
         )
@@ -180,6 +311,7 @@ class PeerSet:
         check = self._check(peer)
         await asyncio.wait({check}, timeout=CHECK_WAIT_S)
         if not check.done() or check.cancelled() or not check.result():
+            peer.failed_check = True
             raise UnavailableError(
                 f"{peer.address}, which a peer named, does not answer as part of the same cluster",
                 reason=UNREACHABLE,
@@ -195,53 +327,44 @@ class PeerSet:
 
     async def _compare(self, peer: Peer) -> bool:
         patience_s = GIVEN_TIMEOUT_S if self._cluster_ids else CHECK_TIMEOUT_S
-        asked = (peer, *self._given)
+        asked = (peer, *map(self.get, self.given))
         answers = await asyncio.gather(
             peer_status(peer, CHECK_TIMEOUT_S),
-            *(peer_status(given, patience_s) for given in self._given),
+            *(peer_status(given, patience_s) for given in asked[1:]),
         )
         self.learn(zip(asked, answers, strict=True))
-        if self.may_call(peer):
-            return True
-        peer.failed_at = asyncio.get_running_loop().time()
-        return False
+        peer.failed_check = not self.may_call(peer)
+        if peer.failed_check:
+            peer.failed_at = asyncio.get_running_loop().time()
+        return not peer.failed_check
 
-    def look_at(
-        self, peer: Peer, timeout_s: float, *, max_age_s: float
-    ) -> asyncio.Task[Status | None]:
+    def look_at(self, peer: Peer, timeout_s: float, *, max_age_s: float) -> asyncio.Task[Statuses]:
         """Returns a running or recent request for the peer's status, or starts one."""
         now_s = asyncio.get_running_loop().time()
-        began_s, look = self._looks.get(peer.address, (now_s, None))
+        began_s, look = self._looks.get(peer, (now_s, None))
         if look is None or (look.done() and now_s - began_s >= max_age_s):
-            look = asyncio.create_task(peer_status(peer, timeout_s))
-            self._looks[peer.address] = now_s, look
+            look = asyncio.create_task(self._look(peer, timeout_s))
+            self._looks[peer] = now_s, look
         return look
+
+    async def _look(self, peer: Peer, timeout_s: float) -> Statuses:
+        """Asks once for each member if a proxy may choose another peer for each call."""
+        may_vary = len(peer.node_ids) > 1 or peer.responses < self.members
+        count = self.members if may_vary and self.is_shared(peer.address) else 1
+        found: Statuses = [None]
+        with suppress(grpc.aio.UsageError):  # it was replaced and closed meanwhile
+            found = await asyncio.gather(*(peer_status(peer, timeout_s) for _ in range(count)))
+        if self.may_call(peer):
+            self._note_members(found)
+        return found
 
     async def close(self) -> None:
         """Closes every channel, which cancels the calls on it."""
-        checks = [*self._checks.values(), *(look for _, look in self._looks.values())]
+        timed = (*self._looks.values(), *self._renewals.values())
+        checks = [*self._checks.values(), *(task for _, task in timed)]
         for check in checks:
             check.cancel()
         if checks:
             await asyncio.wait(checks)
-        for peer in self._peers.values():
+        for peer in (*self._peers.values(), *self._replaced):
             await peer.channel.close()
-
-
-async def peer_status(peer: Peer, timeout: float) -> Status | None:
-    """Returns the peer's status, or None if it does not answer in time."""
-    if peer.channel.get_state() is not grpc.ChannelConnectivity.READY:
-        peer.cluster_id = ""  # this call opens a connection, and others may use it before it ends
-    try:
-        status = await peer.cluster.GetStatus(cluster_pb2.GetStatusRequest(), timeout=timeout)
-    except grpc.aio.AioRpcError as error:
-        # A rejection is an answer too: the peer is there.
-        silent = error.code() in (
-            grpc.StatusCode.DEADLINE_EXCEEDED,
-            grpc.StatusCode.UNAVAILABLE,
-            grpc.StatusCode.CANCELLED,
-        )
-        peer.cluster_id = ""
-        return None if silent else Status()
-    peer.cluster_id = status.cluster_id
-    return status

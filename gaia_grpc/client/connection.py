@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import asyncio
 import copy
+import os
 import random
 import sys
 import uuid
@@ -35,7 +36,7 @@ from gaia_grpc.client.retry import (
     Next,
 )
 from gaia_grpc.client.rpc_errors import leader_hint, to_gaia_error
-from gaia_grpc.client.silence import SilenceWatch
+from gaia_grpc.client.silence import SilenceWatch, may_be_large
 from gaia_grpc.common.addresses import parse_targets
 from gaia_grpc.common.credentials import HEADER, Credentials
 from gaia_grpc.errors import ConfigError, GaiaError, OutcomeUnknownError, UnavailableError
@@ -47,6 +48,7 @@ UnaryMethod = Callable[[Peer], grpc.aio.UnaryUnaryMultiCallable[Request, Respons
 
 CLIENT_KEY = "gaia-client"
 SCHOOL_KEY = "gaia-school"
+DISCOVER_VARIABLE = "GAIA_DISCOVER_PEERS"
 REQUEST_ID = "request_id"
 MIN_ATTEMPT_S = 0.005
 MIN_RETRY_S = 0.25
@@ -86,6 +88,7 @@ class Connection:
         draw: Callable[[], float] = random.random,
         credentials: Credentials | None = None,
         transport: str | None = None,
+        discover_peers: bool | None = None,
     ) -> None:
         """Does no I/O; channels connect on first use. Times are in seconds."""
         self.client_id = client_id or f"client-{uuid.uuid4().hex}"
@@ -93,6 +96,7 @@ class Connection:
         self.attempt_timeout = to_seconds(attempt_timeout)
         self.draw = draw
         self.seeds = parse_targets(targets)
+        self.discover_peers = _discovers() if discover_peers is None else discover_peers
         # OpenTelemetry sees only grpcio's calls, and the variable may be meant for other programs.
         is_traced = transport is None and TRACING in sys.modules
         self.transport = GRPCIO if is_traced else choose_transport(transport)
@@ -120,7 +124,9 @@ class Connection:
         """The known peers. The first use opens their channels, which bind to the running loop."""
         self.require_open()
         if self._peers is None:
-            self._peers = PeerSet(self.seeds, self._credentials, self.transport)
+            self._peers = PeerSet(
+                self.seeds, self._credentials, self.transport, discover=self.discover_peers
+            )
         return self._peers
 
     def with_token(self, token: str) -> Connection:
@@ -261,7 +267,7 @@ class Connection:
             method: chooses the stub's method, as in `lambda peer: peer.tasks.GetTask`.
             request: the message; the call sets a missing `request_id` in it.
             timeout: seconds for the whole call; at most 300.
-            attempt_timeout: seconds for an attempt; twice as many after one that took too long.
+            attempt_timeout: seconds for an attempt; more after one that took too long.
             before_attempt: changes the request before each attempt, such as its time.
 
         Raises:
@@ -323,17 +329,17 @@ class Connection:
             except (OutcomeUnknownError, UnavailableError) as silent:
                 failure, cause, hint = silent, silent, ""
             if isinstance(failure, OutcomeUnknownError):
-                each *= 2  # or a call that needs more than one attempt's time would never end well
+                # Otherwise a call that needs more than one attempt's time would never end well.
+                each *= 4 if may_be_large(request) else 2
             attempts = attempts or Attempts(self.draw)
             if (step := attempts.after(failure)) is Next.RAISE:
                 raise _with_request_id(failure, request) from cause
+            if stream is not None and step is not Next.SAME_PEER and peers.is_shared(peer.address):
+                stream.restart()
             if peer is not first and step is not Next.SAME_PEER:
                 peer.failed_at = loop.time()
-            else:
-                pause = self._choose_next(peer, step, attempts, hint)
-                if loop.time() + pause + min(MIN_RETRY_S, total / 4) >= deadline:
-                    raise _out_of_time(attempts, request, total) from cause
-                await asyncio.sleep(pause)
+            elif not await self._pause(peer, step, attempts, hint, deadline - _least_s(total)):
+                raise _out_of_time(attempts, request, total) from cause
             peers, left = self.peers, deadline - loop.time()
 
     async def _stream(
@@ -372,6 +378,7 @@ class Connection:
         given_up: list[grpc.aio.Call],
     ) -> Response:
         """Returns the peer's answer; raises `OutcomeUnknownError` if the peer has fallen silent."""
+        peer.calls += 1
         try:
             async with SilenceWatch(self.peers, peer, rpc, request, len(given_up)) as watch:
                 if await watch.answered():
@@ -379,11 +386,15 @@ class Connection:
         except asyncio.CancelledError:
             rpc.cancel()
             raise
+        finally:
+            peer.calls -= 1
         given_up.append(rpc)
         raise OutcomeUnknownError(f"{peer.address} does not answer any more")
 
-    def _choose_next(self, peer: Peer, step: Next, attempts: Attempts, hint: str) -> float:
-        """Chooses the peer for the next attempt; returns the pause before it in seconds."""
+    async def _pause(
+        self, peer: Peer, step: Next, attempts: Attempts, hint: str, until_s: float
+    ) -> bool:
+        """Chooses the next peer, and waits; returns False if no attempt could begin in time."""
         now = asyncio.get_running_loop().time()
         fresh = False
         if step in (Next.OTHER_PEER, Next.SILENT_PEER):
@@ -393,7 +404,12 @@ class Connection:
         if hint and hint != peer.address:
             # A peer that redirects does not forward, so the leader has to be asked itself.
             (self.peers.follow if step is Next.REDIRECT else self.peers.suggest)(hint, now)
-        return attempts.pause_s(step, fresh_peer=fresh)
+        pause_s = attempts.pause_s(step, fresh_peer=fresh)
+        if now + pause_s >= until_s:
+            return False
+        await asyncio.sleep(pause_s)
+        await self.peers.renewed(self.peers.preferred.address, until_s - now - pause_s)
+        return True
 
     async def close(self) -> None:
         """Closes all channels; idempotent."""
@@ -402,6 +418,17 @@ class Connection:
             await self._carrier.close()
             await self._peers.close()
         self._closed = True
+
+
+def _least_s(total_s: float) -> float:
+    return min(MIN_RETRY_S, total_s / 4)
+
+
+def _discovers() -> bool:
+    value = os.environ.get(DISCOVER_VARIABLE, "").strip().lower()
+    if value not in ("", "1", "true", "yes", "on", "0", "false", "no", "off"):
+        raise ConfigError(f"{DISCOVER_VARIABLE} must be true or false, not {value!r}")
+    return value not in ("0", "false", "no", "off")
 
 
 def _prepare_alone(request: Any, before_attempt: Callable[[Any], None] | None) -> None:

@@ -32,7 +32,7 @@ from gaia_grpc.client.process.loop_end import LoopEnd
 from gaia_grpc.client.publisher import MetricsPublisher
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 from gaia_grpc.client.spool import SPOOL_BYTES, Spool
-from gaia_grpc.client.streams import watch
+from gaia_grpc.client.streams import silence_after, watch
 from gaia_grpc.common.ids import check_plain_ids, check_school_id
 
 
@@ -369,7 +369,7 @@ class MetricsApi:
                 pause_ms=round(to_seconds(pause) * 1000),
                 with_answers=with_answers,
             ),
-            silence=3 * interval + 1,
+            silence=silence_after(interval),
             address=address,
         )
 

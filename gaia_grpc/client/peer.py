@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
@@ -20,7 +21,7 @@ from gaia.session.v1.session_pb2_grpc import SessionServiceStub
 from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
 from gaia_grpc.client.calls.groups import CallGroups
-from gaia_grpc.common.channels import CONNECT_OPTIONS
+from gaia_grpc.common.channels import CONNECT_OPTIONS, SHUFFLE
 from gaia_grpc.common.credentials import Credentials
 from gaia_grpc.http2.choice import GRPCIO, open_channel
 from gaia_grpc.http2.tls import ClientTls
@@ -44,29 +45,54 @@ MAX_MESSAGE_SIZE_BYTES = 64 << 20
 
 CHANNEL_OPTIONS: tuple[tuple[str, int], ...] = (
     *CONNECT_OPTIONS,
+    # This ends connections that a router has dropped. It is patient, because on a slow line a ping
+    # waits behind large messages. A silent peer is noticed much sooner, by silence.py.
+    ("grpc.keepalive_time_ms", 20_000),
+    ("grpc.keepalive_timeout_ms", 30_000),
+    ("grpc.http2.max_pings_without_data", 0),
     ("grpc.max_receive_message_length", MAX_MESSAGE_SIZE_BYTES),
     ("grpc.max_send_message_length", MAX_MESSAGE_SIZE_BYTES),
 )
 
 
 class Peer:
-    """One peer: its address, its channel and the raw stubs."""
+    """One connection to an address: its channel and the raw stubs."""
 
     def __init__(
-        self, address: str, credentials: Credentials | None = None, transport: str = GRPCIO
+        self,
+        address: str,
+        credentials: Credentials | None = None,
+        transport: str = GRPCIO,
+        *,
+        shuffle: bool = False,
     ) -> None:
-        """With `credentials` every call uses TLS, and those of the stubs have the token."""
+        """With `credentials` every call uses TLS, and those of the stubs have the token.
+
+        With `shuffle` it connects to any address of a DNS name, not to the first one.
+        """
         self.address = address
         self.failed_at = float("-inf")
         """Loop time of the last attempt that the peer itself did not answer."""
         self.cluster_id = ""
         """The cluster that the peer named on its present connection; empty if it was not asked."""
+        self.silent_since = math.inf
+        """Loop time since which no request for its status has had a response."""
+        self.responses = 0
+        self.node_ids: set[str] = set()
+        """The peers that have sent these responses."""
+        self.failed_check = False
+        """Whether the last check found no peer of the cluster here."""
+        self.calls = 0
+        """Unary calls that are running on this connection."""
+        self.is_lent = False
+        """Whether a program has its stubs, and may use them at any time."""
+        options: Any = (*CHANNEL_OPTIONS, SHUFFLE) if shuffle else CHANNEL_OPTIONS
         calls: grpc.aio.Channel
         if credentials is None:
-            self.channel = calls = open_channel(transport, address, CHANNEL_OPTIONS)
+            self.channel = calls = open_channel(transport, address, options)
         else:
             tls = ClientTls(credentials.ca, credentials.server_name)
-            self.channel = open_channel(transport, address, CHANNEL_OPTIONS, tls)
+            self.channel = open_channel(transport, address, options, tls)
             calls = credentials.sign(self.channel)
         self.access: AccessServiceAsyncStub = AccessServiceStub(calls)
         self.alerts: AlertServiceAsyncStub = AlertServiceStub(calls)
@@ -79,6 +105,13 @@ class Peer:
         self.tasks: TaskServiceAsyncStub = TaskServiceStub(calls)
         self.batches: BatchServiceAsyncStub = BatchServiceStub(calls)
         self._calls = calls
+
+    def note_response(self, cluster_id: str, node_id: str) -> None:
+        """Notes a response to a request for its status."""
+        self.cluster_id, self.silent_since = cluster_id, math.inf
+        self.responses += 1
+        if node_id:
+            self.node_ids.add(node_id)
 
     def signed(self, metadata: tuple[tuple[str, str], ...]) -> tuple[tuple[str, str], ...]:
         """Returns the metadata that a call gets now, with the token."""

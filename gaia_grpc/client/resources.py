@@ -11,20 +11,19 @@ import contextlib
 from collections.abc import AsyncGenerator, AsyncIterator, Mapping
 from typing import TypeAlias
 
-import grpc
 from gaia.cluster.v1 import cluster_pb2
 from gaia.common.v1 import common_pb2
 from gaia.session.v1 import session_pb2
 from google.protobuf.duration_pb2 import Duration
 
+from gaia_grpc.client._single_peers import call_peer, find_behind_balancers
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls._responses import offer_id
 from gaia_grpc.client.calls._usage import Usage, optional_usage
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
 from gaia_grpc.client.peer import Peer
-from gaia_grpc.client.rpc_errors import to_gaia_error
-from gaia_grpc.client.streams import watch
+from gaia_grpc.client.streams import silence_after, watch
 from gaia_grpc.client.watches import DEFAULT_INTERVAL_S, SessionWatch, watch_sessions
 from gaia_grpc.errors import GaiaError, InvalidArgumentError, UnavailableError
 
@@ -231,31 +230,30 @@ class ClusterApi:
             return await self._connection.call(
                 lambda peer: peer.cluster.GetStatus, request, timeout=timeout
             )
-        return await self._ask(address, lambda peer: peer.cluster.GetStatus, request, timeout)
+        return await self.call_peer(address, lambda peer: peer.cluster.GetStatus, request, timeout)
 
-    async def _ask(
+    async def call_peer(
         self,
         address: str,
         method: UnaryMethod[Request, Response],
         request: Request,
         timeout: Seconds | None = None,
     ) -> Response:
-        """Calls only the peer at `address`, without redirects and retries."""
-        try:
-            return await method(self._connection.peers.hand_out(address))(
-                request,
-                timeout=to_seconds(timeout) or self._connection.attempt_timeout,
-                metadata=self._connection.metadata,
-            )
-        except grpc.aio.AioRpcError as error:
-            raise to_gaia_error(error) from error
+        """Calls only the peer at `address`, which is a key of `statuses`.
+
+        Behind a load balancer the call is repeated until it reaches that peer, so it must be safe
+        to repeat.
+        """
+        timeout_s = to_seconds(timeout) or self._connection.attempt_timeout
+        return await call_peer(self._connection, address, method, request, timeout_s)
 
     async def statuses(
         self, *, at_index: int = 0, timeout: Seconds = 2.0
     ) -> dict[str, cluster_pb2.GetStatusResponse | Exception]:
         """Returns the status, or the error, of every peer by its client address.
 
-        Peers that an answer names are asked too. So one known address is enough.
+        Peers that an answer names are asked too. So one known address is enough. A peer that only
+        a load balancer leads to has the key `HOST:PORT/NODE`.
         """
         peers = self._connection.peers
         found: dict[str, cluster_pb2.GetStatusResponse | Exception] = {}
@@ -282,6 +280,13 @@ class ClusterApi:
                     if peers.is_ours(peer, status)
                     else UnavailableError(f"{peer.address} is part of another cluster")
                 )
+        found = await find_behind_balancers(peers, found, to_seconds(timeout))
+        for target, each in found.items():
+            if at_index and "/" in target and not isinstance(each, Exception):
+                try:
+                    found[target] = await self.status(address=target, at_index=at_index)
+                except GaiaError as error:
+                    found[target] = error
         return found
 
     def watch_status(
@@ -293,7 +298,7 @@ class ClusterApi:
             self._connection,
             lambda peer: peer.cluster.WatchStatus,
             cluster_pb2.WatchStatusRequest(interval_ms=round(interval * 1000)),
-            silence=3 * interval + 1,
+            silence=silence_after(interval),
             address=address,
         )
 
@@ -304,7 +309,7 @@ class ClusterApi:
         request = cluster_pb2.ListLogEntriesRequest(start_index=start_index, page_size=page_size)
         entries: list[cluster_pb2.LogEntry] = []
         while True:
-            page = await self._ask(address, lambda peer: peer.cluster.ListLogEntries, request)
+            page = await self.call_peer(address, lambda peer: peer.cluster.ListLogEntries, request)
             entries += page.entries
             if not page.next_page_token:
                 return entries

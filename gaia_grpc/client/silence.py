@@ -6,6 +6,9 @@ from the others or removed from the cluster. Therefore a call that gets no answe
 by GetStatus, which never waits. If another peer accepts writes and this one does not, the call is
 repeated there. That is safe, as every retry is (see `retry`), even if the peer was only slow.
 
+A load balancer may choose another peer for each call, so no check tells of the peer that has a
+given call. There a call is repeated if any peer behind the address has failed.
+
 The checks must not make a slow peer slower. So calls share them, and a call waits twice as long
 after each peer that it has left. Reads that wait for a change may be thousands, one for each
 student, so they also share one timer.
@@ -21,6 +24,7 @@ from weakref import WeakKeyDictionary
 import grpc
 from google.protobuf.message import Message
 
+from gaia_grpc.client._statuses import any_writable
 from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.peer import Peer
 
@@ -31,6 +35,16 @@ LONGEST_PAUSE_S = 4.0
 """The checks become less frequent up to this pause, for calls that wait on purpose (claims)."""
 SLOW_LINE_BYTES_PER_S = 500_000
 """A check would wait behind its own large request, so that gets the time of such a line first."""
+LARGE_BYTES = 32 << 10
+LARGE_RESPONSES = ("ClaimTasks", "GetTask", "ListTasks", "ListAnswers", "Export")
+"""These calls can bring megabytes, behind which a check on the same connection waits."""
+
+
+def may_be_large(request: Message | None) -> bool:
+    """Returns whether the request or its response can keep a slow line busy."""
+    if request is None:
+        return False
+    return request.DESCRIPTOR.name.startswith(LARGE_RESPONSES) or request.ByteSize() > LARGE_BYTES
 
 
 class SilenceWatch:
@@ -41,7 +55,9 @@ class SilenceWatch:
     the wait before the repeated call has joined the queue.
     """
 
-    __slots__ = ("_done", "_first_s", "_handle", "_peer", "_peers", "_request", "_task")
+    __slots__ = (
+        "_began_s", "_done", "_first_s", "_handle", "_peer", "_peers", "_request", "_task",
+    )  # fmt: skip
 
     def __init__(
         self,
@@ -57,6 +73,9 @@ class SilenceWatch:
         self._peer = peer
         self._request = request
         self._first_s = FIRST_LOOK_S * 2**left
+        if len(peer.node_ids) > 1:  # any attempt may reach the same lost peer
+            self._first_s = min(self._first_s, LONGEST_PAUSE_S / 2)
+        self._began_s = loop.time()
         self._done: asyncio.Future[bool] = loop.create_future()
         attempt.add_done_callback(lambda _: self._end(answered=True))
         self._task: asyncio.Task[None] | None = None
@@ -71,8 +90,6 @@ class SilenceWatch:
             self._done.set_result(answered)
 
     async def __aenter__(self) -> Self:
-        if len(self._peers.addresses) < 2:
-            return self
         if getattr(self._request, "known_version", ""):
             _WAITING.setdefault(self._peer, _WaitingReads()).add(self)
         else:
@@ -108,7 +125,8 @@ class SilenceWatch:
         self._end(answered=False)
 
     async def _is_silent(self) -> bool:
-        return await is_silent(self._peers, self._peer)
+        is_large = may_be_large(self._request)
+        return await is_silent(self._peers, self._peer, self._began_s, is_large=is_large)
 
 
 class _WaitingReads:
@@ -120,7 +138,7 @@ class _WaitingReads:
 
     def add(self, watch: SilenceWatch) -> None:
         self._watches.add(watch)
-        self._task = self._task or asyncio.ensure_future(self._check(watch))
+        self._task = self._task or asyncio.ensure_future(self._check())
 
     def discard(self, watch: SilenceWatch) -> None:
         self._watches.discard(watch)
@@ -128,14 +146,15 @@ class _WaitingReads:
             self._task.cancel()
             self._task = None
 
-    async def _check(self, first: SilenceWatch) -> None:
+    async def _check(self) -> None:
         while True:
             await asyncio.sleep(LONGEST_PAUSE_S / 2)
-            if not await first._is_silent():
+            oldest = min(self._watches, key=lambda watch: watch._began_s)
+            if not await oldest._is_silent():
                 continue
             # Moving them all for one late answer would overload a process that is only busy.
             await asyncio.sleep(FIRST_LOOK_S)
-            if await first._is_silent():
+            if await oldest._is_silent():
                 for watch in self._watches:
                     watch._end(answered=False)
 
@@ -143,19 +162,28 @@ class _WaitingReads:
 _WAITING: WeakKeyDictionary[Peer, _WaitingReads] = WeakKeyDictionary()
 
 
-async def is_silent(peers: PeerSet, peer: Peer) -> bool:
-    """Returns whether another peer accepts writes, and this one does not or gives no answer."""
-    others = peers.after(peer.address)
-    if not others:
-        return False
+async def is_silent(peers: PeerSet, peer: Peer, since_s: float, *, is_large: bool = False) -> bool:
+    """Returns whether a call that began at `since_s` should be repeated on another connection.
+
+    That needs one whose peer accepts writes. It may be a new one to the same address.
+    """
+    present = peers.get(peer.address)
+    others = [each for each in (present, *peers.after(peer.address)) if each is not peer]
     looks = [
         peers.look_at(each, LOOK_TIMEOUT_S, max_age_s=FIRST_LOOK_S) for each in (peer, *others)
     ]
+    await asyncio.wait(looks[:1])
+    own = looks[0].result()
+    if any_writable(own):
+        return peers.shows_failure(own, since_s)
     await asyncio.wait(looks)
-    own, *answers = (look.result() for look in looks)
-    if own is not None and own.writable:
-        return False
-    return any(
-        answer is not None and answer.writable and peers.may_call(other)
-        for other, answer in zip(others, answers, strict=True)
+    has_other = any(
+        any_writable(look.result()) and peers.may_call(other)
+        for other, look in zip(others, looks[1:], strict=True)
     )
+    if is_large and all(each is None for each in own):
+        anew = await peers.look_anew(peer.address)
+        return (has_other or any_writable(anew)) and peers.shows_failure(anew, since_s)
+    if not has_other:
+        peers.renew(peer)
+    return has_other or await peers.renewed(peer.address) is not present

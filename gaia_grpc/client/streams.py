@@ -34,6 +34,12 @@ StreamMethod = Callable[[Peer], grpc.aio.UnaryStreamMultiCallable[Request, Respo
 FIRST_MESSAGE_S = 5.0
 SPREAD_FROM_STREAMS = 100
 """Each open stream costs its peer CPU time. So many are too many for the leader alone."""
+MAX_OVERDUE_S = 6.0
+
+
+def silence_after(interval_s: float) -> float:
+    """Returns the silence after which a stream with this progress interval leaves its peer."""
+    return interval_s + min(2 * interval_s + 1, MAX_OVERDUE_S)
 
 
 class ResumableStream(Generic[Request, Response]):
@@ -71,6 +77,8 @@ class ResumableStream(Generic[Request, Response]):
         self._silence = silence
         self._timeout = to_seconds(timeout)
         self._address = address
+        self._peer: Peer | None = None
+        """The connection of the last connect."""
         self._rpc: grpc.aio.UnaryStreamCall[Request, Response] | None = None
         self._read: asyncio.Task[Response | None] | None = None
         self._read_by = 0.0
@@ -146,12 +154,19 @@ class ResumableStream(Generic[Request, Response]):
             peer = peers.spread(self._connection.draw(), self.time())
         self._counted_in = peers.streams
         self._counted_in.add(self)
-        self._way, self._address = way, peer.address
+        self._way, self._address, self._peer = way, peer.address, peer
+        self._peer = peer = await peers.renewed(peer.address)
         await peers.require(peer)
         # The RPC has no deadline, since a watch may last for days. `silence` is its limit instead.
         rpc = self._method(peer)(way.request, metadata=(*way.connection.metadata, REQUIRE_LEADER))
         self._rpc = rpc
-        return await _read_one(rpc)
+        # A load balancer may have given it to a frozen peer, and the next one to another.
+        within_s = FIRST_MESSAGE_S * (1 + self._attempts.failed // peers.members)
+        try:
+            async with asyncio.timeout(within_s if peers.is_shared(peer.address) else None):
+                return await _read_one(rpc)
+        except TimeoutError:
+            raise OutcomeUnknownError("the stream has sent no first message") from None
 
     def _begin_read(self, reading: Coroutine[Any, Any, Response | None], within_s: float) -> None:
         self._read = asyncio.create_task(reading)
@@ -203,17 +218,14 @@ class ResumableStream(Generic[Request, Response]):
             ) from cause
         self.reconnects += 1
         fresh = False
-        if step is not Next.SAME_PEER and self._way is not None and self._address is not None:
-            peers = self._way.connection.peers
+        if step is not Next.SAME_PEER and self._way is not None and self._peer is not None:
+            peers, peer = self._way.connection.peers, self._peer
             if step is Next.SILENT_PEER:
-                peers.get(self._address).failed_at = now
-            elif isinstance(failure, UnavailableError) and self._address == peers.preferred.address:
-                peers.pass_over(peers.preferred, now, silent=False)  # its LOCAL reads are stale
-            others = peers.after(self._address)
-            ready = [other for other in others if now - other.failed_at >= peers.SUSPECT_S]
-            fresh = bool(ready)
-            if others:
-                self._address = (ready or others)[0].address
+                peer.failed_at = now
+            elif isinstance(failure, UnavailableError) and peer is peers.preferred:
+                peers.pass_over(peer, now, silent=False)  # its LOCAL reads are stale
+            following, fresh = peers.choose_after(peer, now)
+            self._address = following.address
         self._not_before = now + self._attempts.pause_s(step, fresh_peer=fresh)
 
     async def _drop(self) -> None:

@@ -16,7 +16,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.connection import Connection
-from gaia_grpc.client.streams import ResumableStream, StreamMethod, Subscription
+from gaia_grpc.client.streams import ResumableStream, StreamMethod, Subscription, silence_after
 
 DEFAULT_INTERVAL_S = 5.0
 # The kinds of both contracts have the same numbers.
@@ -83,7 +83,7 @@ class StateWatch(Subscription[Response], Generic[Request, Response]):
                 connection,
                 method,
                 self._request,
-                silence=3 * interval + 1,
+                silence=silence_after(interval),
                 timeout=timeout,
                 address=address,
                 may_spread=bool(getattr(request, "task_id", "")),

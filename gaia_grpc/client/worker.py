@@ -59,6 +59,8 @@ JobHandler: TypeAlias = Callable[[Job], Awaitable[Any]] | Callable[[BlockingJob]
 AnyHandler = TypeVar("AnyHandler", bound=JobHandler)
 
 CLAIM_WAIT_S = 5.0
+CLAIM_TIMEOUTS = 4
+"""A claim gets so many times the client's timeout: 3 MiB of tasks take 25 s at 1 Mbit/s."""
 GRACE_S = 30.0
 CANCEL_S = 5.0
 """Time for cancelled handlers to clean up. After that the worker stops without them."""
@@ -419,6 +421,7 @@ class Worker:
                 include_unmatched=self._include_unmatched,
                 incarnation=call.session.incarnation,
                 request_id=call.request_id,
+                timeout=CLAIM_TIMEOUTS * self._client.connection.timeout,
             )
         except OutcomeUnknownError as error:
             request_id = call.request_id or error.metadata.get("request_id", "")

@@ -23,6 +23,15 @@ def split_address(address: str) -> tuple[str, int]:
     return match["host"].strip("[]"), int(match["port"])
 
 
+def split_target(target: str) -> tuple[str, str]:
+    """Returns address and node id of `HOST:PORT/NODE`, a peer behind a load balancer.
+
+    A plain address has an empty node id.
+    """
+    address, _, node_id = target.partition("/")
+    return address, node_id
+
+
 @lru_cache(maxsize=256)  # each status of a peer asks for every member
 def is_wildcard(address: str) -> bool:
     """Returns whether HOST stands for all addresses of a machine, so that nobody can connect to it.

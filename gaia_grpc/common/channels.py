@@ -2,6 +2,14 @@
 
 REQUIRE_LEADER = ("gaia-require-leader", "true")
 """Metadata with which a peer that has lost its quorum refuses a call at once."""
+PEER_KEY = "gaia-peer"
+WRONG_PEER = "WRONG_PEER"
+"""Metadata with the only peer that may serve a call, and the reason with which others refuse it."""
+SHUFFLE = (
+    "grpc.service_config",
+    '{"loadBalancingConfig": [{"pick_first": {"shuffleAddressList": true}}]}',
+)
+"""With this option, a channel tries the addresses of a DNS name in random order."""
 
 CONNECT_OPTIONS: tuple[tuple[str, int], ...] = (
     # With gRPC's own pauses, a restarted peer would be unreachable for seconds.

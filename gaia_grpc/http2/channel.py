@@ -17,6 +17,7 @@ from grpc import ChannelConnectivity as State
 
 from gaia_grpc import __version__
 from gaia_grpc.common.addresses import find_hosts, split_address
+from gaia_grpc.common.channels import SHUFFLE
 from gaia_grpc.http2.client_call import ClientCall
 from gaia_grpc.http2.connection import REFUSED_STREAM, Connection
 from gaia_grpc.http2.headers import Header
@@ -139,6 +140,7 @@ class Channel:
         self._max_pause_s = given.get("grpc.max_reconnect_backoff_ms", 120_000) / 1000
         self._connect_s = given.get("grpc.min_reconnect_backoff_ms", 20_000) / 1000
         self._pause_s = self._first_pause_s
+        self._shuffles = SHUFFLE in options
         self._current: _ClientConnection | None = None
         self._waiting: dict[ClientCall, None] = {}
         self._loop: asyncio.AbstractEventLoop | None = None
@@ -247,7 +249,8 @@ class Channel:
 
     async def _open(self) -> _ClientConnection:
         """Tries each address of the name, each for its share of the time."""
-        *firsts, last = hosts = await find_hosts(self._address)
+        hosts = await find_hosts(self._address)
+        *firsts, last = random.sample(hosts, len(hosts)) if self._shuffles else hosts
         for host in firsts:
             try:
                 async with asyncio.timeout(self._connect_s / len(hosts)):

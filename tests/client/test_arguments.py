@@ -33,7 +33,7 @@ REQUIRED = {
     "lock_pb2.Lock": lock_pb2.Lock(name="x"),
     "Mapping[str, str]": {},
 }
-NOT_SENT = {"address", "open_spool"}
+NOT_SENT = {"address", "open_spool", "call_peer"}
 
 
 def parameters(client, *kinds):

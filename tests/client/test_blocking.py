@@ -32,6 +32,7 @@ from gaia_grpc.client import (
 )
 from gaia_grpc.client import connect_blocking as connect
 from gaia_grpc.client.portal import Portal
+from gaia_grpc.client.resources import ClusterApi
 from gaia_grpc.client.watches import StateWatch
 from gaia_grpc.errors import (
     FailedPreconditionError,
@@ -48,6 +49,7 @@ Peers = tuple[FakePeer, FakePeer]
 LEFT_OUT = {
     # `connect_blocking` connects; channels and raw stubs belong to the loop.
     Client: {"connect", "open", "connection", "peer"},
+    ClusterApi: {"call_peer"},
     MetricsApi: {"publisher", "close"},
     StateWatch: {"aclose"},
 }

@@ -220,7 +220,7 @@ async def test_reads_that_wait_share_one_check_and_all_leave_a_silent_peer(
     client = await connect(stopped, other, attempt_timeout=300.0)
     checks, is_silent = [], asyncio.Event()
 
-    async def check(*_):
+    async def check(*_, is_large):
         checks.append(asyncio.current_task())
         return is_silent.is_set() or len(checks) == 1  # one late answer moves nobody
 

@@ -36,7 +36,7 @@ def words(folder: str) -> set[str]:
 
 def test_every_reason_is_in_the_contracts() -> None:
     sent = {error.reason for error in CODES}
-    sent |= {"NOT_A_NUMBER", "UNCLEAR_NUMBER", "OTHER_UNIT"} & words("common")
+    sent |= {"NOT_A_NUMBER", "UNCLEAR_NUMBER", "OTHER_UNIT", "WRONG_PEER"} & words("common")
     for folder in ("node", "services", "state"):
         sent |= words(folder) - {"SC_PHYS_PAGES"}  # a name of os.sysconf
     listed = {name.removeprefix("ERROR_REASON_") for name in ErrorReason.DESCRIPTOR.values_by_name}

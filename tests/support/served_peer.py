@@ -155,6 +155,7 @@ def read_failure(error: grpc.aio.AioRpcError) -> Failure:
     wait_ms = failure.retry_after_ms
     assert plain.get("gaia-reason", "") == failure.reason
     assert plain.get("gaia-retry-after-ms") == (None if wait_ms is None else str(wait_ms))
+    assert plain.get("grpc-retry-pushback-ms") == plain.get("gaia-retry-after-ms")
     return failure
 
 

@@ -16,10 +16,8 @@ from gaia_grpc.client.calls._series import Series
 from gaia_grpc.client.calls._stream import CallStream, Metadata
 from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.peer import Peer
-from gaia_grpc.client.silence import is_silent
+from gaia_grpc.client.silence import LARGE_BYTES, is_silent
 
-LARGE_BYTES = 32 << 10
-"""Larger requests go alone: the call itself is a small part of their cost."""
 MOST_STREAMS = 1_000
 """A gateway has one for each token that strangers bring. Beyond it, calls go alone."""
 MOST_SERIES = 1_000
@@ -98,6 +96,9 @@ def may_wait(request: Message) -> bool:
 
 
 def _goes_alone(request: Message) -> bool:
-    """A claim that waits needs a call of its own, whose end tells the peer that its caller left."""
+    """A claim that waits needs a call of its own, whose end tells the peer that its caller left.
+
+    For a large request, the call itself is a small part of the cost.
+    """
     waits = type(request) is task_pb2.ClaimTasksRequest and request.HasField("wait")
     return waits or request.ByteSize() > LARGE_BYTES

@@ -50,6 +50,7 @@ WATCH_PAUSE_S = 0.025
 IDLE_S = 30.0
 """A stream without calls is closed after this time, or twice that. Heartbeats come more often."""
 REOPEN_S = 1.0
+GREETING_S = 30.0
 OLDER_PEER_S = 60.0
 """Time until a peer that has no streams of calls is asked again."""
 
@@ -82,10 +83,13 @@ class CallStream:
         self,
         peer: Peer,
         metadata: Metadata,
-        is_silent: Callable[[], Awaitable[bool]],
+        is_silent: Callable[[float], Awaitable[bool]],
         on_idle: Callable[[], None],
     ) -> None:
-        """`is_silent` asks the peers. `on_idle` must call `close`."""
+        """`is_silent` asks the peers, given the time of the last response.
+
+        `on_idle` must call `close`.
+        """
         self.is_open = False
         self.leader_address = ""
         self.series: Series | None = None
@@ -111,7 +115,7 @@ class CallStream:
         self._look_pause_s = FIRST_LOOK_S
         self._running: asyncio.Task[None] | None = None
         self._looking: asyncio.Task[None] | None = None
-        self._open_from_s = 0.0
+        self._open_from_s = self._heard_s = 0.0
         self._was_wanted = False
         self._idle_timer = self._loop.call_later(IDLE_S, self._close_if_idle)
 
@@ -142,6 +146,12 @@ class CallStream:
             task.cancel()
         return tasks
 
+    def restart(self) -> None:
+        """Ends the stream and its calls. Behind a proxy, the next one may reach another peer."""
+        if self.is_open and self._running is not None:
+            self.is_open = False
+            self._running.cancel()
+
     def _close_if_idle(self) -> None:
         if self._was_wanted or self._sent:
             self._was_wanted = False
@@ -154,12 +164,15 @@ class CallStream:
         self._messages = Messages(rpc, self._take_answers, self._give, direct_writer(rpc))
         writing = self._loop.create_task(_write(rpc, self._messages))
         error = _rpc_error(grpc.StatusCode.UNAVAILABLE, "the stream of calls has ended")
+        # A frozen peer never greets, and a proxy would keep the stream there.
+        greeting = self._loop.call_later(GREETING_S, lambda: self.is_open or rpc.cancel())
         try:
             await self._messages.read()
         except grpc.aio.AioRpcError as ended:
             error = ended
         finally:
             self.is_open, self._messages = False, None
+            greeting.cancel()
             rpc.cancel()
             writing.cancel()
             self._end_calls(error)
@@ -297,7 +310,7 @@ class CallStream:
 
     def _take_answers(self, message: batch_pb2.StreamCallsResponse) -> None:
         self.is_open, self.leader_address = True, message.leader_address
-        self._look_pause_s = FIRST_LOOK_S
+        self._look_pause_s, self._heard_s = FIRST_LOOK_S, self._loop.time()
         if message.received_below and self.series and self.series.name == message.series:
             self.series.received(message.received_below)
         sent = self._sent
@@ -349,7 +362,7 @@ class CallStream:
     async def _look(self) -> None:
         """Gives up all calls if the peer is silent. They are repeated at another one."""
         try:
-            if await self._is_silent():
+            if await self._is_silent(self._heard_s):
                 self._give_up_gathered(math.inf, "gets no answers")
                 for call in map(self._take, list(self._sent)):
                     text = f"{self._peer.address} does not answer any more"

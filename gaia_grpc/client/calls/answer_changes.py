@@ -8,9 +8,9 @@ from typing import Any, Final, NamedTuple
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.client.connection import Connection
-from gaia_grpc.client.streams import ResumableStream
+from gaia_grpc.client.streams import ResumableStream, silence_after
 
-SILENCE_S: Final = 16.0
+SILENCE_S: Final = silence_after(5.0)
 """A healthy peer sends a message every 5 s."""
 RECORDS: Final = {
     "sets": ("set_id", "removed_set_ids"),

@@ -98,6 +98,7 @@ class SchoolConnection(Connection):
             attempt_timeout=given.attempt_timeout,
             draw=given.draw,
             transport=given.transport,
+            discover_peers=given.discover_peers,
         )
         self._school_id = school_id
         self._secure = secure

@@ -120,6 +120,7 @@ class Route:
                 attempt_timeout=given.attempt_timeout,
                 draw=given.draw,
                 transport=given.transport,
+                discover_peers=given.discover_peers,
             )
             with suppress(UnavailableError):  # the file of cells may name only some of the peers
                 await connection.discover(ASK_S)

@@ -34,6 +34,7 @@ from gaia_grpc.services.access.audit_dates import shift_files
 from gaia_grpc.services.access.audit_room import AuditRoom
 from gaia_grpc.services.access.audit_subjects import MAX_TARGET_CHARACTERS, STUDENT
 from gaia_grpc.services.access.last_uses import LastUses
+from gaia_grpc.services.port.metadata import check_peer
 from gaia_grpc.services.settings_cache import SettingsCache
 
 FOLDER = "audit"
@@ -55,7 +56,8 @@ NOTED = tuple(
     if name not in ("time", "node_id", "student_ids")
 )
 """Fields of an event that are known when it is noted, and are written as text."""
-PLACE = re.compile(r"(\d{4}-\d\d-\d\d):(\d{1,15})")
+PLACE = re.compile(r"(\d{4}-\d\d-\d\d):(\d{1,15})(?::(.+))?")
+"""A page token: day, offset and peer. Peers before 0.6.0 leave the last one out."""
 """A page token: a file, and the offset of the next line."""
 
 DATE_LENGTH = len("2026-12-31")
@@ -197,11 +199,15 @@ class AuditLog:
     ) -> access_pb2.ListAuditEventsResponse:
         """Returns the next events that match."""
         await self.write()
-        date, offset = _place(request.page_token)
+        node_id = self._replicated.status().node_id
+        date, offset = _place(request.page_token, node_id)
         if not date and request.HasField("start_time"):
             date = request.start_time.ToDatetime().date().isoformat()
         request.target = unicodedata.normalize("NFC", request.target)
-        return await self._disk.run(partial(self._read, request, size, date, offset))
+        page = await self._disk.run(partial(self._read, request, size, date, offset))
+        if page.next_page_token:
+            page.next_page_token += f":{node_id}"
+        return page
 
     def _read(
         self, request: access_pb2.ListAuditEventsRequest, size: int, date: str, offset: int
@@ -314,13 +320,14 @@ def _line(event: access_pb2.AuditEvent, time_text: str, node_id: str) -> str:
     return json.dumps({"time": time_text, "node_id": node_id, **fields}) + "\n"
 
 
-def _place(token: str) -> tuple[str, int]:
+def _place(token: str, node_id: str) -> tuple[str, int]:
     if not token:
         return "", 0
     found = PLACE.fullmatch(token)
     if found is None:
         wrong = "is not a next_page_token of this list"
         raise InvalidArgumentError(f"page_token {wrong}", [FieldViolation("page_token", wrong)])
+    check_peer(found[3], node_id)
     return found[1], int(found[2])
 
 

@@ -81,7 +81,7 @@ class BatchService(Service):
     contract = batch_pb2.DESCRIPTOR
 
     def __init__(
-        self, merger: Merger, handlers: Mapping[str, UnaryCall], hurry: Callable[[str], None]
+        self, merger: Merger, handlers: Mapping[str, UnaryCall], hurry: Callable[[Context], None]
     ) -> None:
         """`handlers` has the calls that may be in a batch: none waits, unless a claim asks to."""
         super().__init__(merger.ingress)

@@ -29,7 +29,7 @@ class Parts:
     check: Callable[[batch_pb2.StreamCallsRequest], None]
     handlers: Mapping[str, UnaryCall]
     merger: Merger
-    hurry: Callable[[str], None]
+    hurry: Callable[[Context], None]
     """Ends the wait of the metrics that a connection has sent with `may_wait`."""
     leader_address: Callable[[], str]
 
@@ -124,7 +124,7 @@ class CallStream:
         self._start_calls(message)
         if message.hurry:
             # In turn after the calls before it, which have yet to reach their queue.
-            asyncio.get_running_loop().call_soon(self._parts.hurry, self._context.peer())
+            asyncio.get_running_loop().call_soon(self._parts.hurry, self._context)
         if self._owed >= MAX_OWED:
             self.duplex.pause_reading()
 

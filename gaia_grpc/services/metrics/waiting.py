@@ -11,7 +11,10 @@ from typing import Generic, TypeVar
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.common.expiries import Expiries
+from gaia_grpc.services.ingress import CLIENT_KEY
 from gaia_grpc.services.metrics.pace import Pace
+from gaia_grpc.services.port.deadlines import Context
+from gaia_grpc.services.port.metadata import find_text
 
 MIN_TIMEOUT_S = 0.5
 """A call with less time does not wait."""
@@ -33,6 +36,11 @@ class Wait:
     since_s: float
     respond: Callable[[], object] | None = None
     """Set while the response is delayed."""
+
+
+def connection_of(context: Context) -> str:
+    """Names a client's connection. A proxy may carry the calls of many clients on one."""
+    return f"{context.peer()} {find_text(context.invocation_metadata(), CLIENT_KEY)}"
 
 
 def wait_of(

@@ -33,6 +33,7 @@ import grpc
 import structlog
 
 from gaia_grpc import errors
+from gaia_grpc.common.channels import PEER_KEY
 from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.config import ConsensusConfig, LimitsConfig
 from gaia_grpc.services.access.caller import clear_origin, take_school
@@ -49,7 +50,7 @@ from gaia_grpc.services.port.error_table import (
     internal_error,
     to_wire,
 )
-from gaia_grpc.services.port.metadata import is_sampled
+from gaia_grpc.services.port.metadata import check_peer, find_text, is_sampled
 from gaia_grpc.services.port.quorum import Quorum, no_quorum
 from gaia_grpc.services.port.reading import ParsingQueue, Unparsed, checked
 from gaia_grpc.services.port.refusal_log import OFTEN, RefusalLog
@@ -93,6 +94,7 @@ class Calls:
         drain: Drain,
         limits: LimitsConfig,
         consensus: ConsensusConfig,
+        node_id: str = "",
         guard: Guard | None = None,
         quorum: Quorum | None = None,
         following: Collection[str] = (),
@@ -116,6 +118,7 @@ class Calls:
         self.limits = limits
         self.budget = ResponseBudget(limits, consensus)
         """A protocol counts its responses here, before it lets other work pass."""
+        self._node_id = node_id
         self._reading = reading
         self._drain = drain
         self._consensus = consensus
@@ -164,7 +167,7 @@ class Calls:
                             await guard.admit(method, context)
                         if isinstance(request, Unparsed):
                             request = await self._parsing.parse(request)
-                        take_school(method, context.invocation_metadata())
+                        self._take_destination(method, context)
                         response = await behavior(checked(request), context)
                 except TimeoutError as error:
                     if not scope.expired():
@@ -181,6 +184,11 @@ class Calls:
             return response
 
         return self._trace(method, call) if limited and self._trace is not None else call
+
+    def _take_destination(self, method: str, context: Context) -> None:
+        metadata = context.invocation_metadata()
+        check_peer(find_text(metadata, PEER_KEY), self._node_id)
+        take_school(method, metadata)
 
     # --- the flat path (batches/merging.py)
 
@@ -259,7 +267,7 @@ class Calls:
                 if guard is not None:
                     stream.caller = await guard.admit(method, context)
                     guard.answered(method, request, context)
-                take_school(method, context.invocation_metadata())
+                self._take_destination(method, context)
                 with self._counted(stream, of_calls=method == STREAM_OF_CALLS), ExitStack() as ends:
                     if quorum is not None:
                         await quorum.wait(context)

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from gaia_grpc.common.channels import WRONG_PEER
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
-from gaia_grpc.errors import FieldViolation, InvalidArgumentError
+from gaia_grpc.errors import FailedPreconditionError, FieldViolation, InvalidArgumentError
 
 Metadata = Iterable[tuple[str, str | bytes]] | None
 
@@ -30,3 +31,13 @@ def check_id(key: str, value: str) -> str:
             f"metadata {key}: {PLAIN_RULE}", [FieldViolation(key, PLAIN_RULE)]
         )
     return value
+
+
+def check_peer(wanted: str | None, node_id: str) -> None:
+    """Refuses a call that is meant for another peer, to which a load balancer did not give it."""
+    if wanted and wanted != node_id:
+        raise FailedPreconditionError(
+            f"this call is for the peer {wanted[:128]!r}, but has reached {node_id}",
+            metadata={"node_id": node_id},
+            reason=WRONG_PEER,
+        )

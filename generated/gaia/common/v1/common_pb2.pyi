@@ -258,6 +258,10 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """FAILED_PRECONDITION: the teacher has paused the set; hand in again after the pause."""
     ERROR_REASON_ANSWERS_SHOWN: _ErrorReason.ValueType  # 124
     """FAILED_PRECONDITION: the teacher has shown the answers to the question, so it takes no more."""
+    ERROR_REASON_WRONG_PEER: _ErrorReason.ValueType  # 125
+    """FAILED_PRECONDITION: the metadata `gaia-peer` or the page token belongs to another peer; repeat
+    the call until a load balancer gives it to that peer, or call that peer directly.
+    """
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the trailer `gaia-reason`, and in the
@@ -474,6 +478,10 @@ ERROR_REASON_SET_PAUSED: ErrorReason.ValueType  # 123
 """FAILED_PRECONDITION: the teacher has paused the set; hand in again after the pause."""
 ERROR_REASON_ANSWERS_SHOWN: ErrorReason.ValueType  # 124
 """FAILED_PRECONDITION: the teacher has shown the answers to the question, so it takes no more."""
+ERROR_REASON_WRONG_PEER: ErrorReason.ValueType  # 125
+"""FAILED_PRECONDITION: the metadata `gaia-peer` or the page token belongs to another peer; repeat
+the call until a load balancer gives it to that peer, or call that peer directly.
+"""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 
 @_typing.final

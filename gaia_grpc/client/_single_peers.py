@@ -1,0 +1,118 @@
+"""Calls that are meant for one peer, such as for its status or its audit log.
+
+A target is `HOST:PORT`, or `HOST:PORT/NODE` for a peer behind a load balancer. Such a call names
+its peer in the metadata, and any other peer refuses it. It is then retried on a new connection,
+since a balancer of TCP keeps each connection at one peer.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Collection
+
+import grpc
+
+from gaia_grpc.client._statuses import Status, ask_and_close, lost_members
+from gaia_grpc.client.channels import PeerSet
+from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
+from gaia_grpc.client.rpc_errors import to_gaia_error
+from gaia_grpc.common.addresses import split_target
+from gaia_grpc.common.channels import PEER_KEY, WRONG_PEER
+from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
+
+TRIES_FOR_A_MEMBER = 10
+"""A balancer that chooses at random misses one of three peers this often in 5 of a million runs."""
+FIRST_TRY_S = 2.0
+"""A balancer without health checks also gives calls to a frozen peer."""
+SEARCHES = 5
+
+Found = dict[str, Status | Exception]
+
+
+async def call_peer(
+    connection: Connection,
+    target: str,
+    method: UnaryMethod[Request, Response],
+    request: Request,
+    timeout_s: float,
+) -> Response:
+    """Makes a call that is safe to repeat at exactly one peer."""
+    address, node_id = split_target(target)
+    peers = connection.peers
+    if not node_id:
+        try:
+            rpc = method(peers.hand_out(address))
+            return await rpc(request, timeout=timeout_s, metadata=connection.metadata)
+        except grpc.aio.AioRpcError as error:
+            raise to_gaia_error(error) from error
+    now_s, metadata = asyncio.get_running_loop().time, (*connection.metadata, (PEER_KEY, node_id))
+    until_s, try_s = now_s() + timeout_s, FIRST_TRY_S
+    failure: GaiaError | None = None
+    for _ in range(TRIES_FOR_A_MEMBER * max(peers.members, 3)):
+        peer, began_s = peers.connect(address), now_s()
+        if (left_s := min(try_s, until_s - began_s)) <= 0:
+            break
+        try:
+            return await method(peer)(request, timeout=left_s, metadata=metadata)
+        except grpc.aio.AioRpcError as error:
+            cause = to_gaia_error(error)
+            if cause.instance_reason == WRONG_PEER:
+                continue
+            if not isinstance(cause, UnavailableError | OutcomeUnknownError):
+                raise cause from error
+            failure = cause
+            if now_s() - began_s > left_s / 2:
+                try_s *= 2
+        finally:
+            await peer.channel.close()
+    raise failure or UnavailableError(
+        f"{address} does not lead to {node_id}: use the client address of {node_id} itself"
+    )
+
+
+async def find_behind_balancers(peers: PeerSet, found: Found, timeout_s: float) -> Found:
+    """Adds the members that only a load balancer leads to.
+
+    `found` has the result for each known address. A balancer's is replaced by one for each peer.
+    """
+    for address in peers.given:
+        living = {at: each for at, each in found.items() if isinstance(each, Status)}
+        members = {member.node_id: member for each in living.values() for member in each.peers}
+        missing = members.keys() - {each.node_id for each in living.values()}
+        if not peers.may_be_balancer(address) or (living and not missing):
+            continue
+        if address not in living and not isinstance(found[address], OutcomeUnknownError):
+            continue  # nobody listens there
+        elsewhere = {each.node_id for at, each in living.items() if at != address}
+        behind = await _search(peers, address, elsewhere, timeout_s)
+        own = living.get(address)
+        if not behind.keys() - {own and own.node_id}:
+            continue
+        behind = {own.node_id: own, **behind} if own else behind
+        found = {at: each for at, each in found.items() if at != address}
+        for member in [member for each in behind.values() for member in each.peers]:
+            if member.node_id in elsewhere:
+                continue
+            if member.client_address not in living:
+                found.pop(member.client_address, None)
+            silence = UnavailableError(f"{member.node_id} does not respond through {address}")
+            found[f"{address}/{member.node_id}"] = behind.get(member.node_id, silence)
+    return found
+
+
+async def _search(
+    peers: PeerSet, address: str, known: Collection[str], timeout_s: float
+) -> dict[str, Status]:
+    """Opens new connections until all members that the leader reaches have responded."""
+    found: dict[str, Status] = {}
+    now_s = asyncio.get_running_loop().time
+    until_s = now_s() + timeout_s
+    for _ in range(SEARCHES):
+        connections = [peers.connect(address) for _ in range(2 * max(peers.members, 3))]
+        statuses = await ask_and_close(connections, timeout_s)
+        found |= {each.node_id: each for each in statuses if each is not None and each.node_id}
+        members = {member.node_id for each in found.values() for member in each.peers}
+        missing = members - found.keys() - set(known) - (lost_members(found.values()) or set())
+        if not missing or now_s() >= until_s:
+            break
+    return found
