@@ -8,8 +8,10 @@ from google.protobuf.message import Message
 
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import run_async
+from gaia_grpc.client import Client
 from gaia_grpc.client.connection import Connection, UnaryMethod, is_read
 from gaia_grpc.client.retry import DEFAULT_ATTEMPT_TIMEOUT_S
+from gaia_grpc.common.addresses import split_target
 from gaia_grpc.errors import OutcomeUnknownError, UnavailableError
 
 Request = TypeVar("Request", bound=Message)
@@ -32,6 +34,18 @@ def ask(
         attempt_s = max(timeout_s / 2, DEFAULT_ATTEMPT_TIMEOUT_S)
         async with connect(cluster, timeout=timeout_s, attempt_timeout=attempt_s) as client:
             return await _call(client.connection, method, request)
+
+    return run_async(run())
+
+
+def ask_peer(
+    target: str, method: UnaryMethod[Request, Response], request: Request, timeout_s: float
+) -> Response:
+    """Makes a call that is safe to repeat at one peer. `target` is a key of `peer_statuses`."""
+
+    async def run() -> Response:
+        async with Client.connect(split_target(target)[0], connect_timeout=0) as client:
+            return await client.cluster.call_peer(target, method, request, timeout_s)
 
     return run_async(run())
 

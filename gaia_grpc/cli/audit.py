@@ -6,15 +6,13 @@ import asyncio
 from collections.abc import Mapping
 from typing import Annotated
 
-import grpc
 import typer
 from gaia.access.v1 import access_pb2
 
-from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.connect import STATUS_TIMEOUT_S, ask_statuses, connect
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption, run_async
 from gaia_grpc.cli.output import LOG_TIME, print_json, print_note, print_table, time_text
 from gaia_grpc.client import Client
-from gaia_grpc.client.rpc_errors import to_gaia_error
 from gaia_grpc.common.durations import parse_duration_ms
 from gaia_grpc.errors import ConfigError, UnavailableError
 
@@ -67,12 +65,8 @@ async def collect_events(
 ) -> tuple[dict[str, access_pb2.ListAuditEventsResponse], list[str]]:
     """Returns each peer's events by its name, and the addresses of those that did not answer."""
     async with connect(cluster) as client:
-        statuses = await client.cluster.statuses()
-        living = {
-            address: status
-            for address, status in statuses.items()
-            if not isinstance(status, Exception)
-        }
+        statuses = await ask_statuses(client, STATUS_TIMEOUT_S)
+        living = {address: status for address, status in statuses.items() if status}
         # The real time: if log time is ahead, yesterday's lines would seem months old.
         now_ms = max((s.elapsed_ms - s.clock.ahead_ms for s in living.values()), default=0)
         request.start_time.FromMilliseconds(max(now_ms - since_ms, 0))
@@ -89,12 +83,9 @@ async def _read(
     request.CopyFrom(wanted)
     found = access_pb2.ListAuditEventsResponse()
     while True:
-        try:
-            page = await client.peer(address).access.ListAuditEvents(
-                request, timeout=TIMEOUT_S, metadata=client.connection.metadata
-            )
-        except grpc.aio.AioRpcError as error:
-            raise to_gaia_error(error) from error
+        page = await client.cluster.call_peer(
+            address, lambda peer: peer.access.ListAuditEvents, request, TIMEOUT_S
+        )
         found.MergeFrom(page)
         if not page.next_page_token or len(found.events) > limit:
             return found

@@ -7,16 +7,15 @@ import time
 from collections.abc import Mapping
 from typing import Annotated
 
-import grpc
 import typer
-from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
+from gaia.cluster.v1 import cluster_pb2
 
-from gaia_grpc.cli.ask import ask
+from gaia_grpc.cli.ask import ask, ask_peer
 from gaia_grpc.cli.connect import peer_statuses, require_peer
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, parse_cluster
 from gaia_grpc.cli.output import ListByDefault, counted, print_json, print_table
-from gaia_grpc.cli.rpc import open_channel, to_command_error
 from gaia_grpc.cli.upkeep.peers import release_of
+from gaia_grpc.common.addresses import split_target
 from gaia_grpc.common.credentials import VARIABLE, find_credentials
 from gaia_grpc.errors import ConfigError, FailedPreconditionError, NotFoundError, UnavailableError
 
@@ -99,16 +98,11 @@ def _parse_peer(text: str) -> tuple[str, str]:
     return node_id, address
 
 
-def _redirect(client_address: str, moves: Mapping[str, str]) -> None:
+def _redirect(target: str, moves: Mapping[str, str]) -> None:
     """Tells one peer the new addresses."""
-    with open_channel(client_address) as channel:
-        stub = cluster_pb2_grpc.ClusterServiceStub(channel)
-        for node_id, address in moves.items():
-            request = cluster_pb2.RedirectPeerRequest(node_id=node_id, peer_address=address)
-            try:
-                stub.RedirectPeer(request, timeout=CHANGE_TIMEOUT_S)
-            except grpc.RpcError as error:
-                raise to_command_error(error) from error
+    for node_id, address in moves.items():
+        request = cluster_pb2.RedirectPeerRequest(node_id=node_id, peer_address=address)
+        ask_peer(target, lambda each: each.cluster.RedirectPeer, request, CHANGE_TIMEOUT_S)
 
 
 def _store_address(cluster: str, node_id: str, address: str) -> cluster_pb2.AddPeerResponse:
@@ -135,9 +129,10 @@ def invite_peers(
     credentials = find_credentials(None)
     if credentials is None:
         raise ConfigError("only a secure cluster has invitations: name your --credentials")
-    status = _leader_status(cluster)
+    target, status = _find_leader(cluster)
     own = [member for member in status.peers if member.node_id == status.node_id]
-    address = own[0].client_address or credentials.addresses[0]
+    balancer, behind = split_target(target)
+    address = balancer if behind else own[0].client_address or credentials.addresses[0]
     if end:
         end_invitations(address, credentials)
         print("no machine can join now")
@@ -184,13 +179,17 @@ def remove_peer(
 
 
 def _leader_status(cluster: str) -> cluster_pb2.GetStatusResponse:
-    """Returns the leader's status; without a leader, that of the peer that knows most members."""
+    return _find_leader(cluster)[1]
+
+
+def _find_leader(cluster: str) -> tuple[str, cluster_pb2.GetStatusResponse]:
+    """Returns the leader and its status; without a leader, the peer that knows most members."""
     addresses = parse_cluster(cluster)
-    answers = peer_statuses(addresses, 2.0)
-    found = [answer for answer in answers.values() if answer is not None]
+    found = [(at, answer) for at, answer in peer_statuses(addresses, 2.0).items() if answer]
     if not found:
         require_peer(addresses)
-    return next(filter(_leads, found), max(found, key=lambda answer: len(answer.peers)))
+        raise UnavailableError("no peer responded in time, but one does now: try again")
+    return max(found, key=lambda each: (_leads(each[1]), len(each[1].peers)))
 
 
 def _leads(status: cluster_pb2.GetStatusResponse) -> bool:

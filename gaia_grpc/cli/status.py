@@ -10,7 +10,7 @@ from typing import Annotated
 import typer
 from gaia.cluster.v1 import cluster_pb2
 
-from gaia_grpc.cli.connect import cell_addresses, peer_statuses, require_peer
+from gaia_grpc.cli.connect import addresses_of, cell_addresses, peer_statuses, require_peer
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     CellsOption,
@@ -69,6 +69,9 @@ def status(
     else:
         _print_table(answers)
         _print_refused(living)
+        for answer in living if writer else ():
+            if not answer.writable:
+                print(f"{answer.node_id} serves no clients: it is behind, or has lost the others")
         cell = f"cell {living[0].cell_id}: " if living[0].cell_id else ""
         print(f"{cell}{len(living)} of {len(answers)} peers answer; {who_writes(living)}")
         _print_unknown(answers)
@@ -104,7 +107,7 @@ async def _find_exposed(answers: Answers) -> str:
         for address in (member.client_address, member.peer_address)
         if address
     }
-    for address in (*answers, *sorted(members)):
+    for address in (*addresses_of(answers), *sorted(members)):
         try:
             if not await is_loopback(address):
                 return address
@@ -119,7 +122,7 @@ def _print_days_left(answers: Answers) -> None:
     if credentials is not None:
         from gaia_grpc.cli.secure.expiry import days_left
 
-        living = [address for address, answer in answers.items() if answer]
+        living = addresses_of(target for target, answer in answers.items() if answer)
         days = run_async(days_left(living, credentials))
         if days is not None:
             print(f"certificates: {counted(days, 'day')} left")

@@ -60,7 +60,10 @@ class NatsServers:
     def cluster_settings(self, name: str) -> dict[str, object]:
         """Returns how a server reaches the others."""
         routes = [f"nats://{server.peer_address}" for server in self.servers.values()]
-        return {"name": "gaia", "listen": self.servers[name].peer_address, "routes": routes}
+        address = self.servers[name].peer_address
+        # Without the pings, a leader that hears nobody keeps its place for half a minute.
+        pings = {"ping_interval": "1s", "ping_max": 2}
+        return {"name": "gaia", "listen": address, "routes": routes, **pings}
 
     def stop(self) -> None:
         """Ends all servers in order; their data stays."""

@@ -17,7 +17,7 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep import backups, machine
 from gaia_grpc.cli.upkeep.backup_order import date_of, new_file
 from gaia_grpc.cli.upkeep.finding import Finding
-from gaia_grpc.cli.upkeep.peers import check_peers, find_stuck
+from gaia_grpc.cli.upkeep.peers import check_peers, check_slow, find_slow, find_stuck
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.testing import Cluster
 from tests.cli.conftest import Gaia
@@ -65,6 +65,19 @@ def test_a_peer_that_answers_but_makes_no_progress_is_a_fault():
     found = next(check_peers(at(54, 3, 20), NOW_MS, NOW_MS, stuck=stuck))
     assert not found.well
     assert found.text.startswith("n2 stays at entry 3 of 54: ")
+
+
+def test_a_peer_that_stays_behind_is_a_fault_although_it_makes_progress():
+    def at(applied, *, writable=False):
+        status = answer("n2", applied_index=applied, commit_index=900)
+        status.writable = writable
+        return {"b": status}
+
+    assert find_slow(at(5, writable=True), pytest.fail) == []
+    assert find_slow(at(5), lambda: at(890, writable=True)) == []
+    [found] = check_slow(find_slow(at(5), lambda: at(7)))
+    assert not found.well
+    assert found.text.startswith("n2 has applied only 7 of 900 entries")
 
 
 def test_each_fault_of_a_peer_says_where_it_is_and_what_to_do() -> None:

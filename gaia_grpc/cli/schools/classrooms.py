@@ -6,7 +6,6 @@ import time
 from collections.abc import Sequence
 from typing import Annotated
 
-import grpc
 import typer
 from gaia.classroom.v1 import classroom_pb2
 from gaia.classroom.v1.classroom_pb2 import (
@@ -15,11 +14,11 @@ from gaia.classroom.v1.classroom_pb2 import (
     DeleteStudentDataResponse,
     PutClassroomResponse,
 )
-from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
+from gaia.cluster.v1 import cluster_pb2
 from gaia.join.v1 import join_pb2
 from google.protobuf.json_format import MessageToDict
 
-from gaia_grpc.cli.ask import ask, ask_all
+from gaia_grpc.cli.ask import ask, ask_all, ask_peer
 from gaia_grpc.cli.connect import cell_addresses, peer_statuses
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
 from gaia_grpc.cli.output import (
@@ -33,7 +32,6 @@ from gaia_grpc.cli.output import (
     print_table,
     time_text,
 )
-from gaia_grpc.cli.rpc import open_channel, to_command_error
 from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.schools.roster_import import import_rosters
 from gaia_grpc.cli.schools.student_export import export_student
@@ -42,6 +40,7 @@ from gaia_grpc.common.ids import name_first
 from gaia_grpc.errors import (
     ConfigError,
     FailedPreconditionError,
+    GaiaError,
     NotFoundError,
     PermissionDeniedError,
     UnavailableError,
@@ -315,15 +314,14 @@ def _take_snapshot(address: str, through_index: int, deadline_s: float) -> str:
     if not address:
         return "it does not answer; add its client address to --cluster if it runs"
     request = cluster_pb2.TakeSnapshotRequest()
-    with open_channel(address) as channel:
-        stub = cluster_pb2_grpc.ClusterServiceStub(channel)
-        while (left_s := deadline_s - time.monotonic()) > 0:
-            try:
-                if stub.TakeSnapshot(request, timeout=left_s).index >= through_index:
-                    return ""
-            except grpc.RpcError as error:
-                return to_command_error(error).message
-            time.sleep(PAUSE_S)
+    while (left_s := deadline_s - time.monotonic()) > 0:
+        try:
+            taken = ask_peer(address, lambda peer: peer.cluster.TakeSnapshot, request, left_s)
+        except GaiaError as error:
+            return error.message
+        if taken.index >= through_index:
+            return ""
+        time.sleep(PAUSE_S)
     return "it is behind the other peers"
 
 

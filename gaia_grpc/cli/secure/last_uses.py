@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import asyncio
 
-import grpc
 from gaia.access.v1 import access_pb2
 from gaia.common.v1 import common_pb2
 
+from gaia_grpc.cli.connect import ask_statuses
 from gaia_grpc.client import Client
+from gaia_grpc.errors import GaiaError
 
 TIMEOUT_S = 2.0
 
@@ -18,15 +19,16 @@ async def add_last_uses(client: Client, principal: access_pb2.Principal) -> list
     request = access_pb2.GetPrincipalRequest(
         principal_id=principal.principal_id, consistency=common_pb2.CONSISTENCY_LOCAL
     )
-    silent: list[str] = []
+    statuses = await ask_statuses(client, TIMEOUT_S)
+    silent = [address for address, status in statuses.items() if not status]
     uses = {each.credential_id: each.last_use_time for each in principal.credentials}
 
     async def ask(address: str) -> None:
         try:
-            answer = await client.peer(address).access.GetPrincipal(
-                request, timeout=TIMEOUT_S, metadata=client.connection.metadata
+            answer = await client.cluster.call_peer(
+                address, lambda peer: peer.access.GetPrincipal, request, 2 * TIMEOUT_S
             )
-        except grpc.aio.AioRpcError:
+        except GaiaError:
             silent.append(address)
             return
         for each in answer.principal.credentials:
@@ -34,5 +36,5 @@ async def add_last_uses(client: Client, principal: access_pb2.Principal) -> list
             if newest is not None and each.last_use_time.ToNanoseconds() > newest.ToNanoseconds():
                 newest.CopyFrom(each.last_use_time)
 
-    await asyncio.gather(*map(ask, client.addresses))
+    await asyncio.gather(*(ask(address) for address, status in statuses.items() if status))
     return sorted(silent)

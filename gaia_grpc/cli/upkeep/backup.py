@@ -28,13 +28,13 @@ from gaia_grpc.cli.upkeep.passphrase import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.sealing import seal_folder
 from gaia_grpc.cli.upkeep.setup_copy import save_setup, unpack_setup
 from gaia_grpc.common.addresses import split_address
-from gaia_grpc.errors import ConfigError, StorageDamagedError
+from gaia_grpc.errors import ConfigError, GaiaError, StorageDamagedError, UnimplementedError
 
 if TYPE_CHECKING:
     from gaia_grpc.cli.upkeep.peers import Answers
     from gaia_grpc.recovery import CellTarget, Recovered
 
-REPORT_TIMEOUT_S = 5.0
+REPORT_TIMEOUT_S = 10.0
 
 AlsoOption = Annotated[
     list[Path] | None,
@@ -123,22 +123,20 @@ def _tidy(new: Path, found: Recovered, keep: int, also: list[Path], passphrase: 
 
 def _report(peers: Answers, cluster_id: str) -> Iterator[str]:
     """Tells each peer of the backup, for its Prometheus metric; yields who was not told."""
-    import grpc
-    from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
+    from gaia.cluster.v1 import cluster_pb2
 
-    from gaia_grpc.cli.rpc import open_channel, to_command_error
+    from gaia_grpc.cli.ask import ask_peer
 
-    for address, status in peers.items():
+    request = cluster_pb2.ReportBackupRequest()
+    for target, status in peers.items():
         if status is None or status.cluster_id != cluster_id:
             continue
         try:
-            with open_channel(address) as channel:
-                stub = cluster_pb2_grpc.ClusterServiceStub(channel)
-                stub.ReportBackup(cluster_pb2.ReportBackupRequest(), timeout=REPORT_TIMEOUT_S)
-        except grpc.RpcError as error:
-            # An older release has no such metric.
-            if error.code() != grpc.StatusCode.UNIMPLEMENTED:
-                yield f"{address} was not told of the backup: {to_command_error(error).message}"
+            ask_peer(target, lambda peer: peer.cluster.ReportBackup, request, REPORT_TIMEOUT_S)
+        except UnimplementedError:
+            pass  # an older release has no such metric
+        except GaiaError as error:
+            yield f"{target} was not told of the backup: {error.message}"
 
 
 def _warn(troubles: Iterable[str]) -> None:

@@ -7,12 +7,12 @@ from collections.abc import Iterable, Iterator
 from dataclasses import asdict
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, NamedTuple
 
 import typer
 from gaia.cluster.v1 import cluster_pb2
 
-from gaia_grpc.cli.connect import peer_statuses
+from gaia_grpc.cli.connect import addresses_of, peer_statuses
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     ClusterOption,
@@ -31,11 +31,28 @@ from gaia_grpc.cli.upkeep.certificates import check_certificates, find_misdated
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.machine import check_directory, check_open_files, check_ports
 from gaia_grpc.cli.upkeep.memory import check_memory
+from gaia_grpc.cli.upkeep.nats_config import check_nats
 from gaia_grpc.cli.upkeep.passphrase import PassphraseOption, read_passphrase
-from gaia_grpc.cli.upkeep.peers import STUCK_PAUSE_S, Answers, check_peers, find_stuck
+from gaia_grpc.cli.upkeep.peers import (
+    STUCK_PAUSE_S,
+    Answers,
+    check_peers,
+    check_slow,
+    find_slow,
+    find_stuck,
+)
 from gaia_grpc.cli.upkeep.people import check_people
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import ConfigError
+
+
+class Files(NamedTuple):
+    """What the doctor checks on this machine."""
+
+    data_dir: Path | None
+    backups: Path | None
+    passphrase: bytes
+    nats_config: Path | None
 
 
 def doctor(
@@ -55,15 +72,18 @@ def doctor(
     ] = "",
     timeout: TimeoutOption = 2.0,
     json_output: JsonOption = False,
+    nats_config: Annotated[
+        Path | None,
+        typer.Option("--nats-config", metavar="FILE", help="With JetStream: a NATS server's file."),
+    ] = None,
 ) -> int:
     """Check a cluster and this machine, and say what to do. Exits with 1 on a problem."""
     found: list[Finding] = []
     passphrase = read_passphrase(passphrase_file, backups)
     if pages and not pages.startswith(("http://", "https://")):
         raise ConfigError(f"--pages: {pages!r} does not begin with https:// or http://")
-    for finding in _check_all(
-        parse_cluster(cluster), data_dir, backups, passphrase, pages, timeout
-    ):
+    files = Files(data_dir, backups, passphrase, nats_config)
+    for finding in _check_all(parse_cluster(cluster), files, pages, timeout):
         found.append(finding)
         if not json_output:
             print(finding.line(), flush=True)
@@ -73,20 +93,17 @@ def doctor(
 
 
 def _check_all(
-    addresses: list[str],
-    data_dir: Path | None,
-    backups: Path | None,
-    passphrase: bytes,
-    pages: str,
-    timeout_s: float,
+    addresses: list[str], files: Files, pages: str, timeout_s: float
 ) -> Iterator[Finding]:
+    data_dir, backups, passphrase, nats_config = files
     began_ms = time.time_ns() // 1_000_000
     answers = peer_statuses(addresses, timeout_s)
     ended_ms, now = time.time_ns() // 1_000_000, datetime.now(UTC)
-    living = [address for address, answer in answers.items() if answer]
+    living = addresses_of(target for target, answer in answers.items() if answer)
     silent = [address for address, answer in answers.items() if not answer]
     credentials = find_credentials(None)
-    misdated = find_misdated(silent, now) if credentials and silent else {}
+    alone = [address for address in addresses_of(silent) if address not in living]
+    misdated = find_misdated(alone, now) if credentials and alone else {}
 
     def ask_again() -> Answers:
         time.sleep(STUCK_PAUSE_S)
@@ -94,6 +111,10 @@ def _check_all(
 
     stuck = [] if silent else find_stuck(answers, ask_again)
     yield from check_peers(answers, began_ms, ended_ms, misdated, stuck)
+    if not stuck:
+        yield from check_slow(find_slow(answers, ask_again))
+    if any(each.engine == "jetstream" for each in answers.values() if each):
+        yield check_nats(nats_config)
     if credentials is not None:
         yield from check_certificates(living, credentials, now)
     is_writable = any(each.writable for each in answers.values() if each)

@@ -2,23 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import threading
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from gaia_grpc.cli.output import print_note
+from gaia_grpc.common.addresses import split_target
+from gaia_grpc.common.channels import PEER_KEY, WRONG_PEER
 from gaia_grpc.errors import GaiaError, UnavailableError
 
 if TYPE_CHECKING:
-    from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
+    from gaia.cluster.v1 import cluster_pb2
 
     from gaia_grpc.cli.upkeep.peers import Answers
     from gaia_grpc.recovery import Recovered
 
 TIMEOUT_S = 600.0
-MAX_SNAPSHOTS = 3
-DOWNLOADS_PER_SNAPSHOT = 7
-"""A load balancer may send each call to another peer. Round robin reaches all with these."""
+READ_TIMEOUT_S = 30.0
+MAX_DOWNLOADS = 30
+"""A load balancer may give each call to another peer, which refuses it."""
+FIRST_MESSAGE_S = 2.0
+"""Without health checks it also gives calls to a frozen peer. This time doubles when it expires."""
 
 
 def download_backup(
@@ -26,68 +30,83 @@ def download_backup(
 ) -> Recovered:
     """Makes the leader take a snapshot, and saves it as a backup."""
     import grpc
-    from gaia.cluster.v1 import cluster_pb2_grpc
 
     from gaia_grpc.cli.rpc import open_channel, to_command_error
     from gaia_grpc.recovery import save_backup
 
-    address, status = _choose_source(answers, addresses)
-    try:
+    target, status = _choose_source(answers, addresses)
+    if status.writable:
+        status = _confirm(target)
+    refusal = _take_snapshot(target, status)
+    address, behind = split_target(target)
+    patience_s = FIRST_MESSAGE_S if behind else TIMEOUT_S
+    for _ in range(MAX_DOWNLOADS):
         with open_channel(address) as channel:
-            stub = cluster_pb2_grpc.ClusterServiceStub(channel)
-            head, pieces = _open_current(stub, address, status)
-            return save_backup(file, head.index, head.term, head.sha256, pieces, passphrase)
-    except grpc.RpcError as error:
-        raise to_command_error(error) from error
-
-
-def _open_current(
-    stub: cluster_pb2_grpc.ClusterServiceStub, address: str, status: cluster_pb2.GetStatusResponse
-) -> tuple[cluster_pb2.SnapshotFile, Iterator[bytes]]:
-    """Returns the description and the content of a snapshot with all that `status` reports."""
-    import grpc
-    from gaia.cluster.v1 import cluster_pb2
-
-    for _ in range(MAX_SNAPSHOTS):
-        refusal = _take_snapshot(stub, status)
-        for _ in range(DOWNLOADS_PER_SNAPSHOT):
-            stream: Any = stub.DownloadSnapshot(
-                cluster_pb2.DownloadSnapshotRequest(), timeout=TIMEOUT_S
-            )
             try:
-                head = next(stream).file
+                head, stream = _open_download(channel, status.node_id, patience_s)
+                # A peer before 0.6.0 also serves a call that is meant for another one.
+                if head.cluster_id == status.cluster_id and head.index >= status.applied_index:
+                    pieces = (message.data for message in stream)
+                    return save_backup(file, head.index, head.term, head.sha256, pieces, passphrase)
             except grpc.RpcError as error:
-                if error.code() is grpc.StatusCode.NOT_FOUND:  # this peer has no snapshot
-                    continue
-                raise
-            if head.cluster_id == status.cluster_id and head.index >= status.applied_index:
-                return head, (message.data for message in stream)
-            stream.cancel()
-        if refusal is not None:
-            raise refusal
-    raise UnavailableError(
+                if error.code() is grpc.StatusCode.CANCELLED and patience_s < TIMEOUT_S:
+                    patience_s *= 2
+                elif not _is_other_peer(error):
+                    raise to_command_error(error) from error
+    raise refusal or UnavailableError(
         f"no backup was written: {address} sent no snapshot with the current data (entry "
         f"{status.applied_index}); if it is a load balancer, give --cluster the client address of "
         f"{status.node_id} instead"
     )
 
 
-def _take_snapshot(
-    stub: cluster_pb2_grpc.ClusterServiceStub, status: cluster_pb2.GetStatusResponse
-) -> GaiaError | None:
+def _confirm(target: str) -> cluster_pb2.GetStatusResponse:
+    """Returns the peer's status after a linearizable read, so it covers all earlier writes."""
+    from gaia.cluster.v1.cluster_pb2 import GetSettingsRequest, GetStatusRequest
+
+    from gaia_grpc.cli.ask import ask_peer
+
+    ask_peer(target, lambda peer: peer.cluster.GetSettings, GetSettingsRequest(), READ_TIMEOUT_S)
+    return ask_peer(target, lambda peer: peer.cluster.GetStatus, GetStatusRequest(), READ_TIMEOUT_S)
+
+
+def _take_snapshot(target: str, status: cluster_pb2.GetStatusResponse) -> GaiaError | None:
     """Returns the error of a replica: it keeps a snapshot that it can't store in its stream."""
-    import grpc
     from gaia.cluster.v1 import cluster_pb2
 
-    from gaia_grpc.cli.rpc import to_command_error
+    from gaia_grpc.cli.ask import ask_peer
 
+    request = cluster_pb2.TakeSnapshotRequest()
     try:
-        stub.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=TIMEOUT_S)
-    except grpc.RpcError as error:
+        ask_peer(target, lambda peer: peer.cluster.TakeSnapshot, request, TIMEOUT_S)
+    except GaiaError as error:
         if status.role != cluster_pb2.PEER_ROLE_REPLICA:
             raise
-        return to_command_error(error)
+        return error
     return None
+
+
+def _open_download(
+    channel: Any, node_id: str, patience_s: float
+) -> tuple[cluster_pb2.SnapshotFile, Any]:
+    """Returns the description of the peer's snapshot, and the stream of its content."""
+    from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
+
+    stream: Any = cluster_pb2_grpc.ClusterServiceStub(channel).DownloadSnapshot(
+        cluster_pb2.DownloadSnapshotRequest(), timeout=TIMEOUT_S, metadata=((PEER_KEY, node_id),)
+    )
+    silence = threading.Timer(patience_s, stream.cancel)
+    silence.start()
+    try:
+        return next(stream).file, stream
+    finally:
+        silence.cancel()
+
+
+def _is_other_peer(error: Any) -> bool:
+    """Returns whether the call was refused by another peer, or by one without a snapshot."""
+    reason = dict(error.trailing_metadata() or ()).get("gaia-reason")
+    return reason == WRONG_PEER or error.code().name == "NOT_FOUND"
 
 
 def _choose_source(answers: Answers, given: list[str]) -> tuple[str, cluster_pb2.GetStatusResponse]:
@@ -105,6 +124,8 @@ def _choose_source(answers: Answers, given: list[str]) -> tuple[str, cluster_pb2
             "no leader with a majority of the peers answers here; if there is one, add its client "
             "address to --cluster; to save the data of one peer, stop it and use --data-dir"
         )
-    address, answer = max(replicas, key=lambda each: (each[0] in given, each[1].applied_index))
+    address, answer = max(
+        replicas, key=lambda each: (split_target(each[0])[0] in given, each[1].applied_index)
+    )
     print_note(f"no peer takes writes: the backup holds what {answer.node_id} has applied")
     return address, answer

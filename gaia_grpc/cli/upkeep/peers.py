@@ -50,6 +50,31 @@ def find_stuck(answers: Answers, ask_again: Callable[[], Answers]) -> list[str]:
     ]
 
 
+def find_slow(answers: Answers, ask_again: Callable[[], Answers]) -> list[str]:
+    """Returns a few words on each follower that stays too far behind to serve clients."""
+
+    def is_behind(each: cluster_pb2.GetStatusResponse | None) -> bool:
+        return each is not None and not each.writable and each.applied_index < each.commit_index
+
+    slow = {address: each for address, each in answers.items() if each and is_behind(each)}
+    for _ in range(STUCK_LOOKS):
+        latest = ask_again() if slow else {}
+        slow = {at: each for at in slow if (each := latest.get(at)) and is_behind(each)}
+    return [
+        f"{each.node_id} has applied only {each.applied_index} of {each.commit_index} entries"
+        for each in slow.values()
+    ]
+
+
+def check_slow(slow: Sequence[str]) -> Iterator[Finding]:
+    if slow:
+        text = (
+            f"{', '.join(slow)}, and serves no clients: wait if it has just started; otherwise "
+            "give it more CPU time"
+        )
+        yield Finding("lag", False, text)
+
+
 def check_peers(
     answers: Answers,
     began_ms: int,
