@@ -1,0 +1,98 @@
+"""Real proxies with the files of deploy/, before peers whose own addresses no client can reach."""
+
+import asyncio
+import json
+import subprocess
+import sys
+from contextlib import AsyncExitStack
+from itertools import count
+from pathlib import Path
+
+import pytest
+
+from gaia_grpc.client import Client, Worker
+from gaia_grpc.testing import InjuredCluster, free_ports, peer_environment
+from tests.support.patience import PATIENCE_S
+from tests.support.patient_clusters import NOBODY_IS_LOST
+from tests.support.proxies import PROXIES, running_proxy
+from tests.support.quick_run import few
+
+pytestmark = [pytest.mark.e2e, pytest.mark.uncounted, pytest.mark.timeout(600)]
+
+TCP, HTTP2, NGINX = PROXIES
+CASES = [
+    (TCP, True, "grpcio"), (HTTP2, False, "nghttp2"), (NGINX, False, "grpcio"),
+    (TCP, False, "nghttp2"), (HTTP2, True, "grpcio"), (NGINX, True, "nghttp2"),
+]  # fmt: skip
+"""The proxy, whether the cluster is secure, and the client's transport."""
+
+
+async def gaia(variables, *words):
+    done = await asyncio.to_thread(
+        subprocess.run,
+        [sys.executable, "-m", "gaia_grpc", *map(str, words), "--json"],
+        env=peer_environment(variables),
+        capture_output=True,
+        text=True,
+        timeout=2 * PATIENCE_S,
+    )
+    assert done.returncode == 0, done.stderr
+    return json.loads(done.stdout), done.stderr
+
+
+async def echo(job):
+    return job.payload
+
+
+def injure(cluster, fault, victim):
+    if fault == "cut":
+        cluster.network.isolate(victim, cluster.node_ids)
+    else:
+        (cluster.kill if fault == "kill" else cluster.pause)(victim)
+
+
+@pytest.mark.parametrize(("proxy", "secure", "transport"), few(CASES, 3))
+async def test_a_worker_alerts_and_a_backup_outlast_each_fault(proxy, secure, transport, tmp_path):
+    hidden = {
+        f"n{at}": {"GAIA_ADVERTISE": f"127.0.0.1:{port}"}
+        for at, port in enumerate(free_ports(3), 1)
+    }
+    async with AsyncExitStack() as stack:
+        cluster = InjuredCluster(3, secure=secure, settings=NOBODY_IS_LOST, environment_of=hidden)
+        await stack.enter_async_context(cluster)
+        known = Path(cluster.credentials) if secure else None
+        address = await stack.enter_async_context(
+            running_proxy(proxy, cluster.addresses, tmp_path / "proxy", known)
+        )
+        file = str(tmp_path / "proxy" / "client.json") if secure else ""
+        variables = {"GAIA_CLUSTER": address, "GAIA_CREDENTIALS": file}
+
+        def connect():
+            client = Client.connect(
+                address, credentials=file, transport=transport, timeout=PATIENCE_S
+            )
+            return stack.enter_async_context(client)
+
+        client, numbers = await connect(), count(1)
+        worker = Worker(await connect(), name="grader")
+        worker.task("echo")(echo)
+        await stack.enter_async_context(worker)
+        # With a board at each peer, each fault hits one.
+        boards = [(await connect()).alerts.listen(progress_interval=1) for _ in cluster.node_ids]
+        for board in boards:
+            await stack.enter_async_context(board)
+        for fault in ("freeze", "cut", "kill"):
+            victim = (await client.cluster.status()).node_id
+            await asyncio.to_thread(injure, cluster, fault, victim)
+            student = f"student-{(number := next(numbers))}"
+            async with asyncio.timeout(2 * PATIENCE_S):
+                assert await client.tasks.run("echo", student.encode()) == student.encode()
+                async with client.metrics.buffer(student_id=student, app_name="math") as buffer:
+                    buffer.record("help")
+                for board in boards:
+                    while (await board.next()).alert.student_id != student:
+                        pass
+            saved, warnings = await gaia(variables, "backup", tmp_path / fault)
+            assert saved["counts"]["tasks"] == number
+            assert "was not told" not in warnings
+            await cluster.aio.heal()
