@@ -8,6 +8,7 @@ import loader from "@grpc/proto-loader";
 
 const { GAIA_CLUSTER, GAIA_CREDENTIALS, GAIA_PROTOS } = process.env;
 const DEADLINE_MS = 3000;
+const MAX_DEADLINE_MS = 60_000;
 const NO_ANSWER = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL", "UNKNOWN"];
 
 const protos = GAIA_PROTOS ?? fileURLToPath(new URL("../../protos", import.meta.url));
@@ -61,9 +62,11 @@ async function recover(error, used, pauseMs = 200) {
   if (!isBusy && !NO_ANSWER.includes(code)) throw error;
   console.error(`trying again: ${error.message}`);
   // A frozen peer would get its turn until keepalive notices. It never joins a new channel.
-  if (["DEADLINE_EXCEEDED", "CANCELLED"].includes(code) && used === client) {
+  // Behind a load balancer, only a new channel reaches another peer.
+  const isStuck = ["DEADLINE_EXCEEDED", "CANCELLED"].includes(code) || peers.length === 1;
+  if (isStuck && !isBusy && used === client) {
     client = connect();
-    used.close();
+    setTimeout(() => used.close(), MAX_DEADLINE_MS).unref(); // other calls may still use it
   }
   await sleep(Number(waitMs ?? pauseMs));
 }
@@ -75,6 +78,7 @@ async function recover(error, used, pauseMs = 200) {
  * @returns {Promise<any>}
  */
 export async function call(method, request) {
+  let deadlineMs = DEADLINE_MS;
   // A peer that is cut off keeps its turn, so the first retry must cost no time.
   for (let pauseMs = 0; ; pauseMs = 200) {
     const used = client;
@@ -83,9 +87,12 @@ export async function call(method, request) {
       return await new Promise((resolve, reject) => {
         /** @type {grpc.requestCallback<object>} */
         const end = (error, response) => (error ? reject(error) : resolve(response));
-        used[method](sent, metadata, { deadline: Date.now() + DEADLINE_MS }, end);
+        used[method](sent, metadata, { deadline: Date.now() + deadlineMs }, end);
       });
-    } catch (error) {
+    } catch (/** @type {any} */ error) {
+      // The response may be large, and the line slow.
+      const isLate = error.code === grpc.status.DEADLINE_EXCEEDED;
+      if (isLate) deadlineMs = Math.min(4 * deadlineMs, MAX_DEADLINE_MS);
       await recover(error, used, pauseMs);
     }
   }

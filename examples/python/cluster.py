@@ -18,7 +18,7 @@ from google.protobuf.message import Message
 
 ADDRESSES = os.getenv("GAIA_CLUSTER", "127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053")
 PROTOS = Path(os.getenv("GAIA_PROTOS") or Path(__file__).parent / "../../protos")
-DEADLINE_S = 3
+DEADLINE_S, MAX_DEADLINE_S = 3, 60
 NO_ANSWER = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL", "UNKNOWN"}
 METADATA = [("gaia-require-leader", "true")]  # a peer that is cut off refuses at once
 OPTIONS = {
@@ -26,6 +26,8 @@ OPTIONS = {
     "grpc.keepalive_time_ms": 6000,
     "grpc.keepalive_timeout_ms": 2000,
     "grpc.http2.ping_timeout_ms": 2000,  # without it, grpcio waits a minute
+    "grpc.http2.bdp_probe": 0,  # on a slow line, the pings that measure it would time out
+    "grpc.http2.lookahead_bytes": 1 << 20,  # the window that those pings would have found
     "grpc.http2.max_pings_without_data": 0,
     "grpc.max_reconnect_backoff_ms": 1000,
     "grpc.use_local_subchannel_pool": 1,  # or a new channel would reuse the old connections
@@ -63,19 +65,25 @@ def recover(error: Any, used: Connection) -> None:
     logging.getLogger("gaia").warning("trying again: %s", error.details())
     with lock:
         # A frozen peer would get its turn until keepalive notices. It never joins a new channel.
-        if error.code().name in ("DEADLINE_EXCEEDED", "CANCELLED") and used is connection:
+        # Behind a load balancer, only a new channel reaches another peer.
+        is_stuck = error.code().name in ("DEADLINE_EXCEEDED", "CANCELLED") or len(PEERS) == 1
+        if is_stuck and not is_busy and used is connection:
             connection = Connection()
-            later(10, used.channel.close)  # other threads may still use it
+            later(MAX_DEADLINE_S, used.channel.close)  # other calls may still use it
     time.sleep(int(wait_ms or 200) / 1000)
 
 
 def call(method: str, request: Message | Callable[[], Message]) -> Any:
     """Repeats a call until it has a response or a refusal. A function makes each attempt anew."""
+    deadline_s = DEADLINE_S
     while True:
         used, sent = connection, request() if callable(request) else request
         try:
-            return used.methods[method](sent, metadata=METADATA, timeout=DEADLINE_S)
+            return used.methods[method](sent, metadata=METADATA, timeout=deadline_s)
         except grpc.RpcError as error:
+            if error.code().name == "DEADLINE_EXCEEDED":
+                # The response may be large, and the line slow.
+                deadline_s = min(4 * deadline_s, MAX_DEADLINE_S)
             recover(error, used)
 
 

@@ -33,6 +33,12 @@ def conformance(
     ] = None,
     json_output: JsonOption = False,
     transport: TransportOption = None,
+    slow_line: Annotated[
+        bool, typer.Option("--slow-line", help="Also send workers 3 MiB at 1 Mbit/s.")
+    ] = False,
+    balanced: Annotated[
+        bool, typer.Option("--balanced", help="Give programs only a load balancer's address.")
+    ] = False,
 ) -> int:
     """Test your gRPC programs against faults of three peers.
 
@@ -40,7 +46,7 @@ def conformance(
     each program must do.
     """
     from gaia_grpc.testing._conformance._programs import SENDER, SUBSCRIBER, WORKER, Program
-    from gaia_grpc.testing._conformance._run import FAULTS, run_test
+    from gaia_grpc.testing._conformance._run import FAULTS, SLOW_LINE, run_test
 
     use_none()
     use_transport(context, transport)
@@ -53,7 +59,8 @@ def conformance(
             for role, commands in roles.items()
             for number, command in enumerate(commands or (), 1)
         ]
-        run_test(programs, only or FAULTS, lambda step: print(f"{step} ...", file=sys.stderr))
+        faults = [*(only or FAULTS), *[SLOW_LINE] * slow_line]
+        run_test(programs, faults, _tell, balanced=balanced)
         if json_output:
             print_plain_json({"programs": [_described(each) for each in programs]})
         else:
@@ -62,6 +69,10 @@ def conformance(
         for program in programs:
             _explain(program)
     return int(any(each.broken for each in programs))
+
+
+def _tell(step: str) -> None:
+    print(f"{step} ...", file=sys.stderr)
 
 
 def _described(program: Program) -> dict[str, object]:

@@ -95,6 +95,10 @@ class Network:
         self._links[(source, target)] = proxy
         return proxy.address
 
+    def redirect(self, source: str, target: str, address: str) -> None:
+        """Leads new connections of a link to another address, as a load balancer does."""
+        self._links[(source, target)].target = address
+
     def traffic(self, source: str, target: str) -> Traffic:
         """Returns the traffic from `source` to `target`, whichever side opened the connections."""
         flows = self._flows(source, target)
@@ -141,6 +145,12 @@ class Network:
         for target in targets:
             if target != source:
                 self._each(source, target, slow)
+
+    def limit_to(self, target: str, sources: Iterable[str], bytes_per_s: float) -> None:
+        """Lets all data from the `sources` to `target` share one line of this speed."""
+        line = Line(bytes_per_s)
+        for source in sources:
+            self._each(source, target, lambda flow: setattr(flow, "line", line))
 
     def lose(self, source: str, target: str) -> None:
         """Drops data from `source` to `target`. Before `heal`, break the connections by `reset`."""

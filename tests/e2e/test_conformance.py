@@ -14,7 +14,7 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.http2.choice import TRANSPORTS
 from gaia_grpc.testing import peer_environment
 from gaia_grpc.testing._conformance._programs import RULES
-from gaia_grpc.testing._conformance._run import FAULTS
+from gaia_grpc.testing._conformance._run import FAULTS, SLOW_LINE
 from gaia_grpc.testing.process import PORT_SHARES
 from tests.e2e.support import report
 from tests.e2e.test_other_clients import EXAMPLES, ROOT, need
@@ -32,7 +32,7 @@ FAULTS_OF = {
 }
 """A fault takes 20 s, so each meets only one transport, except in `make long`."""
 NO_DEADLINES_OR_KEEPALIVE = {
-    ", timeout=DEADLINE_S": "",
+    ", timeout=deadline_s": "",
     "list(OPTIONS.items())": '[("grpc.max_reconnect_backoff_ms", 1000)]',
 }
 SPOILT = [
@@ -47,6 +47,23 @@ SPOILT = [
     ("stop", "worker", {'call("DeregisterSession"': 'print("DeregisterSession"'}),
 ]
 """The rule, and the changes by which an example in Python breaks it."""
+IMPATIENT = ("patience", "worker", {"4 * deadline_s": "deadline_s"})
+SDK_WORKER = """
+import asyncio, os
+from gaia_grpc.client import Client, Worker
+
+async def sleep(job):
+    await asyncio.sleep(int(job.payload) / 1000)
+    return b"slept " + job.payload
+
+async def main():
+    async with Client.connect(transport="{transport}") as client:
+        worker = Worker(client, name="sdk-{transport}", concurrency=4)
+        worker.task(os.environ["GAIA_TASK_TYPE"])(sleep)
+        await worker.run(signals=True)
+
+asyncio.run(main())
+"""
 
 
 def spoil(folder, role, changes):
@@ -59,13 +76,13 @@ def spoil(folder, role, changes):
     return shlex.join([sys.executable, str(folder / f"{role}.py")])
 
 
-def run_conformance(arguments, transport):
+def run_conformance(arguments, transport, faults=None):
     # One run could take the port of the other's restarting peer, so each has a share of its own.
     own, spare = os.environ.get("PYTEST_XDIST_WORKER", "gw0"), f"gw{PORT_SHARES - 1}"
     share = own if transport == TRANSPORTS[0] else spare
     variables = {"GAIA_PROTOS": str(ROOT / "protos"), "VIRTUAL_ENV": sys.prefix}
     arguments = [*arguments, "--transport", transport]
-    arguments += [f"--only={fault}" for fault in FAULTS_OF[transport]]
+    arguments += [f"--only={fault}" for fault in faults or FAULTS_OF[transport]]
     return subprocess.run(
         [sys.executable, "-m", "gaia_grpc", "conformance", "--json", *arguments],
         cwd=ROOT,
@@ -105,10 +122,37 @@ def test_the_examples_pass_on_both_transports_and_spoilt_ones_fail(tmp_path):
         assert list(programs[0]["pauseSeconds"]) == FAULTS_OF[transport]
 
 
+@pytest.mark.timeout(2 * TIMEOUT_S)
+def test_the_examples_and_the_sdk_need_only_a_balancer_and_a_slow_line(tmp_path):
+    need("node", "npm", "go", "protoc", "protoc-gen-go", "protoc-gen-go-grpc")
+    is_long, expected = bool(os.environ.get("GAIA_LONG")), {}
+    for language in LANGUAGES:
+        subprocess.run([EXAMPLES / "run", language, "build"], check=True)
+        for role in ROLES if is_long else ROLES[:2]:
+            expected[role, f"examples/run {language} {role}"] = []
+    for transport in TRANSPORTS:
+        (program := tmp_path / f"{transport}.py").write_text(SDK_WORKER.format(transport=transport))
+        expected["worker", shlex.join([sys.executable, str(program)])] = []
+    if is_long:
+        expected["worker", spoil(tmp_path / "impatient", *IMPATIENT[1:])] = ["patience"]
+    named = [f"--{role}={command}" for role, command in expected]
+    faults = [*(FAULTS if is_long else ["cut-follower"]), SLOW_LINE]
+    done = run_conformance([*named, "--balanced"], TRANSPORTS[0], faults)
+    assert done.stdout, done.stderr
+    programs = json.loads(done.stdout)["programs"]
+    for each in programs:
+        report(f"{each['command']}: pauses {each['pauseSeconds']} s")
+    broken = {(each["role"], each["command"]): list(each["brokenRules"]) for each in programs}
+    assert broken == expected, done.stderr[-5000:]
+    assert programs[0]["pauseSeconds"][SLOW_LINE] > 20  # 3 MB at 1 Mbit/s
+
+
 def test_each_rule_has_a_spoilt_example_and_the_page_names_all(tmp_path):
-    assert {rule for rule, *how in SPOILT if spoil(tmp_path / rule, *how)} == set(RULES)
+    assert {rule for rule, *how in (*SPOILT, IMPATIENT) if spoil(tmp_path / rule, *how)} == set(
+        RULES
+    )
     page = (ROOT / "docs/apps/conformance.md").read_text()
-    assert [name for name in (*RULES, *FAULTS) if f"`{name}`" not in page] == []
+    assert [name for name in (*RULES, *FAULTS, SLOW_LINE) if f"`{name}`" not in page] == []
 
 
 @pytest.mark.parametrize(

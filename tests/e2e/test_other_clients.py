@@ -116,33 +116,8 @@ def run_node(code: str, folder: Path, modules: Path, **environment: str) -> str:
     return run("node", "main.js", folder=folder, **paths, **environment)
 
 
-BRIEF_JVM = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+BRIEF_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
 """For a short run, the optimizing compiler costs more than it saves."""
-
-
-def run_java(code: str, folder: Path) -> str:
-    need("javac", "protoc", "grpc_java_plugin")
-    for name in ("grpc-netty", "netty-all", "perfmark-api", "protobuf"):
-        if not Path(JAVA_LIBRARIES, f"{name}.jar").exists():
-            pytest.skip(f"{name}.jar is not installed")
-    generate("Java", folder)
-    (folder / "Main.java").write_text(code)
-    paths = f"{folder}:{JAVA_LIBRARIES}/*"
-    run(
-        "javac",
-        *(f"-J{option}" for option in BRIEF_JVM),
-        "-nowarn",
-        "-proc:none",
-        "-cp",
-        paths,
-        "-sourcepath",
-        "java",
-        "-d",
-        ".",
-        "Main.java",
-        folder=folder,
-    )
-    return run("java", *BRIEF_JVM, "-cp", paths, "Main", folder=folder)
 
 
 def example(name: str, language: str) -> tuple[str, str]:
@@ -154,8 +129,18 @@ def example(name: str, language: str) -> tuple[str, str]:
 def test_the_example_in_java(cluster3: Cluster, tmp_path: Path) -> None:
     page, code = example("apps/other-languages.md", "java")
     shown = page.partition(code)[2].partition("```text\n")[2].partition("```")[0]
-    code = code.replace("127.0.0.1:50051", cluster3.addresses[0])
-    assert run_java(code, tmp_path) == shown != ""
+    commands = page.partition(code)[2].partition("```sh\n")[2].partition("```")[0]
+    need("javac", "protoc", "grpc_java_plugin")
+    for name in ("grpc-netty", "netty-all", "perfmark-api", "protobuf"):
+        if not Path(JAVA_LIBRARIES, f"{name}.jar").exists():
+            pytest.skip(f"{name}.jar is not installed")
+    shutil.copytree(ROOT / "protos", tmp_path / "gaia" / "protos")
+    (app := tmp_path / "my-app").mkdir()
+    (app / "Main.java").write_text(code.replace("127.0.0.1:50051", cluster3.addresses[0]))
+    printed = run("bash", "-ec", commands, folder=tmp_path / "gaia", JAVA_TOOL_OPTIONS=BRIEF_JVM)
+    assert printed == shown != ""
+    generate("Java", tmp_path)
+    assert (tmp_path / "java/com/gaia/task/v1/EnqueueTaskRequest.java").exists()
 
 
 REGISTER_TWICE = {

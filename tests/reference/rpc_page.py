@@ -41,10 +41,11 @@ A failed call or stream has a status code, a message for people, and these trail
 | --- | --- |
 | `gaia-reason` | An [ErrorReason](#errorreason) without its prefix, such as `STALE_CLAIM`. |
 | `gaia-retry-after-ms` | Milliseconds to wait before the next attempt, if waiting can help. |
+| `grpc-retry-pushback-ms` | The same time, for the retries that gRPC makes by itself. |
 | `gaia-leader` | The [leader's address](../background/guarantees.md#the-leader); also on success. |
 | `grpc-status-details-bin` | A `google.rpc.Status` with `ErrorInfo`, `RetryInfo`, `BadRequest`. |
 
-The first three are text. The last adds the error's metadata and invalid fields. Its types come from
+The first four are text. The last adds the error's metadata and invalid fields. Its types come from
 your language's package for `google.rpc`; `protos/` neither imports nor contains them. A call within
 [BatchService](#batchservice) has only this form, in `status_details`.
 
@@ -62,9 +63,10 @@ one stream open at each peer, which counts among that peer's [streams](limits.md
   method that has a `request_id`, since it can't see whether you have set one. Repeat those
   yourself, and any call after `DEADLINE_EXCEEDED`, as its **Retry** says.
 - **Deadlines** are {SHORT_S} s, and {LONG_S} s for calls that wait, carry much, or are for
-  operators only. Until then a call also waits for a healthy peer. A deadline of your own can only
-  be shorter. For large payloads on a slow line, raise `timeout` in your copy.
-- **In a secure cluster** gRPC's health checks need the token too. Put it into the channel's
+  operators only. Until then a call also waits for a healthy peer, except in Node. A deadline of
+  your own can only be shorter.
+- **In a secure cluster** a channel's health checks need the token too, since they use
+  `Health/Watch`; only `Health/Check` needs none. Put it into the channel's
   credentials, or remove `healthCheckConfig`. Without a valid token no peer counts as healthy, and
   calls end with `DEADLINE_EXCEEDED`.
 - **Send the metadata `gaia-require-leader: true`.** Node's library ignores health checks, and a
@@ -78,7 +80,9 @@ A frozen peer closes no connection, so also set keepalive on the channel:
 | --- | --- |
 {OPTION_ROWS}
 
-Only libraries on gRPC's C core, such as Python's, need the last two. A peer allows one ping in
+Only libraries on gRPC's C core, such as Python's, need the options with `http2`. The last two
+are for slow lines: there, the pings that measure the bandwidth would wait behind a large response,
+time out, and end the connection. A peer allows one ping in
 {LEAST_CLIENT_PING_INTERVAL_MS // 1000} s, and disconnects a client that keeps sending more.
 
 In Node and on the C core, the option `grpc.service_config` takes the file's text. Also set

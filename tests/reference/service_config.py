@@ -26,6 +26,8 @@ KEEPALIVE = {
     "grpc.keepalive_permit_without_calls": 1,
     "grpc.http2.ping_timeout_ms": 2_000,
     "grpc.http2.max_pings_without_data": 0,
+    "grpc.http2.bdp_probe": 0,
+    "grpc.http2.lookahead_bytes": 1 << 20,
 }
 """The channel options that the reference recommends. A service config can't hold them."""
 

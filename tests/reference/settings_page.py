@@ -82,6 +82,8 @@ PARAMETERS = {"peers": "peer"}
 """Parameters of `gaia serve` that have another name than their key."""
 VARIABLES = {
     "GAIA_CLUSTER": "Client addresses of the peers, with commas between them, as `--cluster`.",
+    "GAIA_DISCOVER_PEERS": "With `false`, the SDK and the commands call only the given addresses, "
+    "such as a [load balancer](../operators/load-balancers.md).",
     "GAIA_CREDENTIALS": "Credentials file for a secure cluster, as `--credentials`.",
     "GAIA_SCHOOL": "School to whose [cell](../operators/cells.md) a command goes, as `--school`.",
     "GAIA_CONFIG": "Configuration file of a peer, as `--config`.",

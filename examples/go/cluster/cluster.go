@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
 	_ "google.golang.org/grpc/health" // without it, grpc-go checks no health
 	"google.golang.org/grpc/keepalive"
@@ -22,7 +23,9 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-const deadline = 3 * time.Second
+const deadline, maxDeadline = 3 * time.Second, time.Minute
+
+var addresses = strings.Split(Env("GAIA_CLUSTER", "127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053"), ",")
 
 //go:embed service_config.json
 var serviceConfig string
@@ -41,17 +44,17 @@ func Connect() *Conn {
 
 func dial() *grpc.ClientConn {
 	var state resolver.State
-	addresses := Env("GAIA_CLUSTER", "127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053")
-	for _, address := range strings.Split(addresses, ",") {
+	for _, address := range addresses {
 		state.Addresses = append(state.Addresses, resolver.Address{Addr: address})
 	}
 	peers := manual.NewBuilderWithScheme("gaia") // grpc-go has no target for a list
 	peers.InitialState(state)
 	pings := keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 2 * time.Second}
-	// From grpc-go 1.63 on, NewClient is preferred to Dial.
-	return Must(grpc.Dial("gaia:///cluster", grpc.WithInsecure(), grpc.WithResolvers(peers),
+	reconnects := grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: 5 * time.Second}
+	reconnects.Backoff.MaxDelay = time.Second
+	return Must(newClient("gaia:///cluster", plaintext, grpc.WithResolvers(peers),
 		grpc.WithDefaultServiceConfig(serviceConfig), grpc.WithKeepaliveParams(pings),
-		grpc.WithBackoffMaxDelay(time.Second)))
+		grpc.WithConnectParams(reconnects)))
 }
 
 // requireLeader lets a peer that is cut off refuse at once.
@@ -65,10 +68,11 @@ func (c *Conn) retry(err error, trailer metadata.MD, used *grpc.ClientConn) bool
 	switch status.Code(err) {
 	case codes.DeadlineExceeded, codes.Canceled:
 		// A frozen peer would get its turn until keepalive notices. It never joins a new channel.
-		if used == c.channel.Load() {
-			c.channel.Swap(dial()).Close()
-		}
+		c.replace(used)
 	case codes.Unavailable, codes.Internal, codes.Unknown:
+		if len(addresses) == 1 { // behind a load balancer, only a new channel reaches another peer
+			c.replace(used)
+		}
 	default:
 		if len(asked) == 0 || status.Code(err) != codes.ResourceExhausted {
 			return false
@@ -82,6 +86,14 @@ func (c *Conn) retry(err error, trailer metadata.MD, used *grpc.ClientConn) bool
 	return true
 }
 
+// replace opens a new channel. Other calls may still use the old one for a while.
+func (c *Conn) replace(used *grpc.ClientConn) {
+	if used == c.channel.Load() {
+		old := c.channel.Swap(dial())
+		time.AfterFunc(maxDeadline, func() { old.Close() })
+	}
+}
+
 // BeforeAttempt is a call option that may change the request.
 type BeforeAttempt struct {
 	grpc.EmptyCallOption
@@ -90,7 +102,7 @@ type BeforeAttempt struct {
 
 // Invoke repeats a call until it has a response or a refusal, or ctx ends.
 func (c *Conn) Invoke(ctx context.Context, method string, in, out any, options ...grpc.CallOption) error {
-	for {
+	for timeout := deadline; ; {
 		for _, option := range options {
 			if before, ok := option.(BeforeAttempt); ok {
 				before.Do()
@@ -98,11 +110,15 @@ func (c *Conn) Invoke(ctx context.Context, method string, in, out any, options .
 		}
 		var trailer metadata.MD
 		used := c.channel.Load()
-		attempt, cancel := context.WithTimeout(requireLeader(ctx), deadline)
+		attempt, cancel := context.WithTimeout(requireLeader(ctx), timeout)
 		err := used.Invoke(attempt, method, in, out, append(options, grpc.Trailer(&trailer))...)
 		cancel()
 		if ctx.Err() != nil || !c.retry(err, trailer, used) {
 			return err
+		}
+		// The response may be large, and the line slow.
+		if status.Code(err) == codes.DeadlineExceeded && timeout < maxDeadline {
+			timeout *= 4
 		}
 	}
 }

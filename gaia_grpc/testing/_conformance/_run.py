@@ -16,6 +16,7 @@ from gaia.session.v1.session_pb2 import HEALTH_FAILED
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.errors import ConfigError
+from gaia_grpc.testing._conformance._lines import Lines
 from gaia_grpc.testing._conformance._programs import SENDER, SUBSCRIBER, WORKER, Program
 from gaia_grpc.testing._conformance._work import BAD, CLAIM_TIMEOUT_S, LONG, Work
 from gaia_grpc.testing.injured import InjuredCluster
@@ -25,6 +26,12 @@ FAULTS = (
     "lose-responses", "freeze-follower", "freeze-leader", "cut-follower", "cut-leader",
     "kill-follower", "kill-leader", "fail-session",
 )  # fmt: skip
+SLOW_LINE = "slow-line"
+"""Only on request, so that a program which has passed the usual faults keeps passing."""
+SLOW_LINE_BYTES_PER_S = 125_000
+SLOW_LINE_S = 240
+HEALTH_CHECK_ROUNDS = 2
+"""After so many rounds, a balancer gives a failed peer no more connections."""
 MAX_PAUSE_S = 10
 MAX_UNAWARE_S = 5
 """After false alarms on a busy machine, a peer may need so long to notice that it is cut off."""
@@ -36,7 +43,6 @@ LOOKS = 3
 """In a round, while a program has not got on."""
 WAIT_S = 60
 """For the start, the rest of the work, and the stop."""
-PROGRAMS = "programs"
 USUAL_HEALTH = {"session.degraded_after": "15s", "session.failed_after": "30s"}
 FRAIL_HEALTH = {"session.degraded_after": "1s", "session.failed_after": "2s"}
 SETTINGS = {
@@ -48,25 +54,28 @@ SETTINGS = {
 
 
 def run_test(
-    programs: Sequence[Program], faults: Sequence[str], tell: Callable[[str], None]
+    programs: Sequence[Program],
+    faults: Sequence[str],
+    tell: Callable[[str], None],
+    *,
+    balanced: bool = False,
 ) -> None:
     """Takes the programs through the faults, and notes in each what it did."""
     for fault in faults:
-        if fault not in FAULTS:
-            raise ConfigError(f"there is no fault {fault}, only {', '.join(FAULTS)}")
+        if fault not in (known := (*FAULTS, SLOW_LINE)):
+            raise ConfigError(f"there is no fault {fault}, only {', '.join(known)}")
     with ExitStack() as stack:
         tell("start")
         cluster = stack.enter_context(InjuredCluster(3, settings=SETTINGS))
         work = Work(cluster.addresses[0], programs)
         stack.callback(work.close)
-        addresses = [
-            cluster.network.link(PROGRAMS, _port(node_id), cluster.address(node_id))
-            for node_id in cluster.node_ids
-        ]
+        lines = Lines(cluster, [each.name for each in programs], balanced=balanced)
+        # Otherwise the Python SDK would find the peers' own addresses, and avoid its line.
+        pinned = {"GAIA_DISCOVER_PEERS": "false"} if balanced or SLOW_LINE in faults else {}
         for program in programs:
-            program.start({"GAIA_CLUSTER": ",".join(addresses)})
+            program.start({"GAIA_CLUSTER": ",".join(lines.addresses(program.name)), **pinned})
             stack.callback(program.kill)
-        course = Course(cluster, work)
+        course = Course(cluster, lines, work)
         course.begin()
         for fault in faults:
             if work.sound():
@@ -77,15 +86,10 @@ def run_test(
         course.check_stop()
 
 
-def _port(node_id: str) -> str:
-    """Names a peer's port for programs, which the network can close apart from that for peers."""
-    return f"{node_id}-clients"
-
-
 class Course:
-    def __init__(self, cluster: InjuredCluster, work: Work) -> None:
+    def __init__(self, cluster: InjuredCluster, lines: Lines, work: Work) -> None:
         self._cluster = cluster
-        self._network = cluster.network
+        self._lines = lines
         self._work = work
         self._fault = "start"
         self._progress: dict[Program, tuple[int, float]] = {}
@@ -155,6 +159,8 @@ class Course:
             self._lose_responses()
         elif fault == "fail-session":
             self._fail_sessions()
+        elif fault == SLOW_LINE:
+            self._claim_on_slow_line()
         else:
             self._lose_peer(*fault.split("-"))
         self._progress = {}
@@ -163,55 +169,69 @@ class Course:
 
     def _lose_responses(self) -> None:
         """Calls take effect and events are sent, but no program learns of it."""
-        ports = [_port(node_id) for node_id in self._cluster.node_ids]
-        for port in ports:
-            self._network.lose(port, PROGRAMS)
+        self._lines.lose_responses()
         self._round()
         self._round()
-        for port in ports:
-            # No connection may outlive the loss of some of its bytes.
-            self._network.refuse(port)
-            self._network.reset(PROGRAMS, port)
-            self._network.heal(port, PROGRAMS)
-            self._network.accept(port)
+        # No connection may outlive the loss of some of its bytes.
+        self._lines.close(self._cluster.node_ids)
+        self._lines.open(self._cluster.node_ids)
         self._count_pauses()
         self._until_all_work(WAIT_S, pieces=3)
 
-    def _gather_at(self, victim: str) -> None:
-        """Makes it the peer of each program: for a moment, no other can be reached."""
+    def _claim_on_slow_line(self) -> None:
+        """Each worker gets tasks of 3 MiB in one claim, which outlasts a usual deadline."""
+        work = self._work
+        self._wait(work.is_all_finished)
+        work.change({"task.claim_timeout": "10m"})
+        self._lines.slow_down(SLOW_LINE_BYTES_PER_S)
+        waiting, began_s = work.enqueue_large(), time.monotonic()
+        while waiting and (took_s := time.monotonic() - began_s) < SLOW_LINE_S:
+            time.sleep(0.5)
+            work.count()
+            for worker in [each for each in waiting if work.is_finished(each)]:
+                worker.pauses_s[SLOW_LINE] = round(took_s, 1)
+                waiting.remove(worker)
+        for worker in waiting:
+            worker.breaks("patience", f"it got no claim of 3 MiB at 1 Mbit/s in {SLOW_LINE_S} s")
+        self._lines.open(self._cluster.node_ids)
+        work.change({"task.claim_timeout": SETTINGS["task.claim_timeout"]})
+
+    def _gather_at(self, victim: str) -> str:
+        """Makes it the peer of each program, and returns another. For a moment, only it is open."""
         others = [node_id for node_id in self._cluster.node_ids if node_id != victim]
         self._work.move_to(self._cluster.address(others[0]))
-        for port in map(_port, others):
-            self._network.refuse(port)
-            self._network.reset(PROGRAMS, port)
+        self._lines.lead_to(victim)
+        self._lines.close(others)
         self._until_all_work(WAIT_S // 2)
-        for port in map(_port, others):
-            self._network.accept(port)
+        self._lines.open(others)
         self._round()
+        return others[0]
 
     def _lose_peer(self, how: str, role: str) -> None:
         cluster = self._cluster
         for _ in range(3):  # a busy machine may elect another leader meanwhile
             victim = (cluster.leader if role == "leader" else cluster.follower)(PATIENCE_S)
-            self._gather_at(victim)
+            other = self._gather_at(victim)
             if (victim == cluster.leader(PATIENCE_S)) == (role == "leader"):
                 break
         if how == "kill":
             cluster.kill(victim)
-            self._network.refuse(_port(victim))
+            self._lines.close([victim])
         elif how == "freeze":
             cluster.pause(victim)
         else:
-            self._network.isolate(victim, cluster.node_ids)
+            cluster.network.isolate(victim, cluster.node_ids)
         self._count_pauses()
         for rounds in range(SETTLED_S):
+            if rounds == HEALTH_CHECK_ROUNDS:
+                self._lines.lead_to(other)
             self._round()
             if how == "cut" and rounds < MAX_UNAWARE_S and self._seems_well(victim):
                 # No program can know better than the peer itself.
                 for program, (_, since_s) in self._progress.items():
                     self._progress[program] = self._work.rounds, since_s
         self._check_rates()
-        self._network.accept(_port(victim))
+        self._lines.open([victim])
         cluster.heal(PATIENCE_S)
 
     def _seems_well(self, node_id: str) -> bool:
@@ -260,12 +280,7 @@ class Course:
 
     def check_results(self) -> None:
         work = self._work
-
-        def is_finished() -> bool:
-            work.count()
-            return all(map(work.is_finished, work.sound()))
-
-        self._wait(is_finished)
+        self._wait(work.is_all_finished)
         for worker in work.sound(WORKER):
             work.check_tasks(worker)
         for sender in work.sound(SENDER):

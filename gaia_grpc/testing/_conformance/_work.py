@@ -25,6 +25,8 @@ CLASSROOM, APP = "5b", "math"
 CLAIM_TIMEOUT_S = 12
 LONG, BAD = b"16000", b"no number"
 """Payloads of a task that outlasts its claim, and of one that must fail."""
+LARGE = BAD.ljust(1_000_000, b"!")
+LARGE_TASKS = 3
 STUBS = (
     alert_pb2_grpc.AlertServiceStub,
     cluster_pb2_grpc.ClusterServiceStub,
@@ -102,6 +104,16 @@ class Work:
             self._tasks[worker].append(task.task_id)
         return {worker: self._tasks[worker][-1] for worker in workers}
 
+    def enqueue_large(self) -> list[Program]:
+        """Gives each worker tasks that fill one claim, and must fail; returns the workers."""
+        for worker in (workers := self.sound(WORKER)):
+            request = task_pb2.BatchEnqueueTasksRequest(request_id=str(uuid.uuid4()))
+            for _ in range(LARGE_TASKS):
+                request.tasks.add(task_type=worker.name, payload=LARGE, max_retries=0)
+            stored = self._call("BatchEnqueueTasks", request).tasks
+            self._tasks[worker] += [task.task_id for task in stored]
+        return workers
+
     def change(self, settings: Mapping[str, str]) -> None:
         request = cluster_pb2.UpdateSettingsRequest()
         for name, value in settings.items():
@@ -126,6 +138,10 @@ class Work:
     def is_finished(self, program: Program) -> bool:
         return program.done >= (len(self._tasks[program]) or self.rounds)
 
+    def is_all_finished(self) -> bool:
+        self.count()
+        return all(map(self.is_finished, self.sound()))
+
     def task(self, task_id: str) -> task_pb2.Task:
         task: task_pb2.Task = self._call("GetTask", task_pb2.GetTaskRequest(task_id=task_id)).task
         return task
@@ -142,8 +158,8 @@ class Work:
             kinds = [event.kind for event in task.history]
             expired = kinds.count(task_pb2.TASK_EVENT_KIND_CLAIM_EXPIRED)
             state = task_pb2.TaskState.Name(task.state).removeprefix("TASK_STATE_").lower()
-            about = f"the task with the payload {task.payload.decode()!r}"
-            if task.payload == BAD:
+            about = f"the task with the payload {task.payload[:20].decode()!r}"
+            if task.payload in (BAD, LARGE):
                 if state != "failed" or expired > 1:
                     worker.breaks("result", f"{about} was not ended by FailTask")
             elif state != "completed" and task.payload == LONG and expired:
