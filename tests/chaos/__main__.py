@@ -22,6 +22,7 @@ from tests.chaos.nemesis import possible_faults
 from tests.chaos.report import Total, describe
 from tests.chaos.run import BUGS, MIXED, Run, broken_program
 from tests.chaos.stream_faults import STREAM_FAULTS
+from tests.support.proxies import HAPROXY_MODES
 
 RUN_SECONDS = 60.0
 OVERHEAD_SECONDS = 25.0
@@ -45,6 +46,9 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--engine", choices=("raft", "jetstream"), default="raft", help="the log")
     parser.add_argument(
         "--transport", choices=(*TRANSPORTS, MIXED), help="of both ports; by default as installed"
+    )
+    parser.add_argument(
+        "--haproxy", action="store_true", help="clients know only HAProxy; its modes take turns"
     )
     chosen = parser.parse_args(arguments)
     possible, skipped = possible_faults() if chosen.engine == "raft" else (STREAM_FAULTS, [])
@@ -81,6 +85,7 @@ def _one(seed: int, chosen: argparse.Namespace, total: Total) -> None:
             engine=chosen.engine,
             transport=chosen.transport,
             liveness=True,
+            balancer=HAPROXY_MODES[(seed - 1) // 2 % 2] if chosen.haproxy else None,
         )
         outcome = asyncio.run(run.execute(directory))
     except Exception as error:

@@ -10,14 +10,17 @@ import random
 import shutil
 import time
 from collections.abc import Callable
+from contextlib import ExitStack
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from gaia_grpc.testing.injured import CLIENTS, InjuredCluster
 from gaia_grpc.testing.network import Traffic
 from tests.support.patience import PATIENCE_S
+from tests.support.starving import busy_lesson, less_cpu
 
 LOSS_TIMEOUT_S = 2.0
+STARVED_FOR_S = 3.0
 
 
 @dataclass(slots=True)
@@ -250,6 +253,27 @@ class Pause(Fault):
 
     def evidence(self) -> str:
         return "process state T" if self.state == "T" else ""
+
+
+class Starve(Fault):
+    """Leaves a peer a twentieth of a core during a lesson, so that it applies the log too late."""
+
+    kind = "starved"
+
+    def inject(self) -> None:
+        self.target = self.stage.pick()
+        other = next(each for each in self.cluster.node_ids if each != self.target)
+        self.stack = ExitStack()
+        self.stack.enter_context(busy_lesson(self.cluster.address(other)))
+        self.stops = self.stack.enter_context(less_cpu(self.cluster.peer(self.target).pid, 0.05))
+        time.sleep(STARVED_FOR_S)
+
+    def heal(self) -> None:
+        self.stack.close()
+        self.cluster.wait_ready(PATIENCE_S)
+
+    def evidence(self) -> str:
+        return f"stopped {len(self.stops)} times" if self.stops else ""
 
 
 # --- network -------------------------------------------------------------------------------------

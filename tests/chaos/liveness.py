@@ -14,6 +14,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.errors import GaiaError
 from tests.chaos.faults import Stage
 from tests.chaos.nemesis import BY_KIND
+from tests.chaos.waiting_clients import CLAIMS, WaitingClients
 from tests.chaos.witness import Check
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
@@ -27,6 +28,7 @@ _OF_ANY_PEER = (
     "stalled fsync",
     "slow fsync",
     "kill",
+    "starved",
 )
 _OF_A_CELL = (
     "kill", "pause", "cut replica", "mute replica", "deaf replica", "cut server", "mute server",
@@ -40,9 +42,7 @@ LASTING = {
     ],
     "jetstream": [(kind, LEADER) for kind in _OF_A_CELL],
 }
-MAX_WAIT_S = {"raft": 15.0, "jetstream": 60.0}
-"""NATS may need several rounds of 4 to 9 s to replace a server that is cut off one way."""
-PROGRESS_S = 1.0
+MAX_WAIT_S = 15.0
 WRITES_FIRST = 4
 """More than a leader sends to a follower that does not answer."""
 
@@ -55,67 +55,10 @@ class _AimedStage(Stage):
         return self.leader_and_follower()[self.role == FOLLOWER]
 
 
-class _Clients:
-    """One client of each kind at one peer. `name` is their class, task type and lock."""
-
-    def __init__(self, addresses, address, name, other):
-        self._addresses, self._address, self._name, self._other = addresses, address, name, other
-
-    async def _connect(self, stack):
-        """Such a client asks its first address, until a response names the leader."""
-        addresses = sorted(self._addresses, key=self._address.__ne__)
-        client = Client.connect(addresses, timeout=PATIENCE_S, connect_timeout=0)
-        return await stack.enter_async_context(client)
-
-    async def begin(self, stack, go):
-        """Returns what each kind of client waits for."""
-        name, other = self._name, self._other
-        writer, reader, worker, locker, board = [await self._connect(stack) for _ in range(5)]
-        session_id = (await other.sessions.register(name)).session.session_id
-        self._lock = (await other.locks.acquire(name, owner="first", lease=300)).lock
-        alerts = board.alerts.listen(classroom_id=name, progress_interval=PROGRESS_S)
-        tasks = board.tasks.watch(task_type=name, interval=PROGRESS_S)
-        for stream in (alerts, tasks):
-            await stack.enter_async_context(stream)
-        await tasks.next()  # that there is none yet
-        assert alerts.address == tasks.address == self._address
-
-        async def after_go(call):
-            await go.wait()
-            await call()
-
-        async def claim():
-            while not (await worker.tasks.claim(session_id, task_types=[name], wait=60)).tasks:
-                pass
-
-        async def lock():
-            while not (await locker.locks.acquire(name, owner="second", wait=60)).acquired:
-                pass
-
-        async def watch():
-            while name not in str(await tasks.next()):
-                pass
-
-        return {
-            "write": after_go(lambda: writer.tasks.enqueue("written")),
-            "read": after_go(lambda: reader.locks.get(name)),
-            "claim": claim(),
-            "lock": lock(),
-            "alerts": alerts.next(),
-            "watch": watch(),
-        }
-
-    async def give_news(self):
-        name, other = self._name, self._other
-        buffer = other.metrics.buffer(student_id=name, app_name="math", classroom_id=name)
-        buffer.record("help")
-        await asyncio.gather(
-            buffer.close(), other.tasks.enqueue(name), other.locks.release(self._lock)
-        )
-
-
 class Liveness:
-    def __init__(self, stage, most_s):
+    def __init__(self, stage, most_s, balancer=None):
+        """With the address of a `balancer`, the waiting clients know no other."""
+        self._balancer = balancer
         self._stage, self._cluster, self._most_s = stage, stage.cluster, most_s
         self._check = Check("liveness")
         self.longest = {}
@@ -129,6 +72,8 @@ class Liveness:
                 for number, (kind, role) in enumerate(lasting):
                     async with AsyncExitStack() as stack:
                         await self._one(stack, other, f"round{number}", kind, role)
+                    if self._check.violations:
+                        break
             finally:
                 await _cancel([writing])
         self._check.detail = f"{len(lasting)} lasting faults, at most {self._most_s:g} s"
@@ -143,20 +88,25 @@ class Liveness:
     async def _one(self, stack, other, name, kind, role):
         cluster, go, waits, groups = self._cluster, asyncio.Event(), {}, []
         for node_id in cluster.node_ids:
-            group = _Clients(cluster.addresses, cluster.address(node_id), name + node_id, other)
+            first = cluster.address(node_id)
+            addresses = sorted(cluster.addresses, key=first.__ne__)
+            group = WaitingClients(
+                [self._balancer] if self._balancer else addresses, name + node_id, other
+            )
             groups.append(group)
             for client, wait in (await group.begin(stack, go)).items():
                 waits[client, node_id] = asyncio.create_task(_time_of(wait))
         stack.push_async_callback(_cancel, waits.values())
         async with asyncio.timeout(PATIENCE_S):
             while True:
-                if (await other.tasks.stats()).waiting_claims >= len(groups):
+                if (await other.tasks.stats()).waiting_claims >= CLAIMS * len(groups):
                     break
                 await asyncio.sleep(0.05)
         shared = (getattr(self._stage, each.name) for each in fields(Stage))
         fault = BY_KIND[kind](_AimedStage(*shared, role))
         await asyncio.to_thread(fault.inject)
-        assert not any(each.done() for each in waits.values()), "a client waited for nothing"
+        early = {client: each for client, each in waits.items() if each.done()}
+        assert not early, f"these waited for nothing: {early}"
         go.set()
         waits["news", "any peer"] = asyncio.create_task(_time_of(self._give_news(other, groups)))
         what = f"{kind} of {fault.target} ({role})"

@@ -10,14 +10,23 @@ from dataclasses import dataclass, replace
 
 from gaia_grpc.testing.disk import small_disk_missing, strace_missing
 from tests.chaos.disk_faults import SYNC_FAULTS, Flip, FullDisk
-from tests.chaos.faults import BACKGROUND_FAULTS, NETWORK_FAULTS, PROCESS_FAULTS, Fault, Stage
+from tests.chaos.faults import (
+    BACKGROUND_FAULTS,
+    NETWORK_FAULTS,
+    PROCESS_FAULTS,
+    Fault,
+    Stage,
+    Starve,
+)
 from tests.chaos.stream_faults import STREAM_FAULTS
 
 MAX_FAULTS = 200
 ALL_FAULTS: tuple[type[Fault], ...] = (
     *PROCESS_FAULTS, *NETWORK_FAULTS, *BACKGROUND_FAULTS, *SYNC_FAULTS, FullDisk, Flip,
 )  # fmt: skip
-BY_KIND: dict[str, type[Fault]] = {fault.kind: fault for fault in (*ALL_FAULTS, *STREAM_FAULTS)}
+BY_KIND: dict[str, type[Fault]] = {
+    fault.kind: fault for fault in (*ALL_FAULTS, *STREAM_FAULTS, Starve)
+}
 
 
 @dataclass(frozen=True, slots=True)

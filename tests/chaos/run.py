@@ -12,6 +12,7 @@ import random
 import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from contextlib import AsyncExitStack
 from dataclasses import dataclass, field
 from math import inf
 from pathlib import Path
@@ -32,7 +33,7 @@ from tests.chaos.end_checks import (
     check_settings,
     check_streams,
 )
-from tests.chaos.faults import Stage
+from tests.chaos.faults import Stage, Starve
 from tests.chaos.final_state import FinalState, read_final_state
 from tests.chaos.history import History
 from tests.chaos.liveness import LASTING, MAX_WAIT_S, Liveness
@@ -54,6 +55,7 @@ from tests.chaos.witness import (
 from tests.chaos.workload import Consumer, Producer, SettingClients, TaskRegisters, Worker
 from tests.support.nats_cell import InjuredCell
 from tests.support.patience import PATIENCE_S
+from tests.support.proxies import running_proxy
 
 SETTINGS = {
     "session.heartbeat_interval": "800ms",
@@ -146,6 +148,7 @@ class Run:
         engine: str = "raft",
         transport: str | None = None,
         liveness: bool = False,
+        balancer: str | None = None,
     ) -> None:
         """Starts nothing.
 
@@ -163,15 +166,17 @@ class Run:
             engine: with `jetstream`, the log is on three NATS servers, and most faults hit these.
             transport: of the peers; with `mixed` they take turns. None means GAIA_TRANSPORT.
             liveness: whether lasting faults follow. Two seeds in a row have all of them.
+            balancer: the proxy, of `PROXIES`, through which all clients connect.
         """
         streamed = engine == "jetstream"
         possible = STREAM_FAULTS if streamed else possible_faults()[0]
         self._max_gap_s = MAX_STREAM_GAP_S if streamed else MAX_GAP_S
         self._judges_share = judges_time and not streamed  # an outage there refuses many calls
         names = [fault.kind for fault in possible]
-        lasting = [each for each in LASTING[engine] if liveness and each[0] in (kinds or names)]
+        allowed = kinds or (*names, Starve.kind)
+        lasting = [each for each in LASTING[engine] if liveness and each[0] in allowed]
         self._lasting = lasting if kinds else lasting[seed % 2 :: 2]
-        self._max_wait_s = MAX_WAIT_S[engine]
+        self._balancer = balancer
         self.seconds = seconds
         self.plan = draw_plan(seed, seconds, kinds or names, swarm=kinds is None)
         self.history = History()
@@ -201,8 +206,13 @@ class Run:
         """Runs everything. Faults may need files in the directory, and a failed run leaves some."""
         outcome = Outcome(self.plan.seed, self.plan)
         began_at = time.monotonic()
-        async with self.cluster:
+        async with self.cluster, AsyncExitStack() as stack:
             try:
+                addresses = self.cluster.client_addresses
+                if self._balancer:
+                    proxy = running_proxy(self._balancer, addresses.values(), directory / "proxy")
+                    addresses = dict.fromkeys(addresses, await stack.enter_async_context(proxy))
+                self._addresses = addresses
                 await self._execute(directory, outcome)
             finally:
                 self.history.save(directory / "history.jsonl")
@@ -217,7 +227,7 @@ class Run:
         return outcome
 
     async def _execute(self, directory: Path, outcome: Outcome) -> None:
-        addresses = self.cluster.client_addresses
+        addresses = self._addresses
         stage = Stage(self.cluster, self._draw, directory, self._keep_log)
         nemesis = Nemesis(self.plan, stage, self.seconds)
         channels = [Channels(addresses) for _ in WORKERS]
@@ -250,7 +260,7 @@ class Run:
                 if not any(fault.error for fault in nemesis.injected):
                     final = await self._settle(listeners)
                     observing.set()
-                    liveness = Liveness(stage, self._max_wait_s)
+                    liveness = Liveness(stage, MAX_WAIT_S, self._balancer and addresses["n1"])
                     lived = [await liveness.run(self._lasting)] if self._lasting else []
                     outcome.longest = liveness.longest
                     exits = await asyncio.to_thread(self._end_peers)
@@ -293,7 +303,7 @@ class Run:
             workers += [
                 kind(f"{name}{number}", make_caller, self._stopping) for number in range(count)
             ]
-        addresses = self.cluster.client_addresses.values()
+        addresses = dict.fromkeys(self._addresses.values())
         return [*workers, SdkCallers(make_caller, self._stopping, addresses, self.history)]
 
     def _keep_log(self, node_id: str) -> None:

@@ -47,7 +47,12 @@ class SdkCallers(Worker):
     async def run(self) -> None:
         session = Session(self.caller, NAME, 4 * CALLERS, self.stopping)
         await session.open()
-        connecting = Client.connect(self._addresses, timeout=TIMEOUT_S, connect_timeout=0)
+        connecting = Client.connect(
+            self._addresses,
+            timeout=TIMEOUT_S,
+            connect_timeout=0,
+            discover_peers=len(self._addresses) > 1,
+        )
         async with connecting as client, asyncio.TaskGroup() as group:
             group.create_task(session.beat())
             turn = 0

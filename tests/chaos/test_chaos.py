@@ -21,13 +21,14 @@ from tests.chaos.nemesis import BY_KIND, possible_faults
 from tests.chaos.report import describe
 from tests.chaos.run import MIXED, Outcome, Run, broken_program
 from tests.chaos.stream_faults import STREAM_FAULTS
-from tests.support.patience import PATIENCE_S
 from tests.support.quick_run import few
 
 pytestmark = [pytest.mark.chaos, pytest.mark.uncounted]
 
 FAULT_SECONDS = 13.0
 BROKEN_SECONDS = 9.0
+GENEROUS_WAIT_S = 45.0
+"""Shorter than the 60 s after which a call that waits at the wrong peer ends by itself."""
 RESULTS = Path(".cache/chaos")
 NETWORK = ("kill", "pause", "isolate", "one-way out", "cut pair", "lost replies", "delay")
 DISKS = ("kill all", "terminate", "slow fsync", "failed fsync", "full disk", "flipped bytes")
@@ -109,5 +110,5 @@ async def test_each_client_gets_on_while_a_fault_lasts(tmp_path):
     lasting = [("rolled back", FOLLOWER), ("one-way out", FOLLOWER), ("isolate", LEADER)]
     async with InjuredCluster(3) as cluster:
         stage = Stage(cluster, Random(1), tmp_path, lambda node_id: None)
-        check = await Liveness(stage, PATIENCE_S).run(lasting)
+        check = await Liveness(stage, GENEROUS_WAIT_S).run(lasting)
     assert check.violations == []

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from gaia_grpc.errors import NotLeaderError
+from gaia_grpc.raft.election import ABSTAIN_TIMEOUTS
 from gaia_grpc.raft.patience import MOST
 from gaia_grpc.raft.types import EntryId
 from tests.sim.clients import propose_noop
@@ -58,6 +59,8 @@ class Liveness:
         world.paused_until.clear()
         self._converge()
         self._roll_back(copied, older)
+        if world.chance(0.6):
+            self._roll_back_and_lose_the_leader()
         if world.drawn.one_link_down:
             self._one_link_down()
             self._converge()
@@ -195,6 +198,41 @@ class Liveness:
         world.checker.on_rolled_back(peer)
         world.restart(peer)
         world.counts["rolled_back"] += 1
+        self._converge()
+
+    def _roll_back_and_lose_the_leader(self) -> None:
+        """Only the leader and one follower have the last entries, and that follower loses them.
+
+        Without the leader, it must not elect the third peer. Without the third, it must elect the
+        former leader, or nobody ever could.
+        """
+        world, leader = self._world, self._leader(list(self._world.peers.values()))
+        if leader is None or len(leader.members.voters) != 3 or leader.members.learners:
+            return
+        voters = [each for each in world.peers.values() if each.identity in leader.members.voters]
+        if len(voters) != 3 or any(each.identity in world.disks.lost for each in voters):
+            return
+        follower, third = [each for each in voters if each is not leader]
+        older = follower.disk.copy()
+        world.network.isolate(third.node_id, world.peers)
+        last = [propose_noop(leader, world.now) for _ in range(4 * world.options.max_entries)][-1]
+        budget = 10 * TIMEOUT_TURNS + self._backlog()
+        self._until(budget, lambda: leader.node.commit_index >= last.index, "no commit")
+        world.crash(follower)
+        follower.disk, follower.store = older, older.snapshots
+        world.checker.on_rolled_back(follower)
+        world.restart(follower)
+        node = follower.node
+        self._until(budget, lambda: bool(node.lost) or node.last_index >= last.index, "no notice")
+        world.crash(leader)
+        world.network.heal()
+        for _ in range((ABSTAIN_TIMEOUTS + 3) * TIMEOUT_TURNS):
+            world.turn()
+        world.counts["rolled_back_without_a_leader"] += node.lost is not None
+        world.crash(third)
+        world.restart(leader)
+        self._until(budget, lambda: self._leader([leader, follower]) is not None, "no leader")
+        world.restart(third)
         self._converge()
 
     def _converge(self) -> None:

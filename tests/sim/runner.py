@@ -32,7 +32,7 @@ OFTEN = (
     "reads_dropped", "restarts_from_a_snapshot", "snapshots_installed", "snapshots_made",
     "stepped_down_for_its_disk", "suffix_overwritten", "transfers_broken",
     "two_candidates_in_a_term", "wiped", "writes_lost", "rolled_back", "left_mute", "left_slow",
-    "left_frozen", "left_deaf", "left_isolated",
+    "left_frozen", "left_deaf", "left_isolated", "rolled_back_without_a_leader",
 )  # fmt: skip
 SOMETIMES = (
     *OFTEN,
