@@ -117,9 +117,7 @@ def run_async(main: Coroutine[Any, Any, Result]) -> Result:
     """Runs `main` on a new event loop, that of uvloop if it is installed."""
     import asyncio
 
-    try:
-        import uvloop
-    except ImportError:
-        return asyncio.run(main)
-    with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
+    from gaia_grpc.common.event_loop import new_event_loop
+
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
         return runner.run(main)

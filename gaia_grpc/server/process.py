@@ -12,12 +12,12 @@ import os
 import signal
 import sys
 import threading
-from collections.abc import Callable
 
 import structlog
 
 from gaia_grpc.common import open_files
 from gaia_grpc.common.disk_thread import DISK_THREADS
+from gaia_grpc.common.event_loop import new_event_loop
 from gaia_grpc.common.logs import configure_logs
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import ConfigError, GaiaError
@@ -40,7 +40,7 @@ def run(config: PeerConfig, clock: Clock | None = None) -> int:
     configure_logs(config.log_level, config.log_format)
     open_files.raise_limit()
     keep_freed_buffers()
-    with asyncio.Runner(loop_factory=_loop_factory()) as runner:
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
         exit_code = runner.run(serve(config, clock))
     if any(thread.name in DISK_THREADS for thread in threading.enumerate()):
         # The disk hangs: at its exit the interpreter would wait for what these threads hold.
@@ -48,15 +48,6 @@ def run(config: PeerConfig, clock: Clock | None = None) -> int:
         sys.stderr.flush()
         os._exit(exit_code or EXIT_FAILURE)
     return exit_code
-
-
-def _loop_factory() -> Callable[[], asyncio.AbstractEventLoop] | None:
-    try:
-        import uvloop
-    except ImportError:
-        return None
-    factory: Callable[[], asyncio.AbstractEventLoop] = uvloop.new_event_loop
-    return factory
 
 
 async def serve(config: PeerConfig, clock: Clock | None = None) -> int:

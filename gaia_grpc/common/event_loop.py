@@ -1,0 +1,52 @@
+"""The event loop of the peers and the commands: uvloop if it is installed, with a fix for grpcio.
+
+grpcio's thread writes one byte to a socket for each completed operation. The loop then handles all
+completions, but reads only one byte. So it spins once for each of the others. Worse, after some
+hundred bytes the socket is full, and the thread blocks until the loop has read most of them. On a
+busy peer that held up all calls and streams for over a second.
+
+grpcio has no option for this. With a version that registers another reader, nothing changes.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import socket
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+HANDLER = "PollerCompletionQueue._handle_events"
+MAX_BYTES = 4_096
+
+
+def new_event_loop() -> asyncio.AbstractEventLoop:
+    try:
+        import uvloop
+    except ImportError:
+        return read_all_wakeups(asyncio.new_event_loop())
+    return read_all_wakeups(uvloop.new_event_loop())
+
+
+def read_all_wakeups(loop: asyncio.AbstractEventLoop) -> asyncio.AbstractEventLoop:
+    """Prepares a loop before grpcio uses it, and returns it."""
+    add_reader = loop.add_reader
+
+    def add(source: Any, callback: Callable[..., object], *arguments: object) -> None:
+        name = getattr(getattr(callback, "func", None), "__qualname__", "")
+        if name == HANDLER and isinstance(source, socket.socket):
+            callback = partial(_handle, source, callback)
+        add_reader(source, callback, *arguments)
+
+    vars(loop)["add_reader"] = add
+    return loop
+
+
+def _handle(source: socket.socket, handle_completions: Callable[[], object]) -> None:
+    """Leaves the one byte that grpcio reads. Each completion is queued before its byte is sent."""
+    try:
+        if (count := len(source.recv(MAX_BYTES, socket.MSG_PEEK | socket.MSG_DONTWAIT))) > 1:
+            source.recv(count - 1, socket.MSG_DONTWAIT)
+    except BlockingIOError:
+        return  # the loop of another thread has read them, and handles the completions
+    handle_completions()
