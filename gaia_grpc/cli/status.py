@@ -22,7 +22,7 @@ from gaia_grpc.cli.options import (
 from gaia_grpc.cli.output import counted, enum_word, print_plain_json, print_table
 from gaia_grpc.cli.schools.overview import show_cells
 from gaia_grpc.cli.status_view import Answers, are_replicas, find_writer, peers_as_json, who_writes
-from gaia_grpc.common.addresses import is_loopback
+from gaia_grpc.common.addresses import is_loopback, split_target
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import ConfigError, UnavailableError
 
@@ -144,6 +144,7 @@ def _print_table(answers: Answers) -> None:
 
     def row(address: str, answer: cluster_pb2.GetStatusResponse | None) -> list[object]:
         known: dict[str, object] = {"CLIENTS": address, "ROLE": "down"}
+        known["PEER"] = split_target(address)[1] or "-"
         if answer is not None:
             known |= {
                 "PEER": answer.node_id,

@@ -191,7 +191,8 @@ def test_no_peer_that_answers_is_one_line(
 ) -> None:
     code, out, err = run(capsys, *arguments, "--cluster", refused_address)
     assert code == 1
-    assert err == f"error: no peer answers at {refused_address}; `gaia up` starts a local cluster\n"
+    advice = "start it, or run `gaia up` for a local cluster"
+    assert err == f"error: no peer answers at {refused_address}; {advice}\n"
     assert out == ""
 
 

@@ -45,7 +45,7 @@ def check_certificates(
         return
     days = run_async(days_left(living, credentials))
     if days is not None:
-        text = f"{counted(days, 'day')} left"
+        text = f"{counted(days, 'day')} left" + ("" if living else " for the CA")
         if days < MIN_DAYS:
             text += ": renew what the peers do not renew themselves, see `gaia alerts`"
         yield Finding("certificates", days >= MIN_DAYS, text)

@@ -8,7 +8,9 @@ from datetime import UTC, datetime
 from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.clock import length_text, troubles
+from gaia_grpc.cli.connect import NO_HEALTHY_PEER
 from gaia_grpc.cli.upkeep.finding import Finding
+from gaia_grpc.common.addresses import split_target
 from gaia_grpc.http2.choice import describe_transports
 
 Answers = Mapping[str, cluster_pb2.GetStatusResponse | None]
@@ -129,11 +131,15 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
         return Finding("peers", False, _describe_moves(moved))
     if not any(answer.writable for answer in living):
         text = f"no leader accepts writes; start the peers at {', '.join(silent) or 'all machines'}"
+        if not living:
+            text += f"; {NO_HEALTHY_PEER}"
         if any(answer.engine == "jetstream" for answer in living):
             text = "no peer accepts writes; start the NATS servers, or see the peers' logs for why"
         return Finding("peers", False, text)
     if silent:
         text = f"{', '.join(silent)} does not answer: start it, or replace the machine"
+        if any(split_target(each)[1] for each in silent):
+            text += "; a load balancer also takes out a peer that is frozen, partitioned or behind"
         return Finding("peers", False, text)
     if lost:
         names = ", ".join(sorted(lost))

@@ -167,7 +167,8 @@ class Calls:
                             await guard.admit(method, context)
                         if isinstance(request, Unparsed):
                             request = await self._parsing.parse(request)
-                        self._take_destination(method, context)
+                        self._check_peer(context)
+                        take_school(method, context.invocation_metadata())
                         response = await behavior(checked(request), context)
                 except TimeoutError as error:
                     if not scope.expired():
@@ -185,10 +186,8 @@ class Calls:
 
         return self._trace(method, call) if limited and self._trace is not None else call
 
-    def _take_destination(self, method: str, context: Context) -> None:
-        metadata = context.invocation_metadata()
-        check_peer(find_text(metadata, PEER_KEY), self._node_id)
-        take_school(method, metadata)
+    def _check_peer(self, context: Context) -> None:
+        check_peer(find_text(context.invocation_metadata(), PEER_KEY), self._node_id)
 
     # --- the flat path (batches/merging.py)
 
@@ -266,8 +265,10 @@ class Calls:
                     quorum.check(context)  # the guard may wait for a leader
                 if guard is not None:
                     stream.caller = await guard.admit(method, context)
+                self._check_peer(context)
+                if guard is not None:
                     guard.answered(method, request, context)
-                self._take_destination(method, context)
+                take_school(method, context.invocation_metadata())
                 with self._counted(stream, of_calls=method == STREAM_OF_CALLS), ExitStack() as ends:
                     if quorum is not None:
                         await quorum.wait(context)
