@@ -45,6 +45,9 @@ LASTING = {
 MAX_WAIT_S = 15.0
 WRITES_FIRST = 4
 """More than a leader sends to a follower that does not answer."""
+STILL_HEARS_THE_LEADER = (("one-way out", FOLLOWER), ("stalled fsync", FOLLOWER))
+MAX_HEALTHY_POLLS = 30
+"""A follower knows after two election timeouts, or about 10 polls, that it is left behind."""
 
 
 @dataclass(slots=True)
@@ -109,6 +112,9 @@ class Liveness:
         assert not early, f"these waited for nothing: {early}"
         go.set()
         waits["news", "any peer"] = asyncio.create_task(_time_of(self._give_news(other, groups)))
+        if (kind, role) in STILL_HEARS_THE_LEADER:
+            unhealthy = self._turns_unhealthy(fault.target, waits["news", "any peer"])
+            waits["health", fault.target] = asyncio.create_task(_time_of(unhealthy))
         what = f"{kind} of {fault.target} ({role})"
         await self._judge(waits, what)
         await asyncio.to_thread(fault.heal)
@@ -125,6 +131,15 @@ class Liveness:
         for _ in range(WRITES_FIRST):
             await other.tasks.enqueue("written")
         await asyncio.gather(*(group.give_news() for group in groups))
+
+    async def _turns_unhealthy(self, node_id, news):
+        """Its link times out later, which frees its clients too, so they alone don't show this."""
+        await asyncio.wait([news])
+        for _ in range(MAX_HEALTHY_POLLS):
+            if not (await asyncio.to_thread(self._cluster.status, node_id)).writable:
+                return
+            await asyncio.sleep(0.1)
+        raise AssertionError("it is left behind, but reports that it accepts writes")
 
     async def _reach(self, node_id, index):
         while True:
