@@ -6,7 +6,7 @@ from gaia.command.v1.command_pb2 import CatchUp
 from gaia.session.v1.session_pb2 import HEALTH_DEGRADED
 
 from gaia_grpc.state.base.calendar import MAX_GAPS
-from gaia_grpc.state.base.commands import PROBATION_LEVEL, WORKERS_LEVEL
+from gaia_grpc.state.base.commands import LATER_DAYS_LEVEL, PROBATION_LEVEL, WORKERS_LEVEL
 from tests.state.access.school import TEACHER, School, digest
 from tests.state.answers.quiz import Quiz
 from tests.state.harness import START_MS
@@ -20,8 +20,9 @@ WEEKEND = 64 * HOUR
 class Clocked(Quiz):
     """A class with a written answer, a lesson, past windows, an alert and a replay."""
 
-    def __init__(self, *settings):
-        super().__init__(("alert.retention", "20d"), ("lesson.retention", "20d"), *settings)
+    def __init__(self, *settings, **level):
+        retention = ("alert.retention", "20d"), ("lesson.retention", "20d")
+        super().__init__(*retention, *settings, **level)
         self.secure()
         self.learn()
         self.publish([("keypress", 1, 5)], timeline_id="replay", sent_at_ms=5)
@@ -147,6 +148,39 @@ def test_a_series_of_outages_does_not_put_erasing_off_for_ever(hours_a_week):
         school.run_for(hours_a_week * HOUR)
         assert len(school.machine.calendar.gaps) <= MAX_GAPS
     assert "answers" not in school.kept()
+
+
+@pytest.mark.parametrize("level", [LATER_DAYS_LEVEL - 1, LATER_DAYS_LEVEL])
+@pytest.mark.parametrize(("period_ms", "on_ms"), [(7 * DAY, 45 * MINUTE), (DAY, 8 * HOUR)])
+def test_a_probation_ends_on_the_third_later_day_on_which_the_cluster_runs(level, period_ms, on_ms):
+    school, kept = Clocked(level=level), []
+    school.skip(100 * DAY)
+    for _ in range(3):
+        school.run_for(on_ms)
+        school.skip(period_ms - on_ms)
+        school.run_for(MINUTE)
+        kept.append("answers" in school.kept())
+    assert kept == [True, True, level < LATER_DAYS_LEVEL]
+    check_restored(school.entries, len(school.entries) // 2)
+
+
+@pytest.mark.parametrize(("length_ms", "running"), [(HOUR, False), (30 * DAY, True)])
+def test_restarts_on_one_day_and_further_jumps_of_the_clocks_end_no_probation(length_ms, running):
+    school = Clocked()
+    school.skip(100 * DAY)
+    for _ in range(10):
+        school.skip(length_ms, running=running)
+        school.run_for(MINUTE)
+    assert "answers" in school.kept()
+
+
+def test_outages_do_not_count_while_the_clocks_are_behind():
+    school = ahead_by(100 * DAY)
+    left_ms = school.clock.held_skips[0].left_ms
+    for _ in range(4):
+        school.clocks_show(school.log_ms - 93 * DAY)
+    assert school.clock.held_skips[0].left_ms == left_ms
+    assert len(school.clock.held_skips) == 5
 
 
 def test_an_upgrade_lengthens_the_probation_unless_an_operator_chose_it():

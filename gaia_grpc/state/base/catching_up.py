@@ -6,7 +6,7 @@ timers, however many tasks and outcomes are kept: these are in work time (calend
     skip                                      tokens       students' data
     up to a day                               end          ends
     on probation: over a day, or over an      end          ends after clock.erase_after of work time
-      hour while the peers were running
+      hour while the peers were running                    and outages; each counts up to a day
     the first after a restore; confirmed      end          keeps the time that it had left
     the first after wrong clocks are right    end          keeps the time that it had left
     the first after the upgrade to level 14   lengthened   keeps the time that it had left
@@ -40,7 +40,7 @@ from gaia_grpc.state.base.calendar import (
     Gap,
     Skip,
 )
-from gaia_grpc.state.base.commands import PROBATION_LEVEL
+from gaia_grpc.state.base.commands import LATER_DAYS_LEVEL, PROBATION_LEVEL
 from gaia_grpc.state.base.context import AHEAD, BEHIND, CLOCK_SKIPPED, CLOCK_WRONG, Context
 from gaia_grpc.state.base.timestamps import timestamp
 
@@ -216,6 +216,8 @@ class CatchingUp:
             calendar.doubted_ms = 0
             context.report(CLOCK_WRONG, BEHIND, over=True)
         at_ms, is_reported = context.now_ms, False
+        if not (running or late or is_confirmed or calendar.is_ahead or calendar.owed != NOTHING):
+            self._count_outage(length_ms)
         if calendar.owed != NOTHING or is_confirmed or (late and length_ms > TOLERANCE_MS):
             self._add_gap(at_ms, length_ms, lasting=True)
         elif self._has_probation and length_ms > (HOUR_MS if running else DAY_MS):
@@ -232,6 +234,16 @@ class CatchingUp:
         if is_reported:
             context.report(CLOCK_SKIPPED, LOG_TIME, over=True)  # its text is that of the newest
             context.report(CLOCK_SKIPPED, LOG_TIME, text=self._warning(length_ms, running))
+
+    def _count_outage(self, length_ms: int) -> None:
+        """Shortens the probation of earlier skips, which would last for years on a computer that
+        runs for one lesson a week. However long the outage, people have only one more day on which
+        to notice a wrong date."""
+        if self._context.feature_level >= LATER_DAYS_LEVEL:
+            self._calendar.gaps = [
+                gap if gap.lasting else gap._replace(work_ms=gap.work_ms - min(length_ms, DAY_MS))
+                for gap in self._calendar.gaps
+            ]
 
     def _make_up_for_outage(self, length_ms: int) -> None:
         """Carries out a doubted skip where it belongs: before all that was recorded since."""
@@ -260,14 +272,16 @@ class CatchingUp:
         context = self._context
         probation_ms = context.settings.milliseconds("clock.erase_after")
         end = timestamp(context.now_ms + probation_ms).ToJsonString()[:16].replace("T", " ")
+        is_new = context.feature_level >= LATER_DAYS_LEVEL
+        outages = ", counting up to 1d for each outage" if is_new else ""
         unit_ms = DAY_MS if length_ms > 2 * DAY_MS else HOUR_MS
         return (
             f"log time skipped {format_duration(length_ms // unit_ms * unit_ms)}"
             f"{' while the peers were running' if running else ''}. Written answers, past windows, "
             "alerts, lessons, audit records and backups that are past their retention by the new "
-            f"date will be erased after the cluster has run for {format_duration(probation_ms)}: "
-            f"at {end} UTC or later. If that date is wrong, correct the clocks before then; "
-            "see `gaia clock`"
+            f"date will be erased after the cluster has run for {format_duration(probation_ms)}"
+            f"{outages}: at {end} UTC or later. If that date is wrong, correct the clocks before "
+            "then; see `gaia clock`"
         )
 
     # --- what an operator says

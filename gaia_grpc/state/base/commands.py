@@ -44,7 +44,8 @@ FEATURE_LEVEL = 26
    24  numbers with powers of ten and all vulgar fractions; students and teachers who have left
    25  devices that go on in the next lesson, closed sets to read, pause and pace, places
    26  bounds in bytes, dead letters that last, tasks that are suspected of killing their workers,
-       runs of batches that are stored as one
+       runs of batches that are stored as one, outages that count towards a probation, and
+       students who are told of a corrected key
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -122,6 +123,10 @@ SUSPECTS_LEVEL: Final = 26
 """A session holds at most one task whose worker was lost twice in a row."""
 RUNS_LEVEL: Final = 26
 """Consecutive batches of one device are stored, and shown to the detector, as one."""
+LATER_DAYS_LEVEL: Final = 26
+"""An outage counts towards the probation of earlier skips, for at most a day."""
+MARKED_AGAIN_LEVEL: Final = 26
+"""A student's work says which exact marks have changed since their hand-in."""
 
 
 def tag_of(name: str) -> bytes:

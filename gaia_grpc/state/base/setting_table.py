@@ -265,6 +265,8 @@ NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
         " and most new sources of metrics; 0 is no limit. Operators have none.",
     },
     26: {
+        "clock.erase_after": "After a skip of log time of over a day, the cluster must run this"
+        " long before anything is erased because of it. Each later outage counts for up to a day.",
         "session.max_sessions": "Most sessions; the oldest failed one makes room for a new one.",
         "task.max_finished": "Most finished tasks that are kept; the oldest go first, and dead"
         " letters last.",
