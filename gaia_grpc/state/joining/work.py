@@ -12,9 +12,9 @@ from gaia.command.v1 import query_pb2
 from google.protobuf.message import Message
 
 from gaia_grpc.state.answers.queries import visible_room
-from gaia_grpc.state.answers.record import Question
+from gaia_grpc.state.answers.record import Answer, Question
 from gaia_grpc.state.answers.store import AnswerStore
-from gaia_grpc.state.base.commands import LEADING_LEVEL, SCIENCE_LEVEL
+from gaia_grpc.state.base.commands import LEADING_LEVEL, MARKED_AGAIN_LEVEL, SCIENCE_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.joining.devices import ALL_ANSWERS, Edges, edges_of, shows
@@ -79,8 +79,12 @@ class StudentWork:
         if known is not None and known[0] is record and known[1] == edges:
             return known[2]
         whole = self._set(record, student_id, edges)
-        marks = [answer.mark for each in whole.questions for answer in each.answers]
-        times_ms = [each.mark_ms for each in marks if each.marker != answer_pb2.MARKER_EXACT]
+        times_ms = [
+            answer.mark.mark_ms
+            for each in whole.questions
+            for answer in each.answers
+            if answer.mark.marker != answer_pb2.MARKER_EXACT or answer.marked_again
+        ]
         summary = answer_pb2.ClosedSet(
             set_id=record.set_id,
             title=record.title,
@@ -123,12 +127,19 @@ class StudentWork:
             # Peers of two releases must give the same `version`.
             spelling_counts=question.content.spelling_counts
             and self._context.feature_level >= SCIENCE_LEVEL,
-            answers=[
-                answer_pb2.OwnAnswer(answer_key=each.answer_key, text=each.text, mark=each.mark())
-                for each in own
-            ],
+            answers=[self._own(each) for each in own],
             earlier_answers=len(answers) - len(own),
             attempts_left=question.attempts_left(student_id, most) if goes_on else 0,
+        )
+
+    def _own(self, answer: Answer) -> answer_pb2.OwnAnswer:
+        mark = answer.mark()
+        is_again = mark.marker == answer_pb2.MARKER_EXACT and mark.mark_ms > answer.submit_ms
+        return answer_pb2.OwnAnswer(
+            answer_key=answer.answer_key,
+            text=answer.text,
+            mark=mark,
+            marked_again=is_again and self._context.feature_level >= MARKED_AGAIN_LEVEL,
         )
 
 

@@ -20,6 +20,7 @@ from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
 from gaia_grpc import errors
 from gaia_grpc.common.rate import Rate
+from gaia_grpc.common.roster_limits import CODE_MS, LESSON_STAY_MS, WEEK_STAY_MS
 from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S
 from gaia_grpc.web.doors.exchange import JSON, Exchange
 from gaia_grpc.web.doors.holds import ASK_TIMEOUT_S, Recent
@@ -74,7 +75,7 @@ class JoinDoor:
 
     async def __call__(self, exchange: Exchange) -> None:
         if exchange.path == "/join/names":
-            answer = await self._names(exchange, *await _read(exchange, "code"))
+            answer = await self._names(exchange, *await _read(exchange, "code", earlier=""))
         elif exchange.path == "/join/take":
             answer = await self._take(*await _read(exchange, "ticket", "key", earlier=""))
         elif exchange.path == "/join/place":
@@ -83,7 +84,7 @@ class JoinDoor:
             raise errors.NotFoundError("students join at /join")
         await exchange.answer(200, json.dumps(answer).encode())
 
-    async def _names(self, exchange: Exchange, text: str) -> dict[str, object]:
+    async def _names(self, exchange: Exchange, text: str, earlier: str) -> dict[str, object]:
         site = self._site
         code, is_scanned = read_code(site.config.pass_key, text)
         if not code:
@@ -119,7 +120,30 @@ class JoinDoor:
             "scan": f"{code}.{tag_of(site.config.pass_key, code)}",
             "class": site.entrance.seal.holder("", cell, classroom.classroom_id),
             "names": offered,
-        }
+        } | self._extension(code, found, earlier)
+
+    def _extension(self, code: str, found: Found, earlier: str) -> dict[str, str]:
+        """Offers a device the name that it holds, if this code lets it stay longer.
+
+        A name that the teacher has freed is not offered: the device may be another child's by now.
+        """
+        cell, classroom = found
+        try:
+            own = self._site.entrance.seal.open(earlier)
+        except errors.UnauthenticatedError:
+            return {}
+        held = [each.student_id for each in classroom.members if each.HasField("hold")]
+        if (own.cell, own.classroom_id) != (
+            cell,
+            classroom.classroom_id,
+        ) or own.student_id not in held:
+            return {}
+        stay_ms = WEEK_STAY_MS if classroom.stay == join_pb2.STAY_WEEK else LESSON_STAY_MS
+        # The code with which she joined extends nothing.
+        if not own.hold_key or time.time() + (stay_ms - CODE_MS) / 1000 <= own.end_s:
+            return {}
+        ticket = Ticket(code, cell, classroom.school_id, classroom.classroom_id, own.student_id)
+        return {"extension": lock(self._tickets, ticket)}
 
     async def _address(self, exchange: Exchange) -> str:
         scope = dict(exchange.scope)

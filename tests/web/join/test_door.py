@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import time
 from contextlib import asynccontextmanager
 from functools import partial
 from types import SimpleNamespace
@@ -132,6 +133,32 @@ async def test_only_her_own_last_pass_brings_her_answers_back(door, whose):
     ben = await Device(door.http).join(code, "Ben", earlier=given.get(whose, "gaiap.\u00e9.x"))
     question = (await ben.work())["sets"][0]["questions"][1]
     assert ("answers" in question, question["attemptsLeft"]) == (whose == "Ben", 4)
+
+
+async def test_a_code_extends_only_a_stay_that_is_shorter_and_still_hers(door, monkeypatch):
+    room, other = await open_room(door.client, week=True), await open_room(door.client, week=True)
+    ben = await Device(door.http).join(room.code, "Ben")
+    await ben.hand_in(room.set.question_ids[1], "4711")
+
+    async def extension(code):
+        door.clock.now_s += 1
+        return (await ben.post("/join/names", code=code, earlier=earlier)).get("extension")
+
+    earlier = ben.headers["Authorization"].split()[1]
+    assert not await extension(room.code)
+    door.node.advance(60 * MINUTE_MS)
+    monkeypatch.setattr(joining, "time", SimpleNamespace(time=lambda: time.time() + 3_600))
+    assert not await extension((await door.client.joining.open(room.id)).code)
+    assert not await extension((await door.client.joining.open(other.id, week=True)).code)
+    code = (await door.client.joining.open(room.id, week=True)).code
+    ticket = await extension(code)
+    assert await Device(door.http).take(ticket) == "NAME_HELD"
+    ben = Device(door.http)
+    assert await ben.take(ticket, earlier=earlier) == ""
+    door.node.advance((7 * 24 * 60 - 1) * MINUTE_MS)
+    assert (await ben.work())["classroomName"] == "6a Science"
+    await door.client.joining.free(room.id, [room.students["Ben Okafor"]])
+    assert not await extension((await door.client.joining.open(room.id, week=True)).code)
 
 
 async def test_an_outage_signs_nobody_out_and_a_hold_is_asked_for_once_in_2_s(door, monkeypatch):

@@ -275,6 +275,32 @@ async def test_marks_after_the_bell_arrive_and_are_new_until_she_has_seen_them(s
         await expect(news).to_be_empty()
 
 
+async def test_a_code_for_homework_keeps_her_in_and_a_corrected_key_is_news(school):
+    sets, room = school.client.sets, await open_room(school.client, [NUMBER, FREE])
+    async with phone(school) as page:
+        await join_in(page, room.code, "Ben")
+        await hand_in(page, "0.92")
+        await page.locator(".card.right").wait_for()
+        await page.get_by_label("Question 2").click()
+        await page.get_by_role("textbox").fill("half a thought")
+        await press(page, "Other class")
+        await page.locator("#code").fill(
+            (await school.client.joining.open(room.id, week=True)).code
+        )
+        await page.keyboard.press("Enter")
+        await expect(page.locator("textarea")).to_have_value("half a thought")
+        await school.client.lessons.end(room.id)
+        assert await room.held() == ["Ben Okafor"]
+        await expect(page.locator(".news")).to_be_empty()
+
+        whole = await sets.get(room.id, room.set.set_id)
+        whole.questions[0].references[:] = ["9.2"]
+        known = {"set_id": whole.set.set_id, "version": whole.set.version, "state": whole.set.state}
+        await sets.put(room.id, "Ice", whole.questions, **known)
+        await press(page, "See your mark: Question 1")
+        await expect(page.locator(".card.wrong")).to_contain_text("New")
+
+
 async def test_the_teacher_leads_and_typed_text_outlasts_each_of_her_steps(school):
     room = await open_room(school.client, [TEXT, NUMBER])
     first, second = room.set.question_ids

@@ -8,7 +8,7 @@ import { draw } from "./view.js";
 /**
  * The messages of GetWork. JSON leaves out what is empty.
  * @typedef {{ state?: string, verdict?: string, hint?: string, marker?: string, markMs?: string }} Mark
- * @typedef {{ text: string, mark?: Mark }} Answer
+ * @typedef {{ text: string, mark?: Mark, markedAgain?: boolean }} Answer
  * @typedef {{ questionId: string, kind: string, text: string, choices?: string[], unit?: string,
  *   form?: string, spellingCounts?: boolean, answers?: Answer[],
  *   earlierAnswers?: number, attemptsLeft?: number, revealed?: boolean }} Question

@@ -8,13 +8,18 @@ import { draw, html, language, onInput, onSubmit, sentence, words } from "./view
 /**
  * @typedef {import("./seats.js").Seat} Seat
  * @typedef {{ name: string, ticket?: string, child?: string }} Name Without a ticket it is taken.
- * @typedef {{ title: string, scan: string, class: string, names: Name[] }} Offer
+ * @typedef {{ title: string, scan: string, class: string, names: Name[], extension?: string }} Offer
  * @typedef {{ ticket: string, key: string, name: string, child?: string, title: string, classKey: string }} Taking
  */
 
 const REFRESH_MS = 3_000;
 const RETRY_MS = 1_500;
 const byName = new Intl.Collator(language, { numeric: true }).compare;
+
+function newKey() {
+  const bytes = [...crypto.getRandomValues(new Uint8Array(16))];
+  return bytes.map((each) => each.toString(16).padStart(2, "0")).join("");
+}
 
 export class Entry {
   /**
@@ -78,7 +83,7 @@ export class Entry {
       return this.change({ offer: undefined, notice: tellsOfEnd ? text : this.notice });
     }
     const held = seatIn(answer.class);
-    if (held && isHeld(held)) return this.arrive(held);
+    if (held && isHeld(held)) return this.extend(held, answer.scan);
     answer.names.sort((one, other) => byName(one.name, other.name));
     const isLost = answer.names.some((each) => each.name === this.chosen && !each.ticket);
     if (this.notice === sentence(NO_ANSWER)) this.notice = "";
@@ -86,13 +91,21 @@ export class Entry {
     this.change({ offer: answer });
   }
 
+  /** Goes on under the name that she has, for longer if the code allows. @param {Seat} held @param {string} code */
+  async extend(held, code) {
+    /** @type {import("./calls.js").Outcome<Offer>} */
+    const { answer } = await post("/join/names", { code, earlier: held.pass });
+    const { name, child, title, classKey } = held;
+    if (answer?.extension && !this.isClosed)
+      await this.take({ ticket: answer.extension, key: newKey(), name, child, title, classKey });
+    if (!this.isClosed) this.arrive(held);
+  }
+
   async confirm() {
     const { offer, chosen: name } = this;
     const { ticket, child } = offer?.names.find((each) => each.name === name) ?? {};
     if (!offer || !ticket || this.isBusy) return;
-    const bytes = [...crypto.getRandomValues(new Uint8Array(16))];
-    const key = bytes.map((each) => each.toString(16).padStart(2, "0")).join("");
-    await this.take({ ticket, key, name, child, title: offer.title, classKey: offer.class });
+    await this.take({ ticket, key: newKey(), name, child, title: offer.title, classKey: offer.class });
     if (!this.isClosed) await this.lookUp(offer.scan, true);
   }
 

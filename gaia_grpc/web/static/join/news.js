@@ -1,4 +1,5 @@
-// Which marks this device has not shown yet. An exact mark comes with its answer, and is no news.
+// Which marks this device has not shown yet. An exact mark comes with its answer, so it is news only
+// after a correction of the question.
 
 /**
  * @typedef {import("./desk.js").Question} Question
@@ -9,7 +10,7 @@ const UNSEEN = 0;
 
 /** @param {Question} question */
 function markedMs({ answers = [] }) {
-  const late = answers.filter(({ mark }) => mark?.verdict && mark.marker !== "MARKER_EXACT");
+  const late = answers.filter(({ mark, markedAgain }) => mark?.verdict && (mark.marker !== "MARKER_EXACT" || markedAgain));
   return Math.max(0, ...late.map(({ mark }) => Number(mark?.markMs ?? 0)));
 }
 
