@@ -11,3 +11,5 @@ MAX_SET_SIZE: Final = 50
 MAX_CHOICES: Final = 6
 MAX_TITLE_CHARACTERS: Final = 120
 MAX_UNIT_CHARACTERS: Final = 20
+MAX_BANK_SIZE: Final = 1_000
+"""Questions of a file from which a teacher picks those for a set."""

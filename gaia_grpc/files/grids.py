@@ -23,7 +23,8 @@ from gaia_grpc.files.workbooks import is_workbook, read_sheets, unpacked_size
 MAX_FILE_BYTES: Final = 1 << 20
 MAX_WORKBOOK_BYTES: Final = 8 << 20
 """Unpacked."""
-MAX_ROWS: Final = 1_000
+MAX_ROWS: Final = 1_050
+"""The largest bank of questions fits, with the lines above it."""
 MAX_COLUMNS: Final = 200
 CPU_S: Final = 2
 MEMORY_BYTES: Final = 512 << 20

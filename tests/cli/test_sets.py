@@ -7,6 +7,7 @@ import pytest
 
 from gaia_grpc.cli.main import main
 from gaia_grpc.testing import Cluster
+from tests.files.test_question_banks import bank
 from tests.files.test_question_sets import GIFT
 
 
@@ -79,3 +80,26 @@ def test_flags_settle_how_a_table_is_read(tmp_path, capsys):
     found = json.loads(capsys.readouterr().out)
     assert [each["references"] for each in found["questions"]] == [["Lima"], ["Jupiter"]]
     assert (found["notes"], found["table"]["guessed"]) == ([], False)
+
+
+def test_questions_are_picked_from_a_bank(tmp_path, capsys):
+    def run(flags, code=0):
+        assert main(["sets", "import", "5b", str(tmp_path / "a.gift"), *flags.split()]) == code
+        printed = capsys.readouterr()
+        return printed.out.splitlines(), " ".join(printed.err.split())
+
+    (tmp_path / "a.gift").write_bytes(bank(1_000))
+    rows, notes = run("--dry-run")
+    assert (len(rows), "--pick all --dry-run" in notes) == (51, True)
+    assert run("--dry-run --pick all")[0][-1].split() == [
+        "1000",
+        "number",
+        "2000",
+        "Twice",
+        "1000?",
+    ]
+    found = json.loads("".join(run("--dry-run --json --pick 999,51-52,51")[0]))
+    assert [each["references"] for each in found["questions"]] == [["1998"], ["102"], ["104"]]
+    assert "a set may have 50" in run("--pick 1-51", 2)[1]
+    assert "the file has the questions 1-1000" in run("--pick 0-3", 2)[1]
+    assert "such as 51-80,95" in run("--pick first", 2)[1]

@@ -278,6 +278,6 @@ def test_a_long_file_is_read_until_the_set_or_its_list_of_lines_is_full():
         [(250, "no_text"), (251, "gave_up")],
     )
     assert told(read_set("a.csv", b"question,nr\n" + b",1\n" * 9_000).left_out) == [
-        (1_001, "many_rows")
+        (1_051, "many_rows")
     ]
     assert not LEFT_OUT.keys() & NOTES.keys()

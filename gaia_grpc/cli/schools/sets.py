@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import re
 import sys
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import asdict
 from functools import partial
 from pathlib import Path
@@ -39,6 +40,7 @@ from gaia_grpc.cli.output import (
 )
 from gaia_grpc.cli.schools.lessons import ClassroomArgument
 from gaia_grpc.client import Client
+from gaia_grpc.common.question_limits import MAX_SET_SIZE
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
 from gaia_grpc.files.apart import read_apart
 from gaia_grpc.files.grids import MAX_FILE_BYTES
@@ -71,18 +73,28 @@ KeyOption = Annotated[
 HeaderOption = Annotated[
     bool | None, typer.Option("--header/--no-header", help="Whether a table has headings.")
 ]
+PickOption = Annotated[
+    str,
+    typer.Option(
+        "--pick",
+        metavar="NUMBERS",
+        help="Import only these questions of the file, in this order, such as 51-80,95. "
+        "--pick all --dry-run lists the questions with their numbers.",
+    ),
+]
 
 
 @app.command("import")
 def import_set(
     classroom: ClassroomArgument,
     file: Annotated[
-        Path, typer.Argument(metavar="FILE", help="A table, a quiz game's template, or GIFT.")
+        Path, typer.Argument(metavar="FILE", help="A table, a quiz game's template, GIFT or Aiken.")
     ],
     title: Annotated[str, typer.Option("--title", help="Default: the name of the file.")] = "",
     columns: ColumnsOption = "",
     key: KeyOption = "",
     header: HeaderOption = None,
+    pick: PickOption = "",
     dry_run: Annotated[
         bool, typer.Option("--dry-run", help="Show the questions; needs no cluster.")
     ] = False,
@@ -91,7 +103,12 @@ def import_set(
 ) -> None:
     """Make a draft from a file, and name each line that is left out."""
     roles = [each.strip() for each in columns.split(",")] if columns else []
-    found = _read(file, Reading(roles, key, header))
+    found = _read(file, Reading(roles, key, header), as_bank=bool(pick))
+    numbers = _picked_numbers(pick, len(found.questions)) if pick and found.questions else []
+    if numbers:
+        found = found.picked([each - 1 for each in numbers])
+    if len(numbers) > MAX_SET_SIZE and not dry_run:
+        raise ConfigError(f"--pick names {len(numbers):,} questions; a set may have {MAX_SET_SIZE}")
     if not json_output or not found.questions:
         for remark in sorted([*found.left_out, *found.notes], key=lambda each: each.line):
             print_note(remark.text if remark in found.left_out else f"note: {remark.text}")
@@ -115,9 +132,22 @@ def import_set(
         result = MessageToDict(request) if made is None else {"set": MessageToDict(made)}
         print_plain_json(result | remarks | ({"table": asdict(found.table)} if found.table else {}))
     elif made is None:
-        _print_questions(found.questions)
+        _print_questions(found.questions, numbers)
     else:
         _print_set(made, json_output=False)
+
+
+def _picked_numbers(pick: str, count: int) -> list[int]:
+    """Returns the numbers that `--pick` names, each once."""
+    numbers: dict[int, None] = {}
+    for part in (f"1-{count}" if pick.strip().lower() == "all" else pick).split(","):
+        if not (found := re.fullmatch(r" *([0-9]{1,9}) *(?:[-\u2013] *([0-9]{1,9}) *)?", part)):
+            raise ConfigError(f"--pick takes all, or numbers such as 51-80,95, but not {part!r}")
+        first, last = int(found[1]), int(found[2] or found[1])
+        if not 1 <= first <= last <= count:
+            raise ConfigError(f"--pick {part.strip()}: the file has the questions 1-{count}")
+        numbers.update(dict.fromkeys(range(first, last + 1)))
+    return list(numbers)
 
 
 def _column_flags(table: Layout) -> str:
@@ -131,16 +161,18 @@ def _print_flags(found: ImportedSet) -> None:
     unsure = {"guessed_columns", "guessed_header", "unknown_columns", "no_right_column"}
     if found.table and codes & unsure:
         print_note(f"note: it is read with {_column_flags(found.table)}")
+    if any(each.code == "set_full" for each in found.left_out):
+        print_note("note: --pick all --dry-run lists all questions; --pick 51-80,95 imports those")
     if found.table and "open_key" in codes:
         now = f"it is read with --key {found.table.key}; " if found.table.key else ""
         print_note(f"note: {now}pick --key {' or --key '.join(found.table.keys)}")
 
 
-def _read(file: Path, reading: Reading) -> ImportedSet:
+def _read(file: Path, reading: Reading, *, as_bank: bool) -> ImportedSet:
     try:
         source = one_source(file, MAX_FILE_BYTES)
         data = source.read(MAX_FILE_BYTES)
-        return read_apart(partial(read_set, source.name, data, reading=reading))
+        return read_apart(partial(read_set, source.name, data, reading=reading, as_bank=as_bank))
     except OSError as error:
         raise ConfigError(f"can't read {file}: {error.strerror}") from error
 
@@ -281,16 +313,17 @@ def _print_set(found: QuestionSet, json_output: bool) -> None:
     print(f"{found.classroom_id}: {found.set_id} ({about}): {printable(found.title)}")
 
 
-def _print_questions(questions: list[Question]) -> None:
-    def row(question: Question) -> tuple[str, ...]:
+def _print_questions(questions: list[Question], numbers: Sequence[int] = ()) -> None:
+    def row(place: int, question: Question) -> tuple[str, ...]:
         rule = question.number
         right = [" | ".join(question.references), rule.tolerance and f"± {rule.tolerance}"]
         choices = f" ({' | '.join(question.choices)})" if question.choices else ""
         return (
-            question.question_id or "-",
+            str(numbers[place]) if numbers else question.question_id or "-",
             enum_word(QuestionKind.Name, question.kind, "QUESTION_KIND"),
             " ".join(filter(None, [*right, rule.unit])) or "-",
             question.text + choices,
         )
 
-    print_table(("QUESTION", "KIND", "RIGHT", "TEXT"), map(row, questions), "no questions")
+    rows = (row(place, each) for place, each in enumerate(questions))
+    print_table(("QUESTION", "KIND", "RIGHT", "TEXT"), rows, "no questions")

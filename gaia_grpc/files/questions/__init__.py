@@ -9,5 +9,7 @@ keys.py     how a table names the right choice
 lists.py    several choices in one cell
 saving.py   writes the table of a set
 gift.py     questions in Moodle's GIFT
+aiken.py    questions in Moodle's Aiken
 markup.py   the text of a question in HTML
+other_formats.py  names Moodle XML and QTI, which are not read
 """

@@ -49,12 +49,14 @@ LEFT_OUT: Final = {
     "picture": "it has a picture, a sound or a table, which GAIA can't show",
     "several_tolerances": "its right numbers have different tolerances",
     "bad_key": "its right answer {value} names none of its choices",
+    "bad_choices": "its answer does not follow choices with the letters A, B, C, each in one line",
     "unclear_key": "the table does not show which choice {value} means",
     "cloze": "it is in Moodle's Cloze format, which GAIA does not read",
     "empty_choice": "a choice has only feedback: write \\# for a # that is text",
     "other_header": "it is another header, so the file is not read from here on",
     "many_rows": "a table has at most {most} rows, so the file is not read from here on",
     "set_full": "a set has at most {most} questions, so the file is not read from here on",
+    "bank_full": "only the first {most} questions of a file are read",
     "gave_up": "{most} lines were left out, so the file is not read from here on",
 }
 NOTES: Final = {

@@ -1,24 +1,26 @@
-"""Reads a set of questions from a table or GIFT, and writes one as a table."""
+"""Reads a set of questions from a table, GIFT or Aiken, and writes one as a table."""
 
 from __future__ import annotations
 
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import islice
 from typing import Final
 
 from gaia.answer.v1 import answer_pb2
 
-from gaia_grpc.common.question_limits import MAX_SET_SIZE, MAX_TITLE_CHARACTERS
+from gaia_grpc.common.question_limits import MAX_BANK_SIZE, MAX_SET_SIZE, MAX_TITLE_CHARACTERS
 from gaia_grpc.files import grids
 from gaia_grpc.files.grids import refusal
+from gaia_grpc.files.questions.aiken import count_questions, read_aiken
 from gaia_grpc.files.questions.columns import ROLES
 from gaia_grpc.files.questions.drafts import Draft, Remark, UnfitError, make_question, needs_order
 from gaia_grpc.files.questions.gift import read_gift
 from gaia_grpc.files.questions.headings import find_header
 from gaia_grpc.files.questions.keys import KEYS
+from gaia_grpc.files.questions.other_formats import refuse_markup, refuse_package
 from gaia_grpc.files.questions.saving import write_table
 from gaia_grpc.files.questions.tables import Layout, QuestionTable, Reading
 from gaia_grpc.files.records import Record
@@ -29,8 +31,7 @@ from gaia_grpc.files.workbooks import is_workbook
 MAX_LEFT_OUT: Final = 200
 _HABIT: Final = 8
 """Fewer right choices may share a place by chance."""
-_SUFFIX: Final = re.compile(r"(\.(csv|tsv|txt|gift|xls[xmb]?|ods|gz)){1,3}$", re.IGNORECASE)
-_OTHER_FORMAT: Final = re.compile(r'\s*+(<\?xml|<!|<html|\[?\s*+\{\s*+")')
+_SUFFIX: Final = re.compile(r"(\.(csv|tsv|txt|gift|aiken|xls[xmb]?|ods|gz)){1,3}$", re.IGNORECASE)
 _GIFT_ANSWERS: Final = re.compile(r"\{\s*+(?:[=~#]|(?:T|F|TRUE|FALSE|)\s*+[#}])", re.IGNORECASE)
 
 
@@ -44,6 +45,16 @@ class ImportedSet:
     left_out: list[Remark] = field(default_factory=list)
     notes: list[Remark] = field(default_factory=list)
     table: Layout | None = field(default=None, compare=False)
+    lines: list[int] = field(default_factory=list, compare=False)
+    """The line at which each question begins."""
+
+    def picked(self, places: Sequence[int]) -> ImportedSet:
+        """Returns these questions, counted from 0, without the notes on the others."""
+        lines = [self.lines[each] for each in places]
+        others = {*self.lines} - {*lines}
+        notes = [each for each in self.notes if each.line not in others or each.code == "feedback"]
+        questions = [self.questions[each] for each in places]
+        return replace(self, questions=questions, lines=lines, notes=notes)
 
     def as_draft(self, classroom_id: str) -> answer_pb2.PutSetRequest:
         return answer_pb2.PutSetRequest(
@@ -60,15 +71,17 @@ def read_set(
     data: bytes,
     true_false: tuple[str, str] = ("True", "False"),
     reading: Reading | None = None,
+    *,
+    as_bank: bool = False,
 ) -> ImportedSet:
     """Reads a file, or pasted text without a name. `true_false` are the choices for GIFT's `{T}`.
 
-    Call it by `read_apart`, which bounds its time.
+    With `as_bank` it reads more questions than fit a set. Call it by `read_apart`, which bounds its time.
 
     Raises:
         InvalidArgumentError: nothing can be read. `metadata["code"]` is `file_too_large`,
-            `too_costly`, `bad_reading`, `unknown_encoding`, `unknown_format`, `no_questions`
-            or `unreadable`.
+            `too_costly`, `bad_reading`, `unknown_encoding`, `unknown_format`, `moodle_xml`,
+            `qti`, `no_questions` or `unreadable`.
     """
     source = bytes_source(name or "the text", data)
     title = _SUFFIX.sub("", re.split(r"[/\\]", name)[-1][:1_000])
@@ -77,7 +90,9 @@ def read_set(
         if set(given) - {"", *known}:
             raise refusal("bad_reading", f"{what} takes only {', '.join(known)}")
     with grids.small_file(source):
-        found = _read(source, title, true_false, reading)
+        found = _read(
+            source, title, true_false, reading, MAX_BANK_SIZE if as_bank else MAX_SET_SIZE
+        )
     if not found.questions and not found.left_out and not reading.columns:
         raise refusal("no_questions", f"{source.name} has no questions")
     return found
@@ -92,35 +107,47 @@ def _score(rows: Sequence[Record]) -> int:
     return find_header(rows)[0]
 
 
-def _read(source: Source, title: str, true_false: tuple[str, str], reading: Reading) -> ImportedSet:
+def _read(
+    source: Source, title: str, true_false: tuple[str, str], reading: Reading, most: int
+) -> ImportedSet:
     name, text = source.name.lower(), ""
     if is_workbook(source):
+        refuse_package(source)
         grid = grids.sheet_grid(source, _score)
         code, note = "workbook", grid.note
     else:
         code, (text, note) = "encoding", grids.text_of(source)
-        if _OTHER_FORMAT.match(text) and not name.endswith(".gift"):
-            raise refusal("unknown_format", f"{source.name} is XML or JSON, and no table or GIFT")
+        if not name.endswith(".gift"):
+            refuse_markup(source.name, text)
         grid = grids.text_grid("" if name.endswith(".gift") else text, source.name, _score)
     notes = [Remark(0, code, {"text": note})] if note else []
+    if not reading.columns and not name.endswith((".csv", ".tsv")) and _is_aiken(text):
+        rows = _first(read_aiken(text), most)
+        return _gathered(title, rows, notes + _hide_place(rows, least=4), most)
     score = _score(grid.rows)
     is_gift = score < 3 and not name.endswith((".csv", ".tsv")) and _GIFT_ANSWERS.search(text)
     if grid.rows and (reading.columns or not is_gift):
         table = QuestionTable(grid, reading, true_false)
         asks = any(each["role"] == "question" for each in table.layout.columns)
         if score or reading.columns or (asks and grids.evenness(grid.rows) > 0.5):
-            rows = _first(table)
+            rows = _first(table, most)
             has_comma = table.has_decimal_comma([each for each in rows if isinstance(each, Draft)])
             notes += table.notes() + _hide_place(rows, least=1 if reading.key == "first" else 4)
-            found = _gathered(table.title or title, rows, notes, decimal_comma=has_comma)
+            found = _gathered(table.title or title, rows, notes, most, decimal_comma=has_comma)
             found.table = table.layout
             return found
         if "{" not in text or (name.endswith(".csv") and not _GIFT_ANSWERS.search(text)):
             first = shorten(", ".join(filter(None, grid.rows[0][1])))
             cause = f"lacks the column question; its first row has {first}"
-            raise refusal("unknown_format", f"{source.name} {cause}. GAIA reads tables and GIFT")
-    rows = _first(read_gift(text, true_false))
-    return _gathered(title, rows, notes + _hide_place(rows, least=1), decimal_comma=False)
+            known = "GAIA reads tables, GIFT and Aiken"
+            raise refusal("unknown_format", f"{source.name} {cause}. {known}")
+    rows = _first(read_gift(text, true_false), most)
+    return _gathered(title, rows, notes + _hide_place(rows, least=1), most)
+
+
+def _is_aiken(text: str) -> bool:
+    """A question about code may have braces that look like GIFT's answers."""
+    return 2 * count_questions(text) > len(_GIFT_ANSWERS.findall(text))
 
 
 def _hide_place(rows: Sequence[Draft | Remark], least: int) -> list[Remark]:
@@ -137,18 +164,24 @@ def _hide_place(rows: Sequence[Draft | Remark], least: int) -> list[Remark]:
     return [Remark(0, "sorted")] if drafts[1:] else []
 
 
-def _first(found: Iterable[Draft | Remark]) -> list[Draft | Remark]:
+def _first(found: Iterable[Draft | Remark], most: int) -> list[Draft | Remark]:
     """So many fill a set or its list of lines left out, and show that more follow."""
-    return list(islice(found, MAX_SET_SIZE + MAX_LEFT_OUT))
+    return list(islice(found, most + MAX_LEFT_OUT))
 
 
 def _gathered(
-    title: str, found: Iterable[Draft | Remark], notes: list[Remark], *, decimal_comma: bool
+    title: str,
+    found: Iterable[Draft | Remark],
+    notes: list[Remark],
+    most: int,
+    *,
+    decimal_comma: bool = False,
 ) -> ImportedSet:
     result = ImportedSet("", decimal_comma, notes=notes)
     for each in found:
-        if len(result.questions) == MAX_SET_SIZE:
-            result.left_out.append(Remark(each.line, "set_full", {"most": MAX_SET_SIZE}))
+        if len(result.questions) == most:
+            code = "set_full" if most == MAX_SET_SIZE else "bank_full"
+            result.left_out.append(Remark(each.line, code, {"most": most}))
             break
         if len(result.left_out) == MAX_LEFT_OUT:
             result.left_out.append(Remark(each.line, "gave_up", {"most": MAX_LEFT_OUT}))
@@ -161,6 +194,7 @@ def _gathered(
         except UnfitError as error:
             result.left_out.append(Remark(each.line, error.code, error.parameters))
             continue
+        result.lines.append(each.line)
         # Most files of Moodle have feedback everywhere.
         has_told = any(note.code == "feedback" for note in result.notes)
         result.notes += [note for note in each.notes if note.code != "feedback" or not has_told]

@@ -36,13 +36,13 @@ async def read_set(client: Client, request: Request, names: Names) -> dict[str, 
     true_false = words.get("true", "True"), words.get("false", "False")
     header = False if request.flag("no_header") else request.flag("header") or None
     reading = Reading(request.texts("columns"), request.text("key"), header)
-    found = await _read(
-        request, partial(question_sets.read_set, true_false=true_false, reading=reading)
-    )
+    reader = partial(question_sets.read_set, true_false=true_false, reading=reading)
+    found = await _read(request, partial(reader, as_bank=request.flag("bank")))
     return {
         "title": found.title,
         "decimal_comma": found.decimal_comma,
         "questions": plain_all(found.questions),
+        "lines": found.lines,
         "left_out": [asdict(each) for each in found.left_out],
         "notes": [asdict(each) for each in found.notes],
         "table": found.table and asdict(found.table),

@@ -31,6 +31,7 @@ from gaia_grpc.testing import Cluster, WebProcess
 from gaia_grpc.web.access import load_tokens
 from gaia_grpc.web.join.codes import scan_path
 from gaia_grpc.web.messages import MAX_JOINED
+from tests.files.test_question_banks import MOODLE, bank
 from tests.support.quick_run import few, spread
 from tests.web.browser import AXE, check_access, open_browser, visit
 from tests.web.sets.ice import NAMES, QUESTIONS, SETTINGS, begin_ice, go_on, make_room
@@ -370,6 +371,35 @@ async def test_an_import_names_the_lines_left_out_and_its_table_gives_the_same_s
     _, *both = [each async for each in school.client.sets.list(room.classroom_id)]
     tables = [write_set(await school.client.sets.get(room.classroom_id, e.set_id)) for e in both]
     assert tables[0] == tables[1] == saved
+
+
+async def test_a_teacher_picks_the_questions_that_fit_her_set_from_a_bank(school):
+    room = await make_room(school.client, "bank", ["Ana"], QUESTIONS[:1])
+    async with school.teach(f"/edit/{room.classroom_id}/{room.set_id}", "bank") as kim:
+        page = kim.page
+        add = page.get_by_role("button", name="Add the questions")
+        await press(page, "Paste or import")
+        await page.locator("[name=pasted]").fill(MOODLE)
+        await press(page, "Preview")
+        await expect(page.get_by_role("alert")).to_contain_text("Moodle XML")
+        file = {"name": "a.gift", "mimeType": "text/plain", "buffer": bank(1_000)}
+        await page.locator("[type=file]").set_input_files(file)
+        await page.get_by_text("0 picked. The set has room for 49.").wait_for()
+        await expect(add).to_be_disabled()
+        await press(page, "Pick the first 49")
+        await expect(add).to_be_enabled()
+        await page.get_by_role("searchbox").fill("twice 99")
+        await page.get_by_label("Twice 999?").check()
+        await expect(add).to_be_disabled()
+        await press(page, "Pick none")
+        for number in (999, 99):
+            await page.get_by_label(f"Twice {number}?").check()
+        await check_access(page)
+        await add.click()
+        await page.get_by_role("button", name="Save", exact=True).click()
+        await page.get_by_text("Saved", exact=True).wait_for()
+    saved = await school.client.sets.get(room.classroom_id, room.set_id)
+    assert [each.text for each in saved.questions[1:]] == ["Twice 99?", "Twice 999?"]
 
 
 async def test_a_class_and_a_table_with_two_readings_reach_the_student_as_meant(school):

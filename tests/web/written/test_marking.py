@@ -205,7 +205,7 @@ async def test_a_run_of_wrong_answers_reaches_the_board_of_a_student_called_answ
         page = kim.page
         await page.get_by_role("link", name="Who next").click()  # it was the student's page
         await expect(page.locator(".next .first")).to_contain_text(
-            "The last 3 written answers marked wrong"
+            "The last 3 handed-in answers marked wrong"
         )
         await page.locator(".to-answers[href$='~']").click()
         await expect(page.locator("h1")).to_have_text("2 + 2?")

@@ -224,7 +224,7 @@ function Editor(props) {
         </p>
       </div>
     </main>
-    ${dialog === "import" && html`<${Import} socket=${socket} classroomId=${classroomId} onRead=${take} onClose=${() => setDialog("")} />`}
+    ${dialog === "import" && html`<${Import} socket=${socket} classroomId=${classroomId} room=${MOST_QUESTIONS - questions.filter((each) => !isBlank(each)).length} onRead=${take} onClose=${() => setDialog("")} />`}
     ${dialog === "copy" && html`<${Copy} ...${props} onClose=${() => setDialog("")} />`}`;
 }
 

@@ -2,11 +2,11 @@
 import { useEffect, useState } from "preact/hooks";
 import { html } from "../html.js";
 import { sets as words } from "../words.js";
-import { TEXT } from "./data.js";
 import { Dialog, Refusal } from "./frame.js";
+import { onlyPicked, Questions, usePicks } from "./picks.js";
 import { upload } from "./upload.js";
 
-/** @import { FieldEvent, FormEvent, Layout, Question, Refused, Remark, Socket, Table } from "./types.js" */
+/** @import { FieldEvent, FormEvent, Layout, Refused, Remark, Socket, Table } from "./types.js" */
 
 /**
  * @typedef {{ columns?: string[], key?: string, header?: boolean, no_header?: boolean }} Reading
@@ -23,8 +23,11 @@ const UNSURE_COLUMNS = [
   "no_choice_columns",
 ];
 
-/** @param {{ socket: Socket, classroomId: string, onRead: (read: Table) => void, onClose: () => void }} props */
-export function Import({ socket, classroomId, onRead, onClose }) {
+/**
+ * @param {{ socket: Socket, classroomId: string, room: number, onRead: (read: Table) => void, onClose: () => void }} props
+ *   `room` is the number of questions that the set can still take.
+ */
+export function Import({ socket, classroomId, room, onRead, onClose }) {
   const [asked, ask] = useState(/** @type {Asked | null} */ (null));
   const [got, setGot] = useState(
     /** @type {{ to?: Asked, read?: Table, refusal?: Refused }} */ ({}),
@@ -32,7 +35,7 @@ export function Import({ socket, classroomId, onRead, onClose }) {
   useEffect(() => {
     if (!asked) return;
     let isWanted = true;
-    const fields = { classroom_id: classroomId, words: words.trueFalse, ...asked.reading };
+    const fields = { classroom_id: classroomId, words: words.trueFalse, bank: true, ...asked.reading };
     upload(socket, "read_set", asked.source, fields).then(
       (read) => isWanted && setGot({ to: asked, read }),
       (refusal) => isWanted && setGot({ to: asked, refusal }),
@@ -55,7 +58,7 @@ export function Import({ socket, classroomId, onRead, onClose }) {
   return html`<${Dialog} title=${words.import} onClose=${onClose}>
     ${
       asked && got.read
-        ? html`<${Preview} read=${got.read} reading=${asked.reading} isBusy=${isBusy} onAdd=${onRead} onBack=${() => setGot({ to: asked })}
+        ? html`<${Preview} read=${got.read} room=${room} reading=${asked.reading} isBusy=${isBusy} onAdd=${onRead} onBack=${() => setGot({ to: asked })}
           onPick=${(/** @type {Reading} */ fields) => ask({ ...asked, reading: { ...asked.reading, ...fields } })} />`
         : html`<form class="fields" onSubmit=${paste}>
       <label><b>${words.file}</b><small>${words.fileHelp}</small>
@@ -72,9 +75,11 @@ export function Import({ socket, classroomId, onRead, onClose }) {
 /** @param {HTMLElement | null} element */
 const focus = (element) => void queueMicrotask(() => element?.focus());
 
-/** @param {Omit<PickProps, "table"> & { read: Table, isBusy: boolean, onAdd: (read: Table) => void, onBack: () => void }} props */
-function Preview({ read, isBusy, onAdd, onBack, ...picking }) {
+/** @param {Omit<PickProps, "table"> & { read: Table, room: number, isBusy: boolean, onAdd: (read: Table) => void, onBack: () => void }} props */
+function Preview({ read, room, isBusy, onAdd, onBack, ...picking }) {
   const { questions, table, notes } = read;
+  const [picked, setPicked] = usePicks(read, room);
+  const count = picked.size;
   const mustPick = notes.some((each) => each.code === "open_key");
   const [isUnsure] = useState(
     !questions.length || notes.some((each) => UNSURE_COLUMNS.includes(each.code)),
@@ -84,10 +89,11 @@ function Preview({ read, isBusy, onAdd, onBack, ...picking }) {
     <${Remarks} read=${read} />
     ${table && table.keys.length > 0 && html`<${Keys} table=${table} ...${picking} />`}
     ${table && html`<details open=${isUnsure}><summary>${words.tableColumns}</summary><${Columns} table=${table} ...${picking} /></details>`}
-    <ol>${questions.map((each) => html`<${Shown} question=${each} />`)}</ol>
+    <${Questions} read=${read} room=${room} picked=${picked} onChange=${setPicked} />
     <p class="do">
-      <button class="main" disabled=${isBusy || (mustPick && Boolean(table?.key)) || !questions.length} onClick=${() => onAdd(read)}>${words.addQuestions}</button>
+      <button class="main" disabled=${isBusy || (mustPick && Boolean(table?.key)) || !count || count > room} onClick=${() => onAdd(onlyPicked(read, picked))}>${words.addQuestions}</button>
       <button disabled=${isBusy} onClick=${onBack}>${words.otherFile}</button>
+      ${questions.length > 0 && html`<span class=${count > room ? "refusal" : "soft"} aria-live="polite">${words.picked(count, room)}</span>`}
     </p>
   </div>`;
 }
@@ -118,19 +124,6 @@ function Columns({ table, reading, onPick }) {
         html`<label key=${at}><b dir="auto">${name}</b><small class="soft" dir="auto">${example}</small>
         <select value=${roles[at]} onChange=${set(at)}>${Object.entries(words.roles).map(([role, text]) => html`<option value=${role}>${text}</option>`)}</select></label>`,
     )}</div>`;
-}
-
-/** @param {{ question: Partial<Question> }} props */
-function Shown({
-  question: { kind = TEXT, text, references = [], choices = references, number = {} },
-}) {
-  const rule = [number.tolerance && ` ± ${number.tolerance}`, number.unit && ` ${number.unit}`];
-  return html`<li><p dir="auto">${text}</p>
-    <p class="do"><small class="soft">${words.kinds[kind]}</small>${choices.map((each) =>
-      references.includes(each)
-        ? html`<b><span role="img" aria-label=${words.outcomes.correct}>✓</span> <bdi>${each}${rule}</bdi></b>`
-        : html`<bdi>${each}</bdi>`,
-    )}</p></li>`;
 }
 
 /** @param {{ read: Table }} props */

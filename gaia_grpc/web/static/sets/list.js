@@ -15,6 +15,9 @@ import { triesOf } from "./progress.js";
 
 const ORDER = [OPEN, DRAFT, CLOSED];
 
+/** A set belongs to the day on which it was given, also if it is corrected weeks later. @param {QuestionSet} set */
+const timeOf = (set) => Number((set.state !== DRAFT && set.openMs) || set.updateMs);
+
 /** @param {PageProps} props */
 export const Page = ({ parts: [classroomId], ...others }) =>
   html`<${Frame} Body=${List} classroomId=${classroomId} ...${others} />`;
@@ -42,7 +45,7 @@ function List(props) {
   const action = useAct(socket, classroomId);
   const sets = [...found.sets.values()].sort(
     (a, b) =>
-      ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || Number(b.updateMs) - Number(a.updateMs),
+      ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || timeOf(b) - timeOf(a),
   );
   const open = sets.find((each) => each.state === OPEN);
   const tries = triesOf(found.answers);
@@ -80,7 +83,7 @@ function Row({ found, set, tries, action, go }) {
   return html`<li>
     <div>
       <a href=${pageAddress(state === DRAFT ? "edit" : "sets", classroomId, setId)} id=${setId} dir="auto">${title}</a>
-      <p class="soft">${state === OPEN ? html`<mark>${[words.states[state], ...restraintsOf(set)].join(" · ")}</mark>` : words.states[state]} · ${words.questions(questionIds.length)} · ${dayOf(Number(set.updateMs))}</p>
+      <p class="soft">${state === OPEN ? html`<mark>${[words.states[state], ...restraintsOf(set)].join(" · ")}</mark>` : words.states[state]} · ${words.questions(questionIds.length)} · ${dayOf(timeOf(set))}</p>
     </div>
     <a class="button bare" href=${pageAddress("edit", classroomId, setId)} aria-describedby=${setId}>${words.edit}</a>
     ${

@@ -14,6 +14,7 @@
  * @property {SetState} state
  * @property {string} version
  * @property {string} updateMs
+ * @property {string} [openMs]
  * @property {string[]} [questionIds]
  * @property {boolean} [decimalComma]
  * @property {boolean} [answersExpired]
@@ -88,6 +89,7 @@
  * @property {string} title
  * @property {boolean} decimal_comma
  * @property {Partial<Question>[]} questions
+ * @property {number[]} lines Where each question begins.
  * @property {Remark[]} left_out
  * @property {Remark[]} notes
  * @property {Layout | null} table
