@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 import textwrap
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from string import ascii_uppercase
 from typing import Final
 
@@ -29,7 +30,7 @@ def count_questions(text: str) -> int:
     lines = [line for _, line in _lines(text)]
     return sum(
         bool(_ANSWER.match(line) and _CHOICE.match(above))
-        for above, line in zip(lines, lines[1:], strict=False)
+        for above, line in pairwise(lines)
     )
 
 

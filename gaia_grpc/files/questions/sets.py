@@ -76,7 +76,8 @@ def read_set(
 ) -> ImportedSet:
     """Reads a file, or pasted text without a name. `true_false` are the choices for GIFT's `{T}`.
 
-    With `as_bank` it reads more questions than fit a set. Call it by `read_apart`, which bounds its time.
+    With `as_bank` it reads more questions than fit a set. Call it by `read_apart`, which bounds
+    its time.
 
     Raises:
         InvalidArgumentError: nothing can be read. `metadata["code"]` is `file_too_large`,
