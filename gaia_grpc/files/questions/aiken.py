@@ -29,8 +29,7 @@ def count_questions(text: str) -> int:
     """Counts the places at which an answer follows a choice."""
     lines = [line for _, line in _lines(text)]
     return sum(
-        bool(_ANSWER.match(line) and _CHOICE.match(above))
-        for above, line in pairwise(lines)
+        bool(_ANSWER.match(line) and _CHOICE.match(above)) for above, line in pairwise(lines)
     )
 
 

@@ -120,7 +120,8 @@ class JoinDoor:
             "scan": f"{code}.{tag_of(site.config.pass_key, code)}",
             "class": site.entrance.seal.holder("", cell, classroom.classroom_id),
             "names": offered,
-        } | self._extension(code, found, earlier)
+            **self._extension(code, found, earlier),
+        }
 
     def _extension(self, code: str, found: Found, earlier: str) -> dict[str, str]:
         """Offers a device the name that it holds, if this code lets it stay longer.

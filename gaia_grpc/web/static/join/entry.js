@@ -105,7 +105,14 @@ export class Entry {
     const { offer, chosen: name } = this;
     const { ticket, child } = offer?.names.find((each) => each.name === name) ?? {};
     if (!offer || !ticket || this.isBusy) return;
-    await this.take({ ticket, key: newKey(), name, child, title: offer.title, classKey: offer.class });
+    await this.take({
+      ticket,
+      key: newKey(),
+      name,
+      child,
+      title: offer.title,
+      classKey: offer.class,
+    });
     if (!this.isClosed) await this.lookUp(offer.scan, true);
   }
 

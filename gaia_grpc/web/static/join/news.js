@@ -10,7 +10,9 @@ const UNSEEN = 0;
 
 /** @param {Question} question */
 function markedMs({ answers = [] }) {
-  const late = answers.filter(({ mark, markedAgain }) => mark?.verdict && (mark.marker !== "MARKER_EXACT" || markedAgain));
+  const late = answers.filter(
+    ({ mark, markedAgain }) => mark?.verdict && (mark.marker !== "MARKER_EXACT" || markedAgain),
+  );
   return Math.max(0, ...late.map(({ mark }) => Number(mark?.markMs ?? 0)));
 }
 

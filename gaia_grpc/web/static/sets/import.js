@@ -35,7 +35,12 @@ export function Import({ socket, classroomId, room, onRead, onClose }) {
   useEffect(() => {
     if (!asked) return;
     let isWanted = true;
-    const fields = { classroom_id: classroomId, words: words.trueFalse, bank: true, ...asked.reading };
+    const fields = {
+      classroom_id: classroomId,
+      words: words.trueFalse,
+      bank: true,
+      ...asked.reading,
+    };
     upload(socket, "read_set", asked.source, fields).then(
       (read) => isWanted && setGot({ to: asked, read }),
       (refusal) => isWanted && setGot({ to: asked, refusal }),

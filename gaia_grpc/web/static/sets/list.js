@@ -44,8 +44,7 @@ function List(props) {
   const { socket, found, classroomId, go } = props;
   const action = useAct(socket, classroomId);
   const sets = [...found.sets.values()].sort(
-    (a, b) =>
-      ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || timeOf(b) - timeOf(a),
+    (a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || timeOf(b) - timeOf(a),
   );
   const open = sets.find((each) => each.state === OPEN);
   const tries = triesOf(found.answers);

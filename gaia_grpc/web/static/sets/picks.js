@@ -72,7 +72,9 @@ export function Questions({ read: { questions, lines }, room, picked, onChange }
 }
 
 /** @param {{ question: Partial<Question> }} props */
-function Answers({ question: { kind = TEXT, references = [], choices = references, number = {} } }) {
+function Answers({
+  question: { kind = TEXT, references = [], choices = references, number = {} },
+}) {
   const rule = [number.tolerance && ` ± ${number.tolerance}`, number.unit && ` ${number.unit}`];
   return html`<p class="do"><small class="soft">${words.kinds[kind]}</small>${choices.map((each) =>
     references.includes(each)

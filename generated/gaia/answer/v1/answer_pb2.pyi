@@ -2062,7 +2062,9 @@ class ClosedSet(_message.Message):
     version: _builtins.str
     """Changes when what the student would read in it does."""
     marked_ms: _builtins.int
-    """Time of the newest mark of a teacher or a worker that she can see; 0 if there is none."""
+    """Time of the newest mark that she can see, except exact marks that came with their hand-in; 0 if
+    there is none.
+    """
     def __init__(
         self,
         *,
@@ -2204,10 +2206,15 @@ class OwnAnswer(_message.Message):
     ANSWER_KEY_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     MARK_FIELD_NUMBER: _builtins.int
+    MARKED_AGAIN_FIELD_NUMBER: _builtins.int
     answer_key: _builtins.str
     """Key of the hand-in."""
     text: _builtins.str
     """What the student wrote."""
+    marked_again: _builtins.bool
+    """Whether its exact mark has changed since the hand-in, because the question was corrected. Since
+    feature level 26.
+    """
     @_builtins.property
     def mark(self) -> Global___Mark:
         """Its mark."""
@@ -2218,10 +2225,11 @@ class OwnAnswer(_message.Message):
         answer_key: _builtins.str = ...,
         text: _builtins.str = ...,
         mark: Global___Mark | None = ...,
+        marked_again: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["mark", b"mark"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "mark", b"mark", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_key", b"answer_key", "mark", b"mark", "marked_again", b"marked_again", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

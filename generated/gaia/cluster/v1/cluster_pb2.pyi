@@ -824,7 +824,9 @@ class HeldSkip(_message.Message):
     length_ms: _builtins.int
     """Its length."""
     left_ms: _builtins.int
-    """How long the cluster must still run until it counts. It never does while log time is ahead."""
+    """How long the cluster must still run until it counts. It never does while log time is ahead.
+    From feature level 26 on, each outage shortens this by up to a day.
+    """
     applied_index: _builtins.int
     """Index of its log entry."""
     reported: _builtins.bool

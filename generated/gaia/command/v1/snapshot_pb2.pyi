@@ -646,7 +646,7 @@ class GapRecord(_message.Message):
     lasting: _builtins.bool
     """If false, it counts once clock.erase_after has passed, in work time."""
     work_ms: _builtins.int
-    """Work time at which it happened."""
+    """Work time at which it happened, less the outages that have counted towards its probation."""
     entry: _builtins.int
     """Index of its entry; 0 below feature level 19."""
     reported: _builtins.bool
