@@ -32,6 +32,5 @@ REPORTER_LEASE_MS: Final = 45_000
 CODE_LETTERS: Final = "BCDFGHJKLMNPQRSTVWXZ"
 """Without vowels a code spells no word."""
 CODE_CHARACTERS: Final = 8
-CODE_MS: Final = 15 * 60_000
 LESSON_STAY_MS: Final = 3 * 3_600_000
 WEEK_STAY_MS: Final = 7 * 86_400_000

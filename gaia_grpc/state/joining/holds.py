@@ -12,7 +12,7 @@ from gaia.command.v1 import command_pb2, join_record_pb2, query_pb2
 from gaia.command.v1.join_record_pb2 import HoldRecord
 from gaia.join.v1 import join_pb2
 
-from gaia_grpc.common.roster_limits import CODE_MS, LESSON_STAY_MS, MAX_JOINED, WEEK_STAY_MS
+from gaia_grpc.common.roster_limits import LESSON_STAY_MS, MAX_JOINED, WEEK_STAY_MS
 from gaia_grpc.state.answers.record import Answer
 from gaia_grpc.state.answers.store import AnswerStore
 from gaia_grpc.state.base import refusal, topics
@@ -25,6 +25,7 @@ from gaia_grpc.state.joining.devices import Devices, edges_of, shows
 from gaia_grpc.state.joining.names import Names
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 
+CODE_MS: Final = 15 * 60_000
 STAY_MS: Final = {join_pb2.STAY_LESSON: LESSON_STAY_MS, join_pb2.STAY_WEEK: WEEK_STAY_MS}
 TIMER: Final = "join"
 HOLD_US: Final = 2

@@ -20,7 +20,7 @@ from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
 from gaia_grpc import errors
 from gaia_grpc.common.rate import Rate
-from gaia_grpc.common.roster_limits import CODE_MS, LESSON_STAY_MS, WEEK_STAY_MS
+from gaia_grpc.common.roster_limits import LESSON_STAY_MS, WEEK_STAY_MS
 from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S
 from gaia_grpc.web.doors.exchange import JSON, Exchange
 from gaia_grpc.web.doors.holds import ASK_TIMEOUT_S, Recent
@@ -123,8 +123,8 @@ class JoinDoor:
             **self._extension(code, found, earlier),
         }
 
-    def _extension(self, code: str, found: Found, earlier: str) -> dict[str, str]:
-        """Offers a device the name that it holds, if this code lets it stay longer.
+    def _extension(self, code: str, found: Found, earlier: str) -> dict[str, object]:
+        """Offers a device the name that it holds, for the stay of this code.
 
         A name that the teacher has freed is not offered: the device may be another child's by now.
         """
@@ -140,11 +140,8 @@ class JoinDoor:
         ) or own.student_id not in held:
             return {}
         stay_ms = WEEK_STAY_MS if classroom.stay == join_pb2.STAY_WEEK else LESSON_STAY_MS
-        # The code with which she joined extends nothing.
-        if not own.hold_key or time.time() + (stay_ms - CODE_MS) / 1000 <= own.end_s:
-            return {}
         ticket = Ticket(code, cell, classroom.school_id, classroom.classroom_id, own.student_id)
-        return {"extension": lock(self._tickets, ticket)}
+        return {"extension": lock(self._tickets, ticket), "expiresInS": stay_ms // 1000}
 
     async def _address(self, exchange: Exchange) -> str:
         scope = dict(exchange.scope)

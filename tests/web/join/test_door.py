@@ -2,7 +2,6 @@
 
 import asyncio
 import json
-import time
 from contextlib import asynccontextmanager
 from functools import partial
 from types import SimpleNamespace
@@ -135,20 +134,16 @@ async def test_only_her_own_last_pass_brings_her_answers_back(door, whose):
     assert ("answers" in question, question["attemptsLeft"]) == (whose == "Ben", 4)
 
 
-async def test_a_code_extends_only_a_stay_that_is_shorter_and_still_hers(door, monkeypatch):
+async def test_a_code_extends_only_a_stay_in_its_class_that_is_still_hers(door):
     room, other = await open_room(door.client, week=True), await open_room(door.client, week=True)
     ben = await Device(door.http).join(room.code, "Ben")
-    await ben.hand_in(room.set.question_ids[1], "4711")
 
     async def extension(code):
         door.clock.now_s += 1
         return (await ben.post("/join/names", code=code, earlier=earlier)).get("extension")
 
     earlier = ben.headers["Authorization"].split()[1]
-    assert not await extension(room.code)
     door.node.advance(60 * MINUTE_MS)
-    monkeypatch.setattr(joining, "time", SimpleNamespace(time=lambda: time.time() + 3_600))
-    assert not await extension((await door.client.joining.open(room.id)).code)
     assert not await extension((await door.client.joining.open(other.id, week=True)).code)
     code = (await door.client.joining.open(room.id, week=True)).code
     ticket = await extension(code)

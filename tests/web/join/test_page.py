@@ -283,12 +283,12 @@ async def test_a_code_for_homework_keeps_her_in_and_a_corrected_key_is_news(scho
         await page.locator(".card.right").wait_for()
         await page.get_by_label("Question 2").click()
         await page.get_by_role("textbox").fill("half a thought")
-        await press(page, "Other class")
-        await page.locator("#code").fill(
-            (await school.client.joining.open(room.id, week=True)).code
-        )
-        await page.keyboard.press("Enter")
-        await expect(page.locator("textarea")).to_have_value("half a thought")
+        for week in (True, False):  # the code for a lesson must not shorten her stay
+            code = (await school.client.joining.open(room.id, week=week)).code
+            await press(page, "Other class")
+            await page.locator("#code").fill(code)
+            await page.keyboard.press("Enter")
+            await expect(page.locator("textarea")).to_have_value("half a thought")
         await school.client.lessons.end(room.id)
         assert await room.held() == ["Ben Okafor"]
         await expect(page.locator(".news")).to_be_empty()

@@ -8,12 +8,14 @@ import { draw, html, language, onInput, onSubmit, sentence, words } from "./view
 /**
  * @typedef {import("./seats.js").Seat} Seat
  * @typedef {{ name: string, ticket?: string, child?: string }} Name Without a ticket it is taken.
- * @typedef {{ title: string, scan: string, class: string, names: Name[], extension?: string }} Offer
+ * @typedef {{ title: string, scan: string, class: string, names: Name[], extension?: string, expiresInS?: number }} Offer
  * @typedef {{ ticket: string, key: string, name: string, child?: string, title: string, classKey: string }} Taking
  */
 
 const REFRESH_MS = 3_000;
 const RETRY_MS = 1_500;
+/** As long as a code lasts, so that the code with which she joined extends nothing. */
+const MIN_EXTENSION_MS = 15 * 60_000;
 const byName = new Intl.Collator(language, { numeric: true }).compare;
 
 function newKey() {
@@ -96,7 +98,8 @@ export class Entry {
     /** @type {import("./calls.js").Outcome<Offer>} */
     const { answer } = await post("/join/names", { code, earlier: held.pass });
     const { name, child, title, classKey } = held;
-    if (answer?.extension && !this.isClosed)
+    const gainMs = Date.now() + (answer?.expiresInS ?? 0) * 1000 - held.endMs;
+    if (answer?.extension && gainMs > MIN_EXTENSION_MS && !this.isClosed)
       await this.take({ ticket: answer.extension, key: newKey(), name, child, title, classKey });
     if (!this.isClosed) this.arrive(held);
   }

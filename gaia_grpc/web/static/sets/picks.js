@@ -55,12 +55,12 @@ export function Questions({ read: { questions, lines }, room, picked, onChange }
   };
   return html`${
     questions.length >= SEARCH_FROM &&
-    html`<p class="do search">
+    html`<div class="picking">
       <input type="search" aria-label=${words.searchQuestions} placeholder=${words.searchQuestions}
         value=${search} onInput=${(/** @type {FieldEvent} */ event) => setSearch(event.target.value)} />
       <button disabled=${!more.length} onClick=${() => onChange(new Set([...picked, ...more]))}>${more.length && more.length < unpicked.length ? words.pickFirst(more.length) : words.pickAll}</button>
       <button disabled=${!picked.size} onClick=${() => onChange(new Set())}>${words.pickNone}</button>
-    </p>`
+    </div>`
   }
     ${wanted && !shown.length && html`<p class="soft">${words.noQuestionFound}</p>`}
     <ol>${shown.map(
