@@ -17,6 +17,7 @@ student, so they also share one timer.
 from __future__ import annotations
 
 import asyncio
+import math
 from types import TracebackType
 from typing import Self
 from weakref import WeakKeyDictionary
@@ -162,7 +163,9 @@ class _WaitingReads:
 _WAITING: WeakKeyDictionary[Peer, _WaitingReads] = WeakKeyDictionary()
 
 
-async def is_silent(peers: PeerSet, peer: Peer, since_s: float, *, is_large: bool = False) -> bool:
+async def is_silent(
+    peers: PeerSet, peer: Peer, since_s: float = math.inf, *, is_large: bool = False
+) -> bool:
     """Returns whether a call that began at `since_s` should be repeated on another connection.
 
     That needs one whose peer accepts writes. It may be a new one to the same address.

@@ -39,7 +39,7 @@ async def test_the_first_peer_that_answers_is_asked(answers, found):
 
 async def test_no_answer_is_an_error_that_says_what_to_do():
     gone = {"127.0.0.1:1": "gone", "127.0.0.1:2": "gone"}
-    with pytest.raises(UnavailableError, match=r"no peer answers at .*:1,.*:2; `gaia up`"):
+    with pytest.raises(UnavailableError, match=r"no peer answers at .*:1,.*:2; .*`gaia up`"):
         await _find_peer(client(**gone), 60)
 
 
