@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import re
 import subprocess
 import sys
 from contextlib import AsyncExitStack
@@ -94,5 +95,6 @@ async def test_a_worker_alerts_and_a_backup_outlast_each_fault(proxy, secure, tr
                         pass
             saved, warnings = await gaia(variables, "backup", tmp_path / fault)
             assert saved["counts"]["tasks"] == number
-            assert "was not told" not in warnings
+            # The proxy may drop the injured peer between its status and the report.
+            assert set(re.findall(r"(\w+) was not told", warnings)) <= {victim}, warnings
             await cluster.aio.heal()

@@ -35,6 +35,10 @@ if TYPE_CHECKING:
     from gaia_grpc.recovery import CellTarget, Recovered
 
 REPORT_TIMEOUT_S = 10.0
+BALANCED_TIMEOUTS_S = (*[2.0] * 12, REPORT_TIMEOUT_S)
+"""A load balancer without health checks gives many attempts to a frozen peer, so most are short."""
+REPORT_PAUSE_S = 0.3
+"""One with health checks leaves a peer out for a moment after an election."""
 
 AlsoOption = Annotated[
     list[Path] | None,
@@ -123,20 +127,29 @@ def _tidy(new: Path, found: Recovered, keep: int, also: list[Path], passphrase: 
 
 def _report(peers: Answers, cluster_id: str) -> Iterator[str]:
     """Tells each peer of the backup, for its Prometheus metric; yields who was not told."""
+    for target, status in peers.items():
+        if status is not None and status.cluster_id == cluster_id and (error := _tell(target)):
+            yield f"{target} was not told of the backup: {error.message}"
+
+
+def _tell(target: str) -> GaiaError | None:
+    """Returns the last error if no attempt has reached the peer."""
     from gaia.cluster.v1 import cluster_pb2
 
     from gaia_grpc.cli.ask import ask_peer
 
-    request = cluster_pb2.ReportBackupRequest()
-    for target, status in peers.items():
-        if status is None or status.cluster_id != cluster_id:
-            continue
+    request, failure = cluster_pb2.ReportBackupRequest(), None
+    for timeout_s in BALANCED_TIMEOUTS_S if "/" in target else (REPORT_TIMEOUT_S,):
+        time.sleep(REPORT_PAUSE_S if failure else 0)
         try:
-            ask_peer(target, lambda peer: peer.cluster.ReportBackup, request, REPORT_TIMEOUT_S)
+            ask_peer(target, lambda peer: peer.cluster.ReportBackup, request, timeout_s)
         except UnimplementedError:
-            pass  # an older release has no such metric
+            return None  # an older release has no such metric
         except GaiaError as error:
-            yield f"{target} was not told of the backup: {error.message}"
+            failure = error
+        else:
+            return None
+    return failure
 
 
 def _warn(troubles: Iterable[str]) -> None:
