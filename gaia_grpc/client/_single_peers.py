@@ -22,8 +22,11 @@ from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
 
 TRIES_FOR_A_MEMBER = 10
 """A balancer that chooses at random misses one of three peers this often in 5 of a million runs."""
-FIRST_TRY_S = 2.0
-"""A balancer without health checks also gives calls to a frozen peer."""
+MAX_HEDGE_S = 1.0
+"""A balancer without health checks also gives calls to a frozen peer. So the next attempt starts
+after this time, and the silent one continues, since it may only be slow."""
+HEDGES = 20
+"""At least so many attempts fit into a timeout."""
 SEARCHES = 5
 
 Found = dict[str, Status | Exception]
@@ -46,25 +49,40 @@ async def call_peer(
         except grpc.aio.AioRpcError as error:
             raise to_gaia_error(error) from error
     now_s, metadata = asyncio.get_running_loop().time, (*connection.metadata, (PEER_KEY, node_id))
-    until_s, try_s = now_s() + timeout_s, FIRST_TRY_S
-    failure: GaiaError | None = None
-    for _ in range(TRIES_FOR_A_MEMBER * max(peers.members, 3)):
-        peer, began_s = peers.connect(address), now_s()
-        if (left_s := min(try_s, until_s - began_s)) <= 0:
-            break
+    until_s, hedge_s = now_s() + timeout_s, min(MAX_HEDGE_S, timeout_s / HEDGES)
+
+    async def attempt() -> Response | GaiaError:
+        peer = peers.connect(address)
         try:
-            return await method(peer)(request, timeout=left_s, metadata=metadata)
+            return await method(peer)(request, timeout=until_s - now_s(), metadata=metadata)
         except grpc.aio.AioRpcError as error:
-            cause = to_gaia_error(error)
-            if cause.instance_reason == WRONG_PEER:
-                continue
-            if not isinstance(cause, UnavailableError | OutcomeUnknownError):
-                raise cause from error
-            failure = cause
-            if now_s() - began_s > left_s / 2:
-                try_s *= 2
+            return to_gaia_error(error)
         finally:
             await peer.channel.close()
+
+    failure: GaiaError | None = None
+    left = TRIES_FOR_A_MEMBER * max(peers.members, 3)
+    running: set[asyncio.Task[Response | GaiaError]] = set()
+    try:
+        while (may_start := left > 0 and now_s() < until_s) or running:
+            if may_start:
+                left -= 1
+                running.add(asyncio.create_task(attempt()))
+            done, running = await asyncio.wait(
+                running, timeout=hedge_s, return_when=asyncio.FIRST_COMPLETED
+            )
+            for outcome in (each.result() for each in done):
+                if not isinstance(outcome, GaiaError):
+                    return outcome
+                if outcome.instance_reason == WRONG_PEER:
+                    continue
+                if not isinstance(outcome, UnavailableError | OutcomeUnknownError):
+                    raise outcome
+                failure = outcome
+    finally:
+        for task in running:
+            task.cancel()
+        await asyncio.gather(*running, return_exceptions=True)
     raise failure or UnavailableError(
         f"{address} does not lead to {node_id}: use the client address of {node_id} itself"
     )

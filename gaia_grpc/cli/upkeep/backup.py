@@ -35,10 +35,8 @@ if TYPE_CHECKING:
     from gaia_grpc.recovery import CellTarget, Recovered
 
 REPORT_TIMEOUT_S = 10.0
-BALANCED_TIMEOUTS_S = (*[2.0] * 12, REPORT_TIMEOUT_S)
-"""A load balancer without health checks gives many attempts to a frozen peer, so most are short."""
-REPORT_PAUSE_S = 0.3
-"""One with health checks leaves a peer out for a moment after an election."""
+REPORT_PAUSE_S = 2.0
+"""A load balancer leaves a peer out for a moment after an election."""
 
 AlsoOption = Annotated[
     list[Path] | None,
@@ -139,10 +137,10 @@ def _tell(target: str) -> GaiaError | None:
     from gaia_grpc.cli.ask import ask_peer
 
     request, failure = cluster_pb2.ReportBackupRequest(), None
-    for timeout_s in BALANCED_TIMEOUTS_S if "/" in target else (REPORT_TIMEOUT_S,):
+    for _ in range(2 if "/" in target else 1):
         time.sleep(REPORT_PAUSE_S if failure else 0)
         try:
-            ask_peer(target, lambda peer: peer.cluster.ReportBackup, request, timeout_s)
+            ask_peer(target, lambda peer: peer.cluster.ReportBackup, request, REPORT_TIMEOUT_S)
         except UnimplementedError:
             return None  # an older release has no such metric
         except GaiaError as error:

@@ -22,7 +22,7 @@ READ_TIMEOUT_S = 30.0
 MAX_DOWNLOADS = 30
 """A load balancer may give each call to another peer, which refuses it."""
 FIRST_MESSAGE_S = 2.0
-"""Without health checks it also gives calls to a frozen peer. This time doubles when it expires."""
+"""Without health checks it also gives calls to a frozen peer. Each timeout adds a second."""
 
 
 def download_backup(
@@ -50,7 +50,7 @@ def download_backup(
                     return save_backup(file, head.index, head.term, head.sha256, pieces, passphrase)
             except grpc.RpcError as error:
                 if error.code() is grpc.StatusCode.CANCELLED and patience_s < TIMEOUT_S:
-                    patience_s *= 2
+                    patience_s += 1
                 elif not _is_other_peer(error):
                     raise to_command_error(error) from error
     raise refusal or UnavailableError(
