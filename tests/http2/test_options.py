@@ -33,7 +33,7 @@ PORT, PEERS, CONNECT = "services/client_port.py", "transport/options.py", "commo
 SIZES = ("max_receive_message_length", "max_send_message_length")
 SWITCHES = {
     "so_reuseport", "use_local_subchannel_pool", "enable_http_proxy", "enable_retries",
-    "ssl_target_name_override",
+    "ssl_target_name_override", "service_config", "http2.bdp_probe",
 }  # fmt: skip
 """These set neither a time nor a limit."""
 SILENT_CLIENT = "services/test_keepalive.py::test_a_client_that_answers_no_ping_is_dropped"
@@ -206,6 +206,32 @@ async def test_a_peer_goes_on_pinging_a_quiet_one(kind):
         wire = await greeted(await accept())
         for _ in range(5 if kind == GRPCIO else 1):  # nghttp2 looks again after the timeout
             wire.send(f.frame(f.PING, f.ACK, payload=(await wire.until(f.PING)).payload))
+
+
+@sees("client/peer.py", "keepalive_time_ms", "http2.max_pings_without_data")
+@on_both
+async def test_the_sdk_goes_on_pinging_a_quiet_peer(kind):
+    async with calling(kind, changed(CHANNEL_OPTIONS, keepalive_time_ms=100, **PATIENT)) as accept:
+        wire = await greeted(await accept())
+        for _ in range(5 if kind == GRPCIO else 1):
+            wire.send(f.frame(f.PING, f.ACK, payload=(await wire.until(f.PING)).payload))
+
+
+@sees("client/peer.py", "keepalive_timeout_ms")
+async def test_the_sdk_on_nghttp2_leaves_a_peer_that_answers_no_ping():
+    options = changed(CHANNEL_OPTIONS, keepalive_time_ms=100, keepalive_timeout_ms=200, **PATIENT)
+    async with calling("nghttp2", options) as accept, asyncio.timeout(15):  # the default is 20 s
+        await (await greeted(await accept())).rest()
+
+
+@sees(PORT, "http2.lookahead_bytes")
+async def test_the_window_of_a_stream_at_the_client_port():
+    async with serving(GRPCIO, options=changed(OF_PORT, lookahead_bytes=123_456)) as service:
+        reader, writer = await asyncio.open_connection(*service.address.rsplit(":", 1))
+        writer.write(f.PREFACE)
+        settings = (await f.Wire(reader, writer).until(f.SETTINGS)).payload
+        writer.transport.abort()
+    assert b"\0\4" + (123_456).to_bytes(4) in settings  # SETTINGS_INITIAL_WINDOW_SIZE
 
 
 @sees(PEERS, "http2.ping_timeout_ms")

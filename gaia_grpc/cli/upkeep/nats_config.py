@@ -18,6 +18,8 @@ SUBJECT = "NATS"
 
 _COMMENT = re.compile(r"(?m)(?:^|\s)(?:#|//).*")
 _INCLUDE = re.compile(r"""(?m)^\s*include\s+["']?([^\s"';]+)["']?""")
+_BLOCK = re.compile(r"""(?<![\w-])([\w-]++)["']?\s*+[:=]?\s*+\{""")
+_SETTING = re.compile(r"""(?<![\w-])([\w-]++)["']?(?=(?:\s*+[:=]\s*+|\s++)["']?([\w.]++))""")
 
 
 def check_nats(file: Path | None) -> Finding:
@@ -35,7 +37,7 @@ def check_nats(file: Path | None) -> Finding:
         why = getattr(error, "strerror", "") or error
         return Finding(SUBJECT, True, f"not checked: {file} can't be read: {why}", warning=True)
     advice = []
-    if _value(_block(settings, "jetstream"), "sync(?:_interval)?") != "always":
+    if _value(_block(settings, "jetstream"), "sync", "sync_interval") != "always":
         advice.append("set sync_interval: always under jetstream, or a power cut loses writes")
     if not _closes_silent_routes(_block(settings, "cluster")):
         advice.append(f"set {PINGS} under cluster, or a failover can take 30 s")
@@ -55,7 +57,7 @@ def _read(file: Path, depth: int) -> str:
 
 def _block(settings: str, name: str) -> str:
     """Returns the text between the braces of a block; empty if there is none."""
-    found = re.search(rf"""(?i)(?<![\w-])["']?{name}["']?\s*[:=]?\s*\{{""", settings)
+    found = next((each for each in _BLOCK.finditer(settings) if each[1].lower() == name), None)
     if found is None:
         return ""
     depth, rest = 1, settings[found.end() :]
@@ -66,8 +68,8 @@ def _block(settings: str, name: str) -> str:
     return rest
 
 
-def _value(block: str, key: str) -> str:
-    found = re.findall(rf"""(?i)(?<![\w-]){key}["']?(?:\s*[:=]\s*|\s+)["']?([\w.]+)""", block)
+def _value(block: str, *keys: str) -> str:
+    found = [value for key, value in _SETTING.findall(block) if key.lower() in keys]
     return found[-1].lower() if found else ""
 
 

@@ -12,7 +12,6 @@ from gaia_grpc.files.grids import MAX_FILE_BYTES, refusal
 from gaia_grpc.files.sources import DAMAGE, Source
 
 _MARKUP: Final = re.compile(r'\s*+(<\?xml|<!|<html|\[?\s*+\{\s*+")')
-_MOODLE: Final = re.compile(r"<quiz>.*?<question\s", re.DOTALL)
 _QTI: Final = re.compile(
     r"<(questestinterop|assessment(Item|Test)|qti-assessment-(item|test))[\s>]"
 )
@@ -30,7 +29,7 @@ _IS_QTI: Final = (
 def refuse_markup(name: str, text: str) -> None:
     """Raises `InvalidArgumentError` for XML, HTML and JSON."""
     head = text[:_HEAD_CHARACTERS].lstrip()
-    if head.startswith("<") and _MOODLE.search(head):
+    if head.startswith("<") and "<question " in head.partition("<quiz>")[2]:
         raise refusal("moodle_xml", f"{name} {_IS_MOODLE}")
     if head.startswith("<") and _QTI.search(head):
         raise refusal("qti", f"{name} {_IS_QTI}")
