@@ -334,12 +334,13 @@ class Connection:
             attempts = attempts or Attempts(self.draw)
             if (step := attempts.after(failure)) is Next.RAISE:
                 raise _with_request_id(failure, request) from cause
-            if stream is not None and step is not Next.SAME_PEER and peers.is_shared(peer.address):
-                stream.restart()
             if peer is not first and step is not Next.SAME_PEER:
                 peer.failed_at = loop.time()
             elif not await self._pause(peer, step, attempts, hint, deadline - _least_s(total)):
                 raise _out_of_time(attempts, request, total) from cause
+            # Only for a retry, since it also ends the stream's other calls.
+            if stream is not None and step is not Next.SAME_PEER and peers.is_shared(peer.address):
+                stream.restart()
             peers, left = self.peers, deadline - loop.time()
 
     async def _stream(

@@ -172,12 +172,13 @@ def one_batch_an_entry(monkeypatch: pytest.MonkeyPatch) -> None:
 async def test_batches_that_an_entry_leaves_go_again_and_other_callers_get_their_turn(
     peer: ServedPeer,
 ) -> None:
-    many = [make_batch(number + 1) for number in range(20)]
+    sequences = range(1, 40, 2)  # consecutive batches would be stored as one
+    many = [make_batch(number) for number in sequences]
     flood, other = await asyncio.gather(
         publish(peer, *many), publish(peer, make_batch(student_id="bob", source_id="bob"))
     )
     assert [(each.sequence, each.accepted_count) for each in flood.results] == [
-        (number + 1, 1) for number in range(20)
+        (number, 1) for number in sequences
     ]
     assert other.applied_index < flood.applied_index - 5
     assert (await get_aggregate(peer)).metrics[0].count == 20
