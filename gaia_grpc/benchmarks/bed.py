@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 
 from gaia.cluster.v1 import cluster_pb2
 
-from gaia_grpc.benchmarks.figures import cpu_seconds, peak_resident_mb
+from gaia_grpc.benchmarks.figures import cpu_seconds, peak_resident_mb, resident_bytes
 from gaia_grpc.client import Client
 from gaia_grpc.testing.cluster import Cluster
 
@@ -89,6 +89,10 @@ class Bed:
         page = await stub.ListLogEntries(request, timeout=30.0)
         size = sum(entry.size_bytes for entry in page.entries)
         return round(size * count / max(1, len(page.entries)))
+
+    async def memory_without_log(self) -> int:
+        """Returns the memory of the first peer, without the log entries that it keeps."""
+        return resident_bytes(self.pids[0]) - await self.kept_log_bytes(self.cluster.node_ids[0])
 
     async def kept_log_bytes(self, node_id: str) -> int:
         """Returns the bytes of the log entries that a peer keeps in memory."""

@@ -9,6 +9,7 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia_grpc.benchmarks.bed import Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile, resident_bytes
 from gaia_grpc.benchmarks.ingest import TYPES, Feed, measure
+from gaia_grpc.benchmarks.results import measure_results
 from gaia_grpc.benchmarks.web.pages import open_weeks
 from gaia_grpc.errors import invariant
 
@@ -125,10 +126,10 @@ def _school_batch(
 
 
 async def term(bed: Bed) -> list[Figure]:
-    """Measures the records of a term's lessons: their memory, and the time to read one class."""
+    """Measures a term's lessons and results: their memory, and the time to read one class."""
     classes, days = (2, 3) if bed.quick else (SCHOOL_STUDENTS // CLASS_SIZE, TERM_DAYS)
     await bed.client.cluster.update_settings({"lesson.silence": "30m", "lesson.retention": "121d"})
-    before = await _memory_without_log(bed)
+    before = await bed.memory_without_log()
     now_ms = time.time_ns() // 1_000_000
     starts_ms = [
         now_ms - (day + 1) * 24 * HOUR_MS + 2 * lesson * HOUR_MS
@@ -140,7 +141,7 @@ async def term(bed: Bed) -> list[Figure]:
     alone_s = await _read_term(bed, len(starts_ms), reads)
     for number in range(1, classes):
         await _send_term(bed, number, starts_ms)
-    grown = await _memory_without_log(bed) - before
+    grown = await bed.memory_without_log() - before
     weeks_s = await _read_term(bed, len(starts_ms), reads)
     how = (
         f"3 peers, {classes} classes of {CLASS_SIZE} with ids of 36 characters, {LESSONS_A_DAY} "
@@ -159,11 +160,8 @@ async def term(bed: Bed) -> list[Figure]:
             page,
             samples=reads,
         ),
+        *await measure_results(bed),
     ]
-
-
-async def _memory_without_log(bed: Bed) -> int:
-    return resident_bytes(bed.pids[0]) - await bed.kept_log_bytes(bed.cluster.node_ids[0])
 
 
 async def _send_term(bed: Bed, number: int, starts_ms: list[int]) -> None:

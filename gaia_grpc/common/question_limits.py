@@ -13,3 +13,8 @@ MAX_TITLE_CHARACTERS: Final = 120
 MAX_UNIT_CHARACTERS: Final = 20
 MAX_BANK_SIZE: Final = 1_000
 """Questions of a file from which a teacher picks those for a set."""
+MAX_OPEN_SETS: Final = 10
+"""Of one classroom, and again of the closed sets that are open for one student."""
+MAX_HOMEWORK_DAYS: Final = 60
+MAX_IMPORTED_RESULTS: Final = 100
+"""In one ImportResults."""

@@ -34,3 +34,6 @@ CODE_LETTERS: Final = "BCDFGHJKLMNPQRSTVWXZ"
 CODE_CHARACTERS: Final = 8
 LESSON_STAY_MS: Final = 3 * 3_600_000
 WEEK_STAY_MS: Final = 7 * 86_400_000
+OVERTIME_MS: Final = 4 * 3_600_000
+"""A hold lasts up to this much longer while its student works."""
+LINK_CHARACTERS: Final = 16

@@ -23,6 +23,7 @@
     reported_together.py  gives the answers of a quiz that come at once times of their own
     spreadsheets.py writes CSV in which text stays text, and reads such a cell back
     answer_tables.py  the answers to a set as rows of a table
+    result_tables.py  the scores of a class in all its sets, as one table
     lesson_tables.py  the rows of lessons, for such a file
     questions/      sets of questions
     cells.py        reads the file with the addresses of all cells

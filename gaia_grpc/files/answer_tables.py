@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
 from gaia.answer.v1 import answer_pb2
@@ -17,6 +17,12 @@ STUDENT_COLUMNS: Final = ("name", "student_id", "class", "score", "out_of", "to_
 TRY_COLUMNS: Final = ("name", "student_id", "number", "question", "try", "answer", "mark")
 HEADING_CHARACTERS: Final = 60
 _VERDICTS: Final = {answer_pb2.VERDICT_CORRECT: "correct", answer_pb2.VERDICT_WRONG: "wrong"}
+_OUTCOMES: Final = {
+    answer_pb2.OUTCOME_CORRECT: "correct",
+    answer_pb2.OUTCOME_WRONG: "wrong",
+    answer_pb2.OUTCOME_UNMARKED: "open",
+    answer_pb2.OUTCOME_RECEIVED: "received",
+}
 _POINTS: Final = {"correct": 1, "wrong": 0}
 _DECIMAL: Final = re.compile(r"(-?(?:0|[1-9][0-9]{0,5}))(?:[.,]([0-9]{1,5}))?")
 """A spreadsheet shows these without rounding."""
@@ -45,6 +51,8 @@ class AnswerTables:
     """By student and question, oldest first."""
     words: Mapping[str, str]
     """The reader's words for headings and outcomes."""
+    deleted: Mapping[tuple[str, str], answer_pb2.QuestionResult] = field(default_factory=dict)
+    """By student and question, the earlier tries whose texts were deleted."""
 
     def by_student(self, class_title: str) -> tuple[list[str], Iterator[Cells]]:
         """A row for each student, and a last one with each question's share of right answers."""
@@ -66,23 +74,37 @@ class AnswerTables:
         return self.words.get(key, key)
 
     @property
-    def _missing(self) -> str | None:
-        return self._word("deleted") if self.found.set.answers_expired else None
+    def _has_lost_answers(self) -> bool:
+        return self.found.set.answers_expired and not self.found.set.keeps_results
+
+    def _missing(self, student_id: str) -> str | None:
+        """Returns the cell of a question without a try. It is empty if the student had none."""
+        keys = [(student_id, each) for each in self.found.set.question_ids]
+        has_begun = any(key in self.tries or key in self.deleted for key in keys)
+        is_unknown = self._has_lost_answers or (self.found.set.results_expired and not has_begun)
+        return self._word("deleted") if is_unknown else None
+
+    def _outcome(self, key: tuple[str, str]) -> str:
+        """Returns the outcome of a student at a question; nothing without a try."""
+        earlier = _OUTCOMES[self.deleted[key].outcome] if key in self.deleted else ""
+        if earlier == "correct" or not self.tries.get(key):
+            return earlier
+        return outcome_of(counted_try(self.tries[key]))
 
     def _student_rows(self, class_title: str) -> Iterator[Cells]:
         questions = self.found.questions
         most = sum(each.kind != answer_pb2.QUESTION_KIND_FREE for each in questions)
         # Without the deleted answers, a score would be too low.
-        has_totals = most > 0 and not self.found.set.answers_expired
+        has_totals = most > 0 and not self._has_lost_answers
         counts: Counter[tuple[int, str]] = Counter()
         for student_id, name in self.students.items():
-            own = [self.tries.get((student_id, each.question_id)) for each in questions]
-            outcomes = [outcome_of(counted_try(each)) if each else "" for each in own]
+            outcomes = [self._outcome((student_id, each.question_id)) for each in questions]
             counts.update(enumerate(outcomes))
             totals: Cells = None, None, None
-            if has_totals and any(own):
+            if has_totals and any(outcomes):
                 totals = outcomes.count("correct"), most, outcomes.count("open")
-            marks = [_POINTS.get(at, self._word(at)) if at else self._missing for at in outcomes]
+            missing = self._missing(student_id)
+            marks = [_POINTS.get(at, self._word(at)) if at else missing for at in outcomes]
             yield name, student_id, class_title, *totals, *marks
         if has_totals:
             places = range(len(questions))
@@ -91,14 +113,19 @@ class AnswerTables:
 
     def _try_rows(self, decimal_sign: str) -> Iterator[Cells]:
         for student_id, name in self.students.items():
+            missing = self._missing(student_id)
             for number, question in enumerate(self.found.questions, 1):
                 start = name, student_id, number, question.text
-                tries = self.tries.get((student_id, question.question_id), ())
-                for place, each in enumerate(tries, 1):
+                key = student_id, question.question_id
+                tries, earlier = self.tries.get(key, ()), self.deleted.get(key)
+                if earlier is not None:
+                    outcome = self._word(_OUTCOMES[earlier.outcome])
+                    yield *start, earlier.tries, self._word("text_deleted"), outcome
+                for place, each in enumerate(tries, 1 + (earlier.tries if earlier else 0)):
                     text = _answer_cell(question, each.text, decimal_sign)
                     yield *start, place, text, self._word(outcome_of(each))
-                if not tries:
-                    yield *start, None, None, self._missing
+                if not tries and earlier is None:
+                    yield *start, None, None, missing
 
 
 def _percent(right: int, wrong: int) -> int | None:

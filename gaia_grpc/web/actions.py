@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
+from functools import partial
 from typing import Any
 
 from gaia.cluster.v1 import cluster_pb2
@@ -21,13 +22,15 @@ from gaia_grpc.errors import (
     PermissionDeniedError,
 )
 from gaia_grpc.web.access import OPERATOR, Visitor
+from gaia_grpc.web.config import WebConfig
 from gaia_grpc.web.json_form import plain
 from gaia_grpc.web.messages import MAX_TEXT, Request
 from gaia_grpc.web.signin.names import Names
-from gaia_grpc.web.topics import imports, own_classes, set_tables, sets
+from gaia_grpc.web.topics import imports, own_classes, results, set_tables, sets
 from gaia_grpc.web.topics.answers import delete_question, mark_answers, put_question
 from gaia_grpc.web.topics.failures import failed_tasks, kind_of
 from gaia_grpc.web.topics.lessons import export_lessons, read_latest
+from gaia_grpc.web.topics.links import issue_links
 from gaia_grpc.web.topics.seats import read_seats
 
 CLIENT_ID = "gaia-web"
@@ -35,18 +38,23 @@ SNOOZE_S = 300.0
 REQUEUED_AT_ONCE = 50
 READINGS: Mapping[str, Callable[[Client, Request, Names], Awaitable[dict[str, Any]]]] = {
     "export_lessons": export_lessons,
+    "export_results": results.export_results,
     "export_set": set_tables.export_set,
+    "find_copies": sets.find_copies,
     "read_names": imports.read_names,
+    "read_results": results.read_results,
     "read_set": imports.read_set,
     "write_set": set_tables.write_set,
 }
 """The actions that change nothing, and so are for readers too."""
-EXPORTS = ("export_lessons", "export_set", "write_set")
+EXPORTS = ("export_lessons", "export_results", "export_set", "read_results", "write_set")
 
 Action = Callable[[Client, Visitor, Request], Awaitable[dict[str, Any]]]
 
 
-async def act(client: Client, visitor: Visitor, request: Request, names: Names) -> dict[str, Any]:
+async def act(
+    client: Client, visitor: Visitor, request: Request, names: Names, config: WebConfig
+) -> dict[str, Any]:
     """Does what `do` says; returns the fields of the answer.
 
     Raises:
@@ -55,9 +63,11 @@ async def act(client: Client, visitor: Visitor, request: Request, names: Names) 
     name = request.text("do", required=True)
     if name in READINGS:
         return await READINGS[name](client, request, names)
-    action = TEACHER_ACTIONS.get(name) or OPERATOR_ACTIONS.get(name)
+    actions = dict(TEACHER_ACTIONS)
+    actions["issue_links"] = partial(issue_links, config=config)
+    action = actions.get(name) or OPERATOR_ACTIONS.get(name)
     if action is None:
-        known = ", ".join([*TEACHER_ACTIONS, *READINGS, *OPERATOR_ACTIONS])
+        known = ", ".join([*actions, *READINGS, *OPERATOR_ACTIONS])
         raise InvalidArgumentError(f"do must be one of {known}")
     if name in OPERATOR_ACTIONS and visitor.role != OPERATOR:
         raise PermissionDeniedError(f"only operators may {name}; use the operators' link")
@@ -172,6 +182,7 @@ TEACHER_ACTIONS: Mapping[str, Action] = {
     "put_set": sets.put_set,
     "set_state": sets.set_state,
     "lead_set": sets.lead_set,
+    "assign_set": sets.assign_set,
     "copy_set": sets.copy_set,
     "delete_set": sets.delete_set,
     "remove_answers": sets.remove_answers,

@@ -44,6 +44,8 @@ PAGES = (
     "/sets/{ids:path}",
     "/edit/{ids:path}",
     "/projector/{ids:path}",
+    "/results/{ids:path}",
+    "/links/{ids:path}",
     "/names",
     "/names/{ids:path}",
     "/cluster",

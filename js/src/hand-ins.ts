@@ -4,7 +4,7 @@ import { attempt } from "./store.js";
 
 const PREFIX = "gaia.answer.";
 const DAY_MS = 86_400_000;
-/** The cluster's default for `answer.retention`. */
+/** The default of `answer.retention` on a cluster from before version 0.6. */
 const KEPT_MS = 7 * DAY_MS;
 
 export interface HandIn {

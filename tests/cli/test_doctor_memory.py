@@ -1,8 +1,9 @@
 """What the doctor says about the bounds of memory."""
 
+import pytest
 from gaia.cluster.v1 import cluster_pb2
 
-from gaia_grpc.cli.upkeep.memory import judge_memory
+from gaia_grpc.cli.upkeep.memory import judge_memory, judge_retention
 from gaia_grpc.common.memory_plan import MIB
 
 
@@ -34,3 +35,24 @@ def test_it_names_the_peer_that_a_bound_does_not_fit():
 
 def test_a_peer_that_is_too_old_to_tell_its_memory_is_left_out():
     assert not judge(0, 1_000, 8_192, 0).warning
+
+
+@pytest.mark.parametrize(
+    ("value", "default", "used_bytes", "advises"),
+    [
+        ("7d", "35d", 1, True),
+        ("7d", "35d", 0, False),
+        ("3d", "35d", 1, False),
+        ("7d", "7d", 1, False),
+    ],
+)
+def test_it_advises_on_the_new_retention_only_where_the_old_default_deletes_answers(
+    value, default, used_bytes, advises
+):
+    setting = {"name": "answer.retention", "value": value, "default_value": default}
+    found = cluster_pb2.GetSettingsResponse(
+        settings={"settings": [setting]},
+        memory=[{"setting": "answer.max_mib", "used_bytes": used_bytes}],
+    )
+    advice = [(at.well, "answer.retention=35d" in at.text) for at in judge_retention(found)]
+    assert advice == [(True, True)] * advises

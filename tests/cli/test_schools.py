@@ -39,6 +39,23 @@ def run(capsys: pytest.CaptureFixture[str]) -> Run:
     return command
 
 
+async def open_and_answer_a_set(client):
+    made = await client.sets.put("5b", "Fractions", [Question(**NUMBER)], state=OPEN)
+    for text in ("75", "0.75"):
+        await client.answers.submit("5b", "ana", "gaia", made.question_ids[0], text)
+    await client.sets.assign("5b", made.set_id, shows_right_answers=True)
+    await client.joining.issue_links("5b")
+    return made
+
+
+async def check_the_moved_set(client, made):
+    [result] = [each async for each in client.sets.results("5b")]
+    assert (result.score.right, result.questions[0].tries) == (1, 2)
+    arrived = (await client.sets.get("5b", result.set_id)).set
+    assert (arrived.open_ms, arrived.shows_right_answers) == (made.open_ms, True)
+    assert (await client.joining.links("5b")).links == []
+
+
 @pytest.mark.uncounted
 async def test_an_operator_moves_a_school(
     run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -65,13 +82,16 @@ async def test_an_operator_moves_a_school(
         await run("budgets set oak 20.5 --per 30d --school oak")
         await cells.old.cluster.update_settings(dict(SWITCHES))
         await cells.old.own_classes.change("5b", names={"ana": "Ana Berg"})
-        await cells.old.sets.put("5b", "Fractions", [Question(**NUMBER)], state=OPEN)
+        made = await open_and_answer_a_set(cells.old)
+        scores = await run("sets results 5b")
         assert "classroom.own_classes=on" in await run("schools move oak --to south", 1)
         await cells.new.cluster.update_settings(dict(SWITCHES))
         assert await run("schools move oak --to south") == "oak: moved to south; classrooms: 1"
         assert [(at.title, at.state) async for at in cells.new.sets.list("5b")] == [
             ("Fractions", CLOSED)
         ]
+        assert await run("sets results 5b --school oak") == scores
+        await check_the_moved_set(cells.new, made)
         assert (await cells.new.joining.get("5b")).members[0].name == "Ana Berg"
         assert "oak 20.50 0.00 0.00 0 30d" in await run("budgets --school oak")
         assert (await cells.new.classrooms.get("5b")).classroom.school_id == "oak"

@@ -13,7 +13,7 @@ from tests.state.harness import Log
 from tests.support.pages import ROOT
 
 MEASURED = {
-    "answer.max_mib": "question answer question_set",
+    "answer.max_mib": "question answer question_set results",
     "metrics.max_history_mib": "history",
     "metrics.max_window_mib": "window",
     "request.max_mib": "request series",
@@ -23,8 +23,8 @@ COUNTED = {
     "access.max_principals": "principal",
     "alert.max_interventions": "intervention",
     "alert.retained_events": "alert_events",
-    "classroom.max_classrooms": "classroom seats join names devices place",
-    "classroom.max_members": "groups",
+    "classroom.max_classrooms": "classroom seats join names devices place links",
+    "classroom.max_members": "groups reopened",
     "lesson.max_records": "lessons",
     "lock.max_locks": "lock",
     "lock.max_waiters": "lock_wait",

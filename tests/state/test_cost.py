@@ -186,6 +186,11 @@ class World(School):
         self.do(submit_answer=self.in_a_set())
         return {"classroom_id": self.last_set.classroom_id, "set_id": self.last_set.set_id}
 
+    def results(self):
+        named = self.answered_set()
+        tries = {"question_id": self.last_set.question_ids[0], "tries": 1, "outcome": 1}
+        return {**named, "results": [{"student_id": self.name(), "questions": [tries]}]}
+
     def marks(self, answer_id):
         return {"classroom_id": ROOM, "answer_ids": [answer_id], "verdict": WRONG}
 
@@ -315,6 +320,9 @@ BODIES = {
     "leave_name": World.joined,
     "confirm_names": World.waiting,
     "lead_set": lambda w: {**w.answered_set(), "paused": True},
+    "assign_set": lambda w: {**w.answered_set(), "due_ms": w.now_ms + DAY_MS},
+    "import_results": World.results,
+    "issue_links": World.own_class,
     "report_places": World.places,
     "put_own_class": lambda w: {**w.own_class(), "add_names": ["Cem"]},
 }

@@ -29,6 +29,8 @@ STAYS = {
     "SkipRecord": "at_ms length_ms",
     "SnapshotHeader": "elapsed_ms wall_ms",
     "TimeShift": "since_ms by_ms",
+    # A date that a teacher has chosen, and two times that only responses have.
+    "QuestionSet": "due_ms answers_expire_ms results_expire_ms",
     # Work times and lengths.
     "BudgetRecord": "period_ms",
     "CallSeriesRecord": "expire_ms due_ms",

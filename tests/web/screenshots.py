@@ -26,6 +26,7 @@ from tests.support.doors import fetch
 from tests.web.browser import open_browser, visit
 from tests.web.join.room import ON, open_room, pick
 from tests.web.sets.ice import NAMES, SETTINGS, begin_ice, go_on
+from tests.web.sets.weekly import WeeklyClass, past_cluster, walk
 from tests.web.stage import set_stage, stage_pause, stage_quiz
 from tests.web.support import WebProcess, web_processes
 
@@ -133,6 +134,22 @@ async def take_grid() -> None:
                 await take(browser, web, wall)
 
 
+async def take_results() -> None:
+    """Takes the pictures of a term's results, and of the cards for homework."""
+    async with past_cluster() as cluster, cluster.client() as client:
+        term = WeeklyClass(client)
+        await term.found()
+        await walk(cluster, term, stays_on=True)
+        with WebProcess(cluster.addresses) as web:
+            async with open_browser() as browser:
+                await take(browser, web, Picture("results", f"/results/{term.id}", height=440))
+                link = f"{web.origin}/links/{term.id}#{web.tokens.teacher}"
+                async with visit(browser, link, viewport={"width": 720, "height": 330}) as visitor:
+                    await visitor.page.locator(".rows li").first.wait_for()
+                    await visitor.page.emulate_media(media="print")
+                    await visitor.page.screenshot(path=IMAGES / "cards.png")
+
+
 async def take(browser: object, web: WebProcess, picture: Picture) -> None:
     """Opens the page anew and saves its picture."""
     token = web.tokens.operator if picture.path.startswith("/cluster") else web.tokens.teacher
@@ -140,7 +157,9 @@ async def take(browser: object, web: WebProcess, picture: Picture) -> None:
     link = f"{web.origin}{picture.path}#{token}"
     async with visit(browser, link, "kim", viewport=size, color_scheme=picture.scheme) as visitor:
         page: Page = visitor.page
-        drawn = ".seat, .progress, .tiles, .verdict, .outcomes, .topic, .task, .wall"
+        drawn = (
+            ".seat, .progress, .tiles, .verdict, .outcomes, .topic, .task, .wall, .results table"
+        )
         await page.locator(drawn).first.wait_for()
         if picture.key:
             await page.keyboard.press(picture.key)
@@ -185,3 +204,4 @@ if __name__ == "__main__":
     asyncio.run(take_all())
     asyncio.run(take_records())
     asyncio.run(take_grid())
+    asyncio.run(take_results())

@@ -285,6 +285,7 @@ def _print_deletion(student: str, answer: DeleteStudentDataResponse, json_output
             f"{counted(answer.removed_alerts, 'alert')}, "
             f"{counted(answer.removed_lessons, 'lesson')}, "
             f"{counted(answer.removed_answers, 'written answer')}, "
+            f"{counted(answer.removed_results, 'older result')}, "
             f"{counted(answer.removed_memberships, 'membership')}"
         )
     if answer.id_is_shared and SCHOOL.get():

@@ -25,6 +25,7 @@ from gaia_grpc.rosters.writer import PREFIX_LEVEL
 
 LOOK_S = 0.2
 SETS_LEVEL = 22
+RESULTS_LEVEL = 26
 
 
 async def move_school(
@@ -136,8 +137,13 @@ async def _copy_questions(old: Client, new: Client, classroom_ids: Sequence[str]
 
 
 async def _copy_sets_and_names(old: Client, new: Client, classroom_ids: Sequence[str]) -> None:
-    """An open set arrives closed, since its students would get their attempts back."""
-    had, has = [(await each.cluster.status()).feature_level >= SETS_LEVEL for each in (old, new)]
+    """Results move with their sets, and texts stay behind. An open set arrives closed."""
+    levels = [(await each.cluster.status()).feature_level for each in (old, new)]
+    had, has = [each >= SETS_LEVEL for each in levels]
+    if levels[0] >= RESULTS_LEVEL > levels[1]:
+        raise FailedPreconditionError(
+            "the other cell would lose the students' results: upgrade its peers first"
+        )
     for room in classroom_ids:
         if has:  # what an earlier stay or attempt has left
             for left in [each async for each in new.sets.list(room)]:
@@ -145,13 +151,19 @@ async def _copy_sets_and_names(old: Client, new: Client, classroom_ids: Sequence
         if not had:
             continue
         for each in [each async for each in old.sets.list(room)]:
-            await new.sets.put(
+            found = await old.sets.get(room, each.set_id)
+            made = await new.sets.put(
                 room,
                 each.title,
-                (await old.sets.get(room, each.set_id)).questions,
+                found.questions,
                 state=SET_STATE_CLOSED if each.state == SET_STATE_OPEN else each.state,
                 decimal_comma=each.decimal_comma,
             )
+            if levels[0] >= RESULTS_LEVEL:
+                results = [at async for at in old.sets.results(room, set_id=each.set_id)]
+                await new.sets.import_results(made, found.set, results)
+                if each.shows_right_answers:
+                    await new.sets.assign(room, made.set_id, shows_right_answers=True)
         members = (await old.joining.get(room)).members
         if names := {each.student_id: each.name for each in members if each.name}:
             await new.own_classes.change(room, names=names)

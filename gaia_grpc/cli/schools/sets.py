@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
 from dataclasses import asdict
 from functools import partial
 from pathlib import Path
@@ -20,6 +21,7 @@ from gaia.answer.v1.answer_pb2 import (
     Question,
     QuestionKind,
     QuestionSet,
+    Result,
     SetState,
 )
 from google.protobuf.json_format import MessageToDict
@@ -41,17 +43,22 @@ from gaia_grpc.cli.output import (
 from gaia_grpc.cli.schools.lessons import ClassroomArgument
 from gaia_grpc.client import Client
 from gaia_grpc.common.question_limits import MAX_SET_SIZE
-from gaia_grpc.errors import ConfigError, InvalidArgumentError
+from gaia_grpc.errors import ConfigError, InvalidArgumentError, NotFoundError
 from gaia_grpc.files.apart import read_apart
 from gaia_grpc.files.grids import MAX_FILE_BYTES
 from gaia_grpc.files.questions.sets import ImportedSet, read_set, write_set
 from gaia_grpc.files.questions.tables import Layout, Reading
+from gaia_grpc.files.result_tables import ResultTable
 from gaia_grpc.files.sources import one_source
+from gaia_grpc.files.spreadsheets import csv_text
 
-Result = TypeVar("Result")
+Value = TypeVar("Value")
 MAX_SETS = 1_000
 
-app = typer.Typer(help="Sets of questions: import, open, close and copy.", rich_markup_mode=None)
+app = typer.Typer(
+    help="Sets of questions: import, open, close, copy, and read the results.",
+    rich_markup_mode=None,
+)
 
 SetArgument = Annotated[str, typer.Argument(metavar="SET", help="Id of the set.")]
 ColumnsOption = Annotated[
@@ -254,6 +261,34 @@ def close_set(
     _print_set(changed, json_output)
 
 
+@app.command("results")
+def show_results(
+    classroom: ClassroomArgument,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Print the scores of a classroom as CSV: a row for each student, a column for each set."""
+
+    async def read(client: Client) -> tuple[ResultTable, list[Result], dict[str, str | None]]:
+        table = ResultTable([each async for each in client.sets.list(classroom)])
+        results = [each async for each in client.sets.results(classroom, page_size=1_000)]
+        names: dict[str, str | None] = {}
+        with suppress(NotFoundError):  # an open cluster needs no roster
+            names |= {
+                at.student_id: at.name for at in (await client.joining.get(classroom)).members
+            }
+        return table, results, names
+
+    table, results, names = _run(cluster, read)
+    if json_output:
+        print_json(answer_pb2.ListResultsResponse(results=results))
+        return
+    for each in results:
+        table.add(each)
+    students = {each: names.get(each) for each in sorted({*names, *table.student_ids})}
+    sys.stdout.buffer.write(csv_text(*table.sheet(students, classroom, {})).encode())
+
+
 @app.command("copy")
 def copy_set(
     classroom: ClassroomArgument,
@@ -293,8 +328,8 @@ def _get(cluster: str, classroom: str, set_id: str) -> GetSetResponse:
     return ask(cluster, lambda peer: peer.answers.GetSet, request)
 
 
-def _run(cluster: str, work: Callable[[Client], Awaitable[Result]]) -> Result:
-    async def run() -> Result:
+def _run(cluster: str, work: Callable[[Client], Awaitable[Value]]) -> Value:
+    async def run() -> Value:
         async with connect(cluster, timeout=DEFAULT_TIMEOUT_S) as client:
             return await work(client)
 

@@ -9,7 +9,7 @@ from typing import Final
 
 from gaia.access.v1.access_pb2 import AuditEvent
 from gaia.alert.v1.alert_pb2 import AlertChange, Severity
-from gaia.answer.v1.answer_pb2 import Place
+from gaia.answer.v1.answer_pb2 import Outcome, Place, Result
 from gaia.classroom.v1.student_data_pb2 import StudentData
 from gaia.metrics.v1.metrics_pb2 import Aggregate
 
@@ -187,6 +187,11 @@ def _about_school(data: StudentData) -> Iterator[str]:
     )  # fmt: skip
 
 
+def _score_cells(result: Result) -> tuple[int | None, ...]:
+    score = result.score
+    return (score.right, score.out_of, score.unmarked) if result.HasField("score") else (None,) * 3
+
+
 def _about_work(data: StudentData) -> Iterator[str]:
     yield _section(
         "Written answers",
@@ -200,6 +205,22 @@ def _about_work(data: StudentData) -> Iterator[str]:
                 each.answer.mark.hint or None,
             )
             for each in data.answers
+        ),
+    )  # fmt: skip
+    yield _section(
+        "Results in sets",
+        "They are kept longer than the written answers. For each answered question they have the "
+        "outcome, and in brackets the number of tries.",
+        "Class, Set, Right, Out of, Not marked, Questions",
+        (
+            (
+                each.result.classroom_id, each.title, *_score_cells(each.result),
+                ", ".join(
+                    f"{enum_word(Outcome.Name, at.outcome, 'OUTCOME')} ({at.tries})"
+                    for at in each.result.questions
+                ) or None,
+            )
+            for each in data.results
         ),
     )  # fmt: skip
     yield _section(

@@ -14,8 +14,9 @@ from gaia_grpc.errors import GaiaError
 
 Tables = Sequence[cluster_pb2.TableMemory]
 
+OLD_RETENTION = "7d"
 AT_THE_BOUND = {
-    "answer.max_mib": "new answers are refused",
+    "answer.max_mib": "old answers to sets are deleted early, then new answers are refused",
     "metrics.max_history_mib": "the oldest past windows are dropped",
     "metrics.max_window_mib": "metrics that the detector does not need count as missing",
     "request.max_mib": "writes with a request_id are refused",
@@ -33,6 +34,23 @@ def check_memory(addresses: Sequence[str], living: Living, timeout_s: float) -> 
         return
     if found.memory:
         yield from judge_memory(found.memory, living)
+    yield from judge_retention(found)
+
+
+def judge_retention(found: cluster_pb2.GetSettingsResponse) -> Iterator[Finding]:
+    """An upgrade keeps the old default of `answer.retention`, which is short for a class."""
+    has_answers = any(each.used_bytes for each in found.memory if each.setting == "answer.max_mib")
+    for each in found.settings.settings:
+        is_old = (
+            each.name == "answer.retention" and each.value == OLD_RETENTION != each.default_value
+        )
+        if is_old and has_answers:
+            text = (
+                f"written answers are deleted after {each.value}, so a weekly class loses last "
+                f"week's texts. A new cluster keeps them for {each.default_value}. If your privacy "
+                f"notice allows that, run `gaia settings set {each.name}={each.default_value}`"
+            )
+            yield Finding("retention", True, text, warning=True)
 
 
 def judge_memory(tables: Tables, living: Living) -> list[Finding]:

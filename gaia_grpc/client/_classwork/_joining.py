@@ -113,7 +113,53 @@ class JoiningApi:
         )
         return answer.confirmed
 
+    async def issue_links(
+        self,
+        classroom_id: str,
+        *,
+        replace: Sequence[str] = (),
+        request_id: str = "",
+        timeout: Seconds | None = None,
+    ) -> int:
+        """Gives each student a personal link unless she has one; returns how many are new.
+
+        The students in `replace` get new links, and their old ones stop working.
+        """
+        request = join_pb2.IssueLinksRequest(
+            classroom_id=classroom_id, replace_student_ids=replace, request_id=request_id
+        )
+        response = await self._connection.call(
+            lambda peer: peer.joining.IssueLinks, request, timeout=timeout
+        )
+        return response.issued
+
+    async def links(
+        self,
+        classroom_id: str,
+        *,
+        consistency: Consistency = LINEARIZABLE,
+        timeout: Seconds | None = None,
+    ) -> join_pb2.ListLinksResponse:
+        """Reads the ids of the personal links. Only a web process can make addresses of them."""
+        request = join_pb2.ListLinksRequest(classroom_id=classroom_id, consistency=consistency)
+        return await self._connection.call(
+            lambda peer: peer.joining.ListLinks, request, timeout=timeout
+        )
+
     # --- doors
+
+    async def look_up_link(
+        self,
+        link_id: str,
+        *,
+        consistency: Consistency = LINEARIZABLE,
+        timeout: Seconds | None = None,
+    ) -> join_pb2.LookUpLinkResponse:
+        """Reads the student and the key of a link. Raises `NotFoundError` (NO_SUCH_LINK)."""
+        request = join_pb2.LookUpLinkRequest(link_id=link_id, consistency=consistency)
+        return await self._connection.call(
+            lambda peer: peer.joining.LookUpLink, request, timeout=timeout
+        )
 
     async def look_up(
         self, code: str, *, consistency: Consistency = LINEARIZABLE, timeout: Seconds | None = None
@@ -132,11 +178,13 @@ class JoiningApi:
         hold_key: str,
         *,
         earlier_key: str = "",
+        has_unsent_text: bool = False,
         timeout: Seconds | None = None,
     ) -> join_pb2.Hold:
         """Takes a name under a device's secret key. Raises `AlreadyExistsError` (NAME_HELD).
 
-        With the key of its last hold as `earlier_key`, a device sees its answers again.
+        With the key of its last hold as `earlier_key`, a device sees its answers again. With
+        `has_unsent_text`, a device that the cluster does not remember waits for the teacher.
         """
         request = join_pb2.TakeNameRequest(
             code=code,
@@ -144,6 +192,7 @@ class JoiningApi:
             student_id=student_id,
             hold_key=hold_key,
             earlier_key=earlier_key,
+            has_unsent_text=has_unsent_text,
         )
         taken = await self._connection.call(
             lambda peer: peer.joining.TakeName, request, timeout=timeout

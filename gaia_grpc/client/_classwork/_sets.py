@@ -11,6 +11,7 @@ from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
+from gaia_grpc.common.question_limits import MAX_IMPORTED_RESULTS
 
 
 @checked_api
@@ -126,6 +127,97 @@ class SetsApi:
             lambda peer: peer.answers.LeadSet, request, timeout=timeout
         )
         return stored.set
+
+    async def assign(
+        self,
+        classroom_id: str,
+        set_id: str,
+        *,
+        due_ms: int | None = None,
+        shows_right_answers: bool | None = None,
+        reopen_for: str = "",
+        close_for: str = "",
+        request_id: str = "",
+        timeout: Seconds | None = None,
+    ) -> answer_pb2.QuestionSet:
+        """Opens a set as homework until `due_ms`; 0 removes the due time, and None keeps it.
+
+        `shows_right_answers` lets students read the right answers once the set is closed.
+        `reopen_for` opens a closed set for the student with this id, and `close_for` ends that.
+
+        Raises:
+            InvalidArgumentError: `due_ms` is past, or more than 60 days ahead (BAD_DUE_TIME).
+        """
+        request = answer_pb2.AssignSetRequest(
+            classroom_id=classroom_id,
+            set_id=set_id,
+            due_ms=due_ms,
+            shows_right_answers=shows_right_answers,
+            reopen_student_id=reopen_for,
+            close_student_id=close_for,
+            request_id=request_id,
+        )
+        stored = await self._connection.call(
+            lambda peer: peer.answers.AssignSet, request, timeout=timeout
+        )
+        return stored.set
+
+    def results(
+        self,
+        classroom_id: str,
+        *,
+        set_id: str = "",
+        student_id: str = "",
+        only_scores: bool = False,
+        only_deleted: bool = False,
+        page_size: int = 0,
+        consistency: Consistency = LINEARIZABLE,
+    ) -> AsyncIterator[answer_pb2.Result]:
+        """Yields the results by set and student. They remain when the answers have expired.
+
+        `only_scores` leaves out the single questions. `only_deleted` counts only the answers that
+        `answers.list` no longer returns.
+        """
+        request = answer_pb2.ListResultsRequest(
+            classroom_id=classroom_id,
+            set_id=set_id,
+            student_id=student_id,
+            only_scores=only_scores,
+            only_deleted=only_deleted,
+            page_size=page_size,
+            consistency=consistency,
+        )
+        return pages(self._connection, lambda peer: peer.answers.ListResults, request, "results")
+
+    async def import_results(
+        self,
+        target: answer_pb2.QuestionSet,
+        source: answer_pb2.QuestionSet,
+        results: Sequence[answer_pb2.Result],
+    ) -> int:
+        """Copies the results of another cluster's set `source` to its copy; for operators.
+
+        Returns how many were stored. A student who has answered in `target` is skipped.
+        """
+        ids, count = dict(zip(source.question_ids, target.question_ids, strict=True)), 0
+        for start in range(0, max(len(results), 1), MAX_IMPORTED_RESULTS):
+            request = answer_pb2.ImportResultsRequest(
+                classroom_id=target.classroom_id,
+                set_id=target.set_id,
+                results=results[start : start + MAX_IMPORTED_RESULTS],
+                source=source,
+            )
+            for result in request.results:
+                # A teacher may have added a question since the source was read.
+                known = [each for each in result.questions if each.question_id in ids]
+                result.ClearField("questions")
+                for each in known:
+                    result.questions.add(
+                        question_id=ids[each.question_id], tries=each.tries, outcome=each.outcome
+                    )
+            stored = await self._connection.call(lambda peer: peer.answers.ImportResults, request)
+            count += stored.imported
+        return count
 
     async def copy(
         self, classroom_id: str, set_id: str, to_classroom_id: str, *, request_id: str = ""

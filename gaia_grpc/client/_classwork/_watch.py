@@ -31,9 +31,11 @@ class SetView(_SetItems):
     """The `sets` of a classroom, oldest first, with the watched `questions` and their `answers`.
 
     It is a tuple of these three. Beside them, `places` says where the students are, sorted by id.
+    In a watch of one set, `deleted` has the results of the answers that are no longer stored.
     """
 
     places: Sequence[answer_pb2.Place] = ()
+    deleted: Sequence[answer_pb2.Result] = ()
 
 
 async def read_waiting(
@@ -72,11 +74,11 @@ async def watch_sets(
         async for update in updates:
             for name, records in known.items():
                 update.apply(name, records)
-            sets, questions, answers, places = (
+            sets, questions, answers, results, places = (
                 [records[key] for key in sorted(records)] for records in known.values()
             )
             view = SetView(sets, questions, answers)
-            view.places = places
-            if last is None or view != last or view.places != last.places:
+            view.places, view.deleted = places, results
+            if last is None or (view, places, results) != (last, last.places, last.deleted):
                 last = view
                 yield view

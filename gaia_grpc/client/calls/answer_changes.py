@@ -16,6 +16,7 @@ RECORDS: Final = {
     "sets": ("set_id", "removed_set_ids"),
     "questions": ("question_id", "removed_question_ids"),
     "answers": ("answer_id", "removed_answer_ids"),
+    "results": ("student_id", "removed_result_ids"),
     "places": ("student_id", "removed_place_ids"),
 }
 """The kinds of record, each with the fields of its id and of the removed ones."""

@@ -12,6 +12,7 @@ from gaia.join.v1 import join_pb2
 from gaia_grpc.common.roster_limits import (
     CODE_CHARACTERS,
     CODE_LETTERS,
+    LINK_CHARACTERS,
     MAX_JOINED,
     MAX_OWN_STUDENTS,
     MAX_TYPED_NAME_CHARACTERS,
@@ -67,14 +68,19 @@ def _open(request: join_pb2.OpenJoinRequest) -> Change:
     return Change(command_pb2.Command(open_join=body), idempotent=True)
 
 
-def _held(request: Any, code: str = "", earlier_key: str = "") -> join_record_pb2.HeldName:
+def _held(request: Any) -> join_record_pb2.HeldName:
     return join_record_pb2.HeldName(
         classroom_id=request.classroom_id,
         student_id=request.student_id,
         key_sha256=hash_of(request.hold_key),
-        earlier_key_sha256=hash_of(earlier_key),
-        code=code,
     )
+
+
+def _take(request: join_pb2.TakeNameRequest) -> Change:
+    body = _held(request)
+    body.code, body.has_unsent_text = request.code, request.has_unsent_text
+    body.earlier_key_sha256 = hash_of(request.earlier_key)
+    return Change(command_pb2.Command(take_name=body), idempotent=True)
 
 
 def _place(outcome: Outcome) -> dict[str, Any]:
@@ -114,6 +120,13 @@ class JoinService(Service):
         rules={**BY_ID, "names": Items(CONFIRMED, MAX_JOINED)},
         answer={"confirmed": lambda result: result.changed_count},
     )
+    IssueLinks = write(
+        TEACHER,
+        audited=True,
+        rules={**BY_ID, "replace_student_ids": SchoolIds(MAX_JOINED)},
+        answer={"issued": lambda result: result.changed_count},
+    )
+    ListLinks = read(TEACHER, audited=True, rules=BY_ID)
     PutOwnClass = write(
         TEACHER,
         audited=True,
@@ -148,14 +161,12 @@ class JoinService(Service):
     # --- doors
 
     LookUpCode = read(DOOR, audited=True, rules={"code": CODE})
+    LookUpLink = read(DOOR, audited=True, rules={"link_id": text(LINK_CHARACTERS)})
     TakeName = change(
         DOOR,
         audited=True,
         rules={**HOLD, "code": CODE, "earlier_key": NAME},
-        command=lambda request: Change(
-            command_pb2.Command(take_name=_held(request, request.code, request.earlier_key)),
-            idempotent=True,
-        ),
+        command=_take,
         answer=lambda done: join_pb2.TakeNameResponse(hold=done.result.hold, **_place(done)),
         retry=SAME_KEY,
     )

@@ -20,7 +20,7 @@ from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.listing import CHUNKS
 from gaia_grpc.services.progress import Progress
-from gaia_grpc.state.base.commands import SETS_LEVEL
+from gaia_grpc.state.base.commands import RESULTS_LEVEL, SETS_LEVEL
 from gaia_grpc.state.base.topics import classroom_answers, roster
 
 INTERVAL_S: Final = 5.0
@@ -40,6 +40,7 @@ class Picture(NamedTuple):
     sets: Records
     questions: Records
     answers: Records
+    results: Records
 
 
 async def watch_answers(
@@ -51,7 +52,7 @@ async def watch_answers(
     timeout_s = ingress.consensus.default_timeout_ms / 1000
     asked = query_pb2.AnswerChangesQuery(watch=request, after=READ_ALL)
     query = signed(query_pb2.Query(answer_changes=asked))
-    sent, is_owed = Picture({}, {}, {}), True
+    sent, is_owed = Picture({}, {}, {}, {}), True
     # Each read checks the credential and the school. Only the roster decides whose answers show.
     members = roster(request.classroom_id)
     sight, sight_s, restored_index = log.topic_version(members), 0.0, 0
@@ -103,7 +104,7 @@ async def _read_all(
 ) -> Picture:
     """A question that does not exist has no answers."""
 
-    async def listed(name: str, **fields: str) -> list[Any]:
+    async def listed(name: str, **fields: object) -> list[Any]:
         body: Any = {name: {"classroom_id": request.classroom_id, **fields}}
         try:
             return await _read(ingress, query_pb2.Query(**body))
@@ -125,7 +126,12 @@ async def _read_all(
     for question_id in wanted:
         found = await listed("list_answers", question_id=question_id)
         answers.update({each.answer_id: each for each in found})
-    return Picture(sets, questions, answers)
+    results = []
+    if request.set_id and ingress.has_level(RESULTS_LEVEL):
+        # After the answers: one that is deleted in between then counts twice until the next read,
+        # and is not missing.
+        results = await listed("list_results", set_id=request.set_id, only_deleted=True)
+    return Picture(sets, questions, answers, {each.student_id: each for each in results})
 
 
 async def _read(ingress: Ingress, query: query_pb2.Query) -> list[Any]:
@@ -145,7 +151,7 @@ async def _read(ingress: Ingress, query: query_pb2.Query) -> list[Any]:
 
 def _changes(before: Picture, now: Picture) -> Iterator[answer_pb2.WatchAnswersResponse]:
     """Yields the differences, in messages no larger than one read."""
-    for noun, old, new in zip(("set", "question", "answer"), before, now, strict=True):
+    for noun, old, new in zip(("set", "question", "answer", "result"), before, now, strict=True):
         most, field = CHUNKS[f"list_{noun}s"]
         changed = [record for key, record in new.items() if key not in old or old[key] != record]
         parts: list[dict[str, Any]] = [

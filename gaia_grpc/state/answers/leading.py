@@ -5,6 +5,7 @@ None of it changes the set's version, so an editor that is open meanwhile can st
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Final
 
 from gaia.answer.v1.answer_pb2 import SET_STATE_OPEN, QuestionSet
@@ -27,9 +28,7 @@ class Leading:
     def __init__(self, context: Context, store: AnswerStore) -> None:
         self._context = context
         self._store = store
-        self._timers: dict[str, Timer] = {}
-        context.timers.register(TIMER, self._due)
-        store.on_lead_end = self._set_timer
+        add_set_timer(context, store, TIMER, lambda record: record.lead_end_ms, self._end)
 
     def lead(self, known: QuestionSet, body: answer_record_pb2.LeadSet) -> QuestionSet:
         for each in (body.paced_question_id, body.reveal_question_id, body.unreveal_question_id):
@@ -58,14 +57,28 @@ class Leading:
     def _end(self, known: QuestionSet) -> None:
         self.lead(known, answer_record_pb2.LeadSet(paused=False, paced_question_id=""))
 
-    def _due(self, key: int | str) -> None:
-        classroom_id, set_id = str(key).split("\n")
-        del self._timers[str(key)]
-        self._end(self._store.room(classroom_id).sets[set_id])
 
-    def _set_timer(self, record: QuestionSet, due_ms: int) -> None:
-        timers, key = self._context.timers, f"{record.classroom_id}\n{record.set_id}"
-        if known := self._timers.pop(key, None):
-            timers.cancel(known)
-        if due_ms:
-            self._timers[key] = timers.schedule(due_ms, TIMER, key)
+def add_set_timer(
+    context: Context,
+    store: AnswerStore,
+    kind: str,
+    time_of: Callable[[QuestionSet], int],
+    action: Callable[[QuestionSet], None],
+) -> None:
+    """Runs `action` for each set at its `time_of`, unless that is 0."""
+    timers: dict[str, Timer] = {}
+
+    def fire(key: int | str) -> None:
+        classroom_id, set_id = str(key).split("\n")
+        del timers[str(key)]
+        action(store.room(classroom_id).sets[set_id])
+
+    def follow(record: QuestionSet, is_removed: bool) -> None:
+        key = f"{record.classroom_id}\n{record.set_id}"
+        if known := timers.pop(key, None):
+            context.timers.cancel(known)
+        if not is_removed and (due_ms := time_of(record)):
+            timers[key] = context.timers.schedule(due_ms, kind, key)
+
+    context.timers.register(kind, fire)
+    store.followers.append(follow)

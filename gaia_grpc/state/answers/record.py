@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple, TypeAlias
 
@@ -13,6 +14,8 @@ Verdict: TypeAlias = answer_pb2.Verdict.ValueType
 NO_VERDICT: Final = answer_pb2.VERDICT_UNSPECIFIED
 CORRECT: Final = answer_pb2.VERDICT_CORRECT
 WRONG: Final = answer_pb2.VERDICT_WRONG
+Outcome: TypeAlias = answer_pb2.Outcome.ValueType
+OUTCOMES: Final = {CORRECT: answer_pb2.OUTCOME_CORRECT, WRONG: answer_pb2.OUTCOME_WRONG}
 
 CHOICE: Final = answer_pb2.QUESTION_KIND_CHOICE
 NUMBER: Final = answer_pb2.QUESTION_KIND_NUMBER
@@ -90,6 +93,25 @@ class TeacherMark(NamedTuple):
     mark_ms: int
 
 
+class Tally(NamedTuple):
+    """Some of a student's tries at one question; see `QuestionResult`."""
+
+    tries: int = 0
+    outcome: Outcome = answer_pb2.OUTCOME_UNSPECIFIED
+
+    def followed_by(self, answers: Iterable[Answer]) -> Tally:
+        """Adds later tries. A right try counts, and otherwise the last one."""
+        tries, outcome = self
+        for answer in answers:
+            tries += 1
+            if outcome != answer_pb2.OUTCOME_CORRECT:
+                outcome = answer.outcome
+        return Tally(tries, outcome)
+
+
+NO_TRIES: Final = Tally()
+
+
 @dataclass(slots=True, eq=False)
 class Question:
     """A question. The last three fields follow from its answers."""
@@ -130,12 +152,12 @@ class Question:
         old = self.text, self.form.kind, sorted(self.form.choices)
         return old != (content.text, form.kind, sorted(form.choices))
 
-    def attempts_left(self, student_id: str, most: int) -> int:
-        """In a set a right answer leaves none."""
-        answers = self.by_student.get(student_id, ())
-        if self.form.set_id and any(at.verdict == CORRECT for at in answers):
+    def attempts_left(self, student_id: str, most: int, deleted: Tally) -> int:
+        """In a set a right answer leaves none. `deleted` has the tries that are stored no more."""
+        tries, outcome = deleted.followed_by(self.by_student.get(student_id, ()))
+        if self.form.set_id and outcome == answer_pb2.OUTCOME_CORRECT:
             return 0
-        return max((1 if self.form.kind in (CHOICE, FREE) else most) - len(answers), 0)
+        return max((1 if self.form.kind in (CHOICE, FREE) else most) - tries, 0)
 
     def takes(self, app_name: str) -> bool:
         """Returns whether an app may hand in answers."""
@@ -206,6 +228,12 @@ class Answer:
         """The verdict that counts, if any."""
         mark = self.teacher_mark or (self.proposal if self.proposal_counts else None)
         return NO_VERDICT if mark is None else mark.verdict
+
+    @property
+    def outcome(self) -> Outcome:
+        if self.question.form.kind == FREE:
+            return answer_pb2.OUTCOME_RECEIVED
+        return OUTCOMES.get(self.verdict, answer_pb2.OUTCOME_UNMARKED)
 
     @property
     def is_graded(self) -> bool:

@@ -9,10 +9,12 @@ from gaia.answer.v1 import answer_pb2
 from gaia.command.v1 import answer_record_pb2, command_pb2, query_pb2
 from gaia.command.v1.answer_record_pb2 import PutQuestion, QuestionForm
 
+from gaia_grpc.common.question_limits import MAX_OPEN_SETS
 from gaia_grpc.state.answers import kinds
 from gaia_grpc.state.answers.leading import Leading
 from gaia_grpc.state.answers.queries import visible_room, with_counts
 from gaia_grpc.state.answers.record import RECORD_BYTES, Answer, Question
+from gaia_grpc.state.answers.scores import Scores
 from gaia_grpc.state.answers.table import AnswerTable, full
 from gaia_grpc.state.base import page_tokens, refusal
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
@@ -20,7 +22,6 @@ from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Part
 
 MAX_SETS: Final = 200
-MAX_OPEN_SETS: Final = 10
 MAX_SET_QUESTIONS: Final = 2_000
 """Questions in all sets of one classroom."""
 QUESTION_US: Final = 60
@@ -37,15 +38,19 @@ class SetTable:
         self._answers = answers
         self._store = answers.store
         self.leading = Leading(context, answers.store)
+        self.scores = Scores(context, answers, answers.assigning)
         self.commands: Mapping[str, CommandHandler] = {
             "put_set": self.put,
             "lead_set": self.lead,
+            "assign_set": self.assign,
+            "import_results": self.import_results,
             "delete_set": self.delete,
             "remove_answers": self.remove_answers,
         }
         self.queries: Mapping[str, QueryHandler] = {
             "get_set": self.get,
             "list_sets": self.list_page,
+            "list_results": self.scores.list_page,
         }
 
     def settings_changed(self) -> None:
@@ -101,6 +106,10 @@ class SetTable:
             paced_question_id=known.paced_question_id,
             revealed_question_ids=known.revealed_question_ids,
             lead_end_ms=known.lead_end_ms,
+            keeps_results=known.keeps_results,
+            results_expired=known.results_expired,
+            due_ms=known.due_ms,
+            shows_right_answers=known.shows_right_answers,
         )
         concerned = self._answers.remove_questions(body.classroom_id, list(left.values()))
         for question, content, form in planned:
@@ -110,6 +119,7 @@ class SetTable:
             if not is_same or known.decimal_comma != body.decimal_comma:
                 concerned += self._answers.replace_question(content, form, body.decimal_comma)
         store.put_set(record)
+        self._answers.expiry.make_room()
         self._context.work.spent_us += len(planned) * QUESTION_US
         result = self._result(concerned)
         result.question_set.CopyFrom(record)
@@ -125,10 +135,15 @@ class SetTable:
         ):
             text = f"the sets of a classroom may have {MAX_SET_QUESTIONS:,} questions: delete some"
             raise full(text, "TOO_MANY_QUESTIONS")
-        if body.state == OPEN and sum([each.state == OPEN for each in others]) >= MAX_OPEN_SETS:
+        if body.state == OPEN:
+            self._check_opening(known, len(body.questions))
+
+    def _check_opening(self, known: answer_pb2.QuestionSet, size: int) -> None:
+        others = [each for each in self._sets(known.classroom_id).values() if each is not known]
+        if sum([each.state == OPEN for each in others]) >= MAX_OPEN_SETS:
             text = f"a classroom may have {MAX_OPEN_SETS} open sets: close one"
             raise full(text, "TOO_MANY_OPEN_SETS")
-        if body.state == OPEN and not body.questions:
+        if not size:
             text = "an open set needs a question"
             raise refused(refusal.INVALID_ARGUMENT, "SET_EMPTY", text, field="questions")
 
@@ -160,6 +175,19 @@ class SetTable:
         known = self._existing(body.classroom_id, body.set_id)
         return command_pb2.CommandResult(question_set=self.leading.lead(known, body))
 
+    def assign(self, body: answer_record_pb2.AssignSet) -> command_pb2.CommandResult:
+        known = self._existing(body.classroom_id, body.set_id)
+        if body.due_ms:
+            self._check_opening(known, len(known.question_ids))
+        named = filter(None, [body.reopen_student_id, body.close_student_id])
+        return command_pb2.CommandResult(
+            question_set=self._answers.assigning.assign(known, body),
+            audited_student_ids=self._context.audited(named),
+        )
+
+    def import_results(self, body: answer_record_pb2.ImportResults) -> command_pb2.CommandResult:
+        return self.scores.take_over(self._existing(body.classroom_id, body.set_id), body)
+
     def delete(self, body: answer_record_pb2.DeleteSet) -> command_pb2.CommandResult:
         """Removes a set; counts its answers. Their metrics stay."""
         record = self._existing(body.classroom_id, body.set_id)
@@ -176,7 +204,9 @@ class SetTable:
         """Lets a student start again; counts the answers."""
         questions = self._store.of_set(self._existing(body.classroom_id, body.set_id))
         answers = [answer for at in questions for answer in at.by_student.get(body.student_id, ())]
-        if not self._context.sees(body.classroom_id, body.student_id):
+        if self._context.sees(body.classroom_id, body.student_id):
+            self._answers.results.remove(body.set_id, body.student_id)
+        else:
             answers = []
         self._answers.take_back(body.classroom_id, answers)
         return command_pb2.CommandResult(changed_count=len(answers))
@@ -191,7 +221,9 @@ class SetTable:
         del now_ms
         record = self._existing(body.classroom_id, body.set_id)
         questions = [with_counts(self._context, each) for each in self._store.of_set(record)]
-        found = answer_pb2.GetSetResponse(set=record, questions=questions)
+        found = answer_pb2.GetSetResponse(
+            set=self._answers.expiry.dated(record), questions=questions
+        )
         return query_pb2.QueryResult(get_set=found)
 
     def list_page(self, body: answer_pb2.ListSetsRequest, now_ms: int) -> query_pb2.QueryResult:
@@ -200,7 +232,7 @@ class SetTable:
         size = page_tokens.page_size(body.page_size)
         after = page_tokens.decode(body, body.page_token)
         left = [each for each in self._sets(body.classroom_id).values() if each.set_id > after]
-        page = answer_pb2.ListSetsResponse(sets=left[:size])
+        page = answer_pb2.ListSetsResponse(sets=map(self._answers.expiry.dated, left[:size]))
         if len(left) > size:
             page.next_page_token = page_tokens.encode(body, left[size - 1].set_id)
         return query_pb2.QueryResult(list_sets=page)

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left
+from array import array
+from bisect import bisect_left, insort
 from collections import Counter, OrderedDict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -34,10 +35,12 @@ HandIn: TypeAlias = tuple[str, str, str]
 class InSets:
     """One student's answers to the sets of one classroom."""
 
-    numbers: list[int] = field(default_factory=list)
-    """Ascending."""
+    student_id: str = ""
+    """All her results share this string, which would be a third of their memory."""
+    numbers: array[int] = field(default_factory=lambda: array("q"))
+    """Ascending. The deleted answers to a set have left the number of the first one."""
     counts: Counter[str] = field(default_factory=Counter)
-    """By set."""
+    """Stored answers, by set."""
     summaries: dict[str, tuple[QuestionSet, tuple[int, ...], ClosedSet]] = field(
         default_factory=dict
     )
@@ -63,6 +66,8 @@ class Room:
     """By student: answers that wait for a worker."""
     in_sets: dict[str, InSets] = field(default_factory=dict)
     """By student."""
+    by_set: dict[str, list[int]] = field(default_factory=dict)
+    """Numbers of the answers to each set that has some, ascending."""
 
 
 class AnswerStore:
@@ -70,10 +75,12 @@ class AnswerStore:
 
     def __init__(self, context: Context) -> None:
         self._context = context
-        self.on_removal: Callable[[Answer], None] = lambda _: None
-        """Gets each removed answer to a set, unless its whole classroom goes."""
-        self.on_lead_end: Callable[[QuestionSet, int], None] = lambda *_: None
-        """Gets each stored or removed set, and when its pause and pace end; 0 without them."""
+        self.on_removal: Callable[[str, str, int], None] = lambda *_: None
+        """Gets classroom, student and each number that leaves `InSets`, unless the room goes."""
+        self.followers: list[Callable[[QuestionSet, bool], None]] = []
+        """Each gets every stored or removed set, and whether it was removed."""
+        self.on_oldest: Callable[[str, str], None] = lambda *_: None
+        """Gets classroom and set when the oldest answer to that set has come or gone."""
         self.questions: dict[int, Question] = {}
         # A plain dictionary finds its first item slowly after many were removed from its front.
         self.answers: OrderedDict[int, Answer] = OrderedDict()
@@ -122,6 +129,10 @@ class AnswerStore:
     def in_sets(self, classroom_id: str, student_id: str) -> InSets:
         return self.room(classroom_id).in_sets.get(student_id) or InSets()
 
+    def rooms_with(self, student_id: str) -> list[str]:
+        """Returns the classrooms in whose sets the student has answers or results, sorted."""
+        return sorted([key for key, room in self._rooms.items() if student_id in room.in_sets])
+
     def set_of(self, question: Question) -> QuestionSet | None:
         return self._rooms[question.classroom_id].sets.get(question.form.set_id)
 
@@ -153,11 +164,20 @@ class AnswerStore:
         changes = {**fields, **changes, "version": version, "update_ms": self._context.now_ms}
         self.put_set(QuestionSet(**changes))
 
+    def annotate_set(self, known: QuestionSet, **changes: Any) -> QuestionSet:
+        """Changes fields that PutSet keeps. The version stays, so an open editor can still save."""
+        fields = {each.name: value for each, value in known.ListFields()}
+        record = QuestionSet(**{**fields, **changes})
+        if record != known:
+            self.put_set(record)
+        return record
+
     def remove_set(self, record: QuestionSet) -> None:
         """Removes a set whose questions are gone."""
         del self._rooms[record.classroom_id].sets[record.set_id]
         self.size_bytes -= RECORD_BYTES
-        self.on_lead_end(record, 0)
+        for follow in self.followers:
+            follow(record, True)
         self._drop_if_empty(record.classroom_id)
         self._touch_set(record)
 
@@ -165,7 +185,8 @@ class AnswerStore:
         sets = self._rooms.setdefault(record.classroom_id, Room()).sets
         self.size_bytes += 0 if record.set_id in sets else RECORD_BYTES
         sets[record.set_id] = record
-        self.on_lead_end(record, record.lead_end_ms)
+        for follow in self.followers:
+            follow(record, False)
 
     def _touch_set(self, record: QuestionSet, before: QuestionSet | None = None) -> None:
         self._touch_room(record.classroom_id)
@@ -232,13 +253,18 @@ class AnswerStore:
 
     def add(self, question: Question, body: answer_record_pb2.SubmitAnswer, task_id: str) -> Answer:
         """Adds an answer that waits for its task, if it has one."""
-        number = self._last.last_answer = self.next_number
+        number = self.take_number()
         ids = body.student_id, body.app_name, body.answer_key
         answer = Answer(number, question, *ids, body.text, self._context.now_ms, task_id)
         answer.waiting = bool(task_id)
         self._insert(answer)
         self._touch(answer)
         return answer
+
+    def take_number(self) -> int:
+        """Returns a number that no answer has or gets."""
+        self._last.last_answer = self.next_number
+        return self._last.last_answer
 
     def next_mark_number(self) -> int:
         self._last.last_mark += 1
@@ -267,14 +293,32 @@ class AnswerStore:
         self._count(answer, -1)
         self._touch(answer)
         if set_id := question.form.set_id:
-            own = room.in_sets[answer.student_id]
-            del own.numbers[bisect_left(own.numbers, answer.number)]
+            own, of_set = room.in_sets[answer.student_id], room.by_set[set_id]
             own.counts[set_id] -= 1
             if not own.counts[set_id]:
                 del own.counts[set_id]
-            if not own.numbers:
-                del room.in_sets[answer.student_id]
-            self.on_removal(answer)
+            place = bisect_left(of_set, answer.number)
+            del of_set[place]
+            if not of_set:
+                del room.by_set[set_id]
+            self.drop_number(question.classroom_id, answer.student_id, answer.number)
+            if not place:
+                self.on_oldest(question.classroom_id, set_id)
+
+    def add_number(self, classroom_id: str, student_id: str, number: int) -> InSets:
+        """Notes an answer to a set, or a result. Devices see both by their numbers."""
+        students = self._rooms[classroom_id].in_sets
+        own = students[student_id] = students.get(student_id) or InSets(student_id)
+        insort(own.numbers, number)
+        return own
+
+    def drop_number(self, classroom_id: str, student_id: str, number: int) -> None:
+        students = self._rooms[classroom_id].in_sets
+        numbers = students[student_id].numbers
+        del numbers[bisect_left(numbers, number)]
+        if not numbers:
+            del students[student_id]
+        self.on_removal(classroom_id, student_id, number)
 
     def remove_room(self, classroom_id: str) -> list[Answer]:
         """Removes all records of a classroom; returns the answers, oldest first.
@@ -308,10 +352,12 @@ class AnswerStore:
         room.numbers.append(answer.number)
         for index in (self._by_student, question.by_student):
             index.setdefault(answer.student_id, []).append(answer)
-        if question.form.set_id:
-            own = room.in_sets[answer.student_id] = room.in_sets.get(answer.student_id) or InSets()
-            own.numbers.append(answer.number)
-            own.counts[question.form.set_id] += 1
+        if set_id := question.form.set_id:
+            own = self.add_number(question.classroom_id, answer.student_id, answer.number)
+            own.counts[set_id] += 1
+            room.by_set.setdefault(set_id, []).append(answer.number)
+            if len(room.by_set[set_id]) == 1:
+                self.on_oldest(question.classroom_id, set_id)
         self._count(answer, 1)
 
     def _count(self, answer: Answer, step: int) -> None:
@@ -327,6 +373,12 @@ class AnswerStore:
             waiting[answer.student_id] += step
             if not waiting[answer.student_id]:
                 del waiting[answer.student_id]
+
+    def touch_result(self, classroom_id: str, set_id: str, student_id: str) -> None:
+        """Wakes those who watch a student's result, after a change that is none of an answer."""
+        self.in_sets(classroom_id, student_id).summaries.pop(set_id, None)
+        self._touch_room(classroom_id)
+        self._context.touch(topics.student_marks(student_id))
 
     def _touch(self, answer: Answer) -> None:
         if set_id := answer.question.form.set_id:
@@ -384,10 +436,11 @@ class AnswerStore:
 
 
 def _fit_lead(record: QuestionSet) -> None:
-    """Drops pause and pace of a set that is not open, and what names a question that has gone."""
+    """Drops what only an open set can have, and what names a question that has gone."""
     is_open, shown = record.state == SET_STATE_OPEN, {*record.revealed_question_ids}
     record.revealed_question_ids[:] = [each for each in record.question_ids if each in shown]
     record.paused = record.paused and is_open
+    record.due_ms = record.due_ms if is_open else 0
     if not is_open or record.paced_question_id not in record.question_ids:
         record.paced_question_id = ""
     if not record.paused and not record.paced_question_id:

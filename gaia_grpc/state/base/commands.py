@@ -44,8 +44,8 @@ FEATURE_LEVEL = 26
    24  numbers with powers of ten and all vulgar fractions; students and teachers who have left
    25  devices that go on in the next lesson, closed sets to read, pause and pace, places
    26  bounds in bytes, dead letters that last, tasks that are suspected of killing their workers,
-       runs of batches that are stored as one, outages that count towards a probation, and
-       students who are told of a corrected key
+       runs of batches that are stored as one, outages that count towards a probation,
+       students who are told of a corrected key, results that outlive their answers, and homework
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -127,6 +127,10 @@ LATER_DAYS_LEVEL: Final = 26
 """An outage counts towards the probation of earlier skips, for at most a day."""
 MARKED_AGAIN_LEVEL: Final = 26
 """A student's work says which exact marks have changed since their hand-in."""
+RESULTS_LEVEL: Final = 26
+"""A deleted answer to a set leaves a result, and old answers make room for new ones."""
+OVERTIME_LEVEL: Final = 26
+"""A hold does not end while its student works, and may hide unsent text."""
 
 
 def tag_of(name: str) -> bytes:

@@ -211,6 +211,9 @@ COMMANDS: Final[Mapping[str, Command]] = {
     "confirm_names": Command(25, Check.WHOLE_CLASS),
     "lead_set": Command(25, Check.SIGHT),
     "report_places": Command(25, Check.PLACES),
+    "assign_set": Command(26, Check.SIGHT),
+    "import_results": Command(26, Check.OPERATOR, costly=True),
+    "issue_links": Command(26, Check.WHOLE_CLASS, costly=True),
 }
 
 QUERIES: Final[Mapping[str, Query]] = {
@@ -272,6 +275,9 @@ QUERIES: Final[Mapping[str, Query]] = {
     "get_hold": Query(22, Check.CODES),
     "get_work": Query(22, Check.WORK),
     "get_places": Query(25, Check.SIGHT),
+    "list_results": Query(26, Check.SIGHT, chunk=(40, "results")),
+    "list_links": Query(26, Check.WHOLE_CLASS),
+    "look_up_link": Query(26, Check.CODES),
 }
 
 

@@ -249,9 +249,13 @@ NEW_DEFAULTS: dict[int, dict[str, str]] = {
     9: {"request.max_entries": "2000000"},
     12: {"detector.model_math": "any-1", "detector.model_default": "any-1"},
     19: {"clock.erase_after": "3d"},
+    26: {"answer.retention": "35d"},
 }
 """Defaults that a feature level changed. The command that raises the level sets the new value,
 unless somebody chose another one. The rows keep the first default: older logs depend on it."""
+
+KEPT_AT_UPGRADE = ("answer.retention",)
+"""Only a new cluster gets their new default: an upgrade must keep no text longer than promised."""
 
 NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
     19: {
@@ -265,6 +269,10 @@ NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
         " and most new sources of metrics; 0 is no limit. Operators have none.",
     },
     26: {
+        "answer.max_mib": "Most memory of questions, answers and results in MiB. At the bound, the"
+        " oldest answers to sets are deleted, those to closed sets first.",
+        "answer.retention": "How long written answers are kept, with their marks and hints. Results"
+        " in sets are kept for this long or for lesson.retention, whichever is longer.",
         "clock.erase_after": "After a skip of log time of over a day, the cluster must run this"
         " long before anything is erased because of it. Each later outage counts for up to a day.",
         "session.max_sessions": "Most sessions; the oldest failed one makes room for a new one.",

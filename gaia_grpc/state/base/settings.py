@@ -19,6 +19,7 @@ from gaia_grpc.errors import FieldViolation, InvalidArgumentError
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
 from gaia_grpc.state.base.setting_table import (
     AFTER_UPGRADE,
+    KEPT_AT_UPGRADE,
     NEW_DEFAULTS,
     NEW_DESCRIPTIONS,
     ORDERED_PAIRS,
@@ -261,7 +262,12 @@ class Settings:
         for name in sorted({name for names in NEW_DEFAULTS.values() for name in names}):
             definition = BY_NAME[name]
             old, new = default_at(definition, old_level), default_at(definition, new_level)
-            if old != new and self._values[name] == parse_value(definition.kind, old):
+            is_kept = name in KEPT_AT_UPGRADE and not is_new
+            if (
+                old != new
+                and not is_kept
+                and self._values[name] == parse_value(definition.kind, old)
+            ):
                 changes.append((name, new))
         return self.changed(changes, version=self.version + 1) if changes else self
 

@@ -4,7 +4,7 @@ Answers are numbered as they come, and a name has one holder at a time. So the a
 are spans of numbers. `edges` lists where these begin and end, ascending; the last span of a hold
 has no end.
 
-A device is remembered only while one of its answers is kept, so it needs no timer.
+A device is remembered only while one of its answers or their result is kept, so it needs no timer.
 """
 
 from __future__ import annotations
@@ -56,9 +56,9 @@ class Devices:
         return self._rooms.get(classroom_id, {})
 
     def waits(self, classroom_id: str, hold: HoldRecord) -> bool:
-        """Returns whether the student has answers that this hold does not show."""
+        """Returns whether the student has answers or text that this hold does not show."""
         numbers = self._answers.in_sets(classroom_id, hold.student_id).numbers
-        return bool(_fewest((0, *edges_of(hold)), numbers))
+        return hold.hides_text or bool(_fewest((0, *edges_of(hold)), numbers))
 
     def remember(self, classroom_id: str, hold: HoldRecord) -> None:
         """Keeps the device of a hold that runs out. One without answers replaces no other."""

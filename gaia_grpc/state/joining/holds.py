@@ -8,25 +8,27 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 from typing import Final
 
+from gaia.answer.v1.answer_pb2 import Place
 from gaia.command.v1 import command_pb2, join_record_pb2, query_pb2
 from gaia.command.v1.join_record_pb2 import HoldRecord
 from gaia.join.v1 import join_pb2
 
-from gaia_grpc.common.roster_limits import LESSON_STAY_MS, MAX_JOINED, WEEK_STAY_MS
-from gaia_grpc.state.answers.record import Answer
+from gaia_grpc.common.roster_limits import LESSON_STAY_MS, MAX_JOINED, OVERTIME_MS, WEEK_STAY_MS
 from gaia_grpc.state.answers.store import AnswerStore
 from gaia_grpc.state.base import refusal, topics
-from gaia_grpc.state.base.commands import LEADING_LEVEL
+from gaia_grpc.state.base.commands import LEADING_LEVEL, OVERTIME_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
 from gaia_grpc.state.base.timers import Timer
 from gaia_grpc.state.joining.devices import Devices, edges_of, shows
+from gaia_grpc.state.joining.links import Links
 from gaia_grpc.state.joining.names import Names
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 
 CODE_MS: Final = 15 * 60_000
 STAY_MS: Final = {join_pb2.STAY_LESSON: LESSON_STAY_MS, join_pb2.STAY_WEEK: WEEK_STAY_MS}
+OVERTIME_STEP_MS: Final = 5 * 60_000
 TIMER: Final = "join"
 HOLD_US: Final = 2
 DEVICE_US: Final = 15
@@ -59,6 +61,11 @@ class HoldTable:
         self.devices = Devices(answers)
         self.on_end: Callable[[str, str], None] = lambda *_: None
         """Gets classroom and student of each hold that ends."""
+        self.links = Links(context, classrooms, names)
+        self.links.on_end = lambda *ids: self.on_end(*ids)
+        self.place_of: Callable[[str, str], Place | None] = lambda *_: None
+        self.has_lesson: Callable[[str, int], bool] = lambda *_: False
+        """Gets a classroom and a time; returns whether a lesson is running."""
         answers.on_removal = self._follow_removal
         self._rooms: dict[str, Room] = {}
         self._by_code: dict[str, str] = {}
@@ -72,16 +79,20 @@ class HoldTable:
             "confirm_names": self.confirm,
             "take_name": self.take,
             "leave_name": self.leave,
+            "issue_links": self.issue_links,
         }
         self.queries: Mapping[str, QueryHandler] = {
             "get_join": self.get,
             "look_up_code": self.look_up,
             "get_hold": self.get_hold,
+            "list_links": self.links.list_all,
+            "look_up_link": self.links.look_up,
         }
         self.parts: Sequence[Part] = (
             records_section("join", self._frozen, self._load),
             names.part,
             self.devices.part,
+            self.links.part,
         )
 
     def settings_changed(self) -> None:
@@ -90,7 +101,8 @@ class HoldTable:
             self.drop_all()
 
     def drop_all(self) -> None:
-        """Ends all codes and holds. A restore could bring back those that a teacher has ended."""
+        """Ends all codes, holds and links. A restore could bring back some that were revoked."""
+        self.links.drop_all()
         self.devices.forget_all()
         for classroom_id in sorted(self._rooms):
             self._change(classroom_id, None, self._rooms[classroom_id].holds)
@@ -109,11 +121,10 @@ class HoldTable:
         if room := self._rooms.get(classroom_id):
             self._change(classroom_id, None if is_deleted else room.code, left)
 
-    def _follow_removal(self, answer: Answer) -> None:
-        classroom_id = answer.question.classroom_id
-        self.devices.follow_removal(classroom_id, answer.student_id)
-        held = self._room(classroom_id).holds.get(answer.student_id)
-        if held is not None and not shows(edges_of(held), answer.number):
+    def _follow_removal(self, classroom_id: str, student_id: str, number: int) -> None:
+        self.devices.follow_removal(classroom_id, student_id)
+        held = self._room(classroom_id).holds.get(student_id)
+        if held is not None and not shows(edges_of(held), number):
             self._context.touch(topics.joining(classroom_id))  # perhaps she waits no more
 
     # --- reading
@@ -130,16 +141,37 @@ class HoldTable:
 
     def hold_on(self, classroom_id: str, student_id: str, now_ms: int) -> HoldRecord | None:
         found = self._room(classroom_id).holds.get(student_id)
-        return found if found is not None and self._is_alive(found.hold.end_ms, now_ms) else None
+        if found is None or self._is_alive(found.hold.end_ms, now_ms):
+            return found
+        return found if self._gets_overtime(classroom_id, found, now_ms) else None
+
+    def _gets_overtime(self, classroom_id: str, held: HoldRecord, now_ms: int) -> bool:
+        """Returns whether a hold goes on after its end, because its student is still at work."""
+        place = self.place_of(classroom_id, held.student_id)
+        if place is None or self._context.feature_level < OVERTIME_LEVEL:
+            return False
+        return self._is_alive(_latest_end_ms(held.hold), now_ms) and (
+            (place.online and bool(place.writing_question_ids))
+            or self._code_of(classroom_id, now_ms) is not None
+            or self.has_lesson(classroom_id, now_ms)
+        )
+
+    def hold_with(
+        self, classroom_id: str, student_id: str, digest: bytes, now_ms: int
+    ) -> HoldRecord | None:
+        """Returns the hold of the device with this key, which may be that of a link."""
+        found = self.hold_on(classroom_id, student_id, now_ms)
+        if found is not None and found.key_sha256 == digest:
+            return found
+        return self.links.hold_of(classroom_id, student_id, digest, now_ms)
 
     def held(self, classroom_id: str, student_id: str, hold_key: str, now_ms: int) -> HoldRecord:
         """Returns the hold of a device. Raises `Refused` if it has none."""
         return self.held_by(classroom_id, student_id, sha256(hold_key.encode()).digest(), now_ms)
 
     def held_by(self, classroom_id: str, student_id: str, digest: bytes, now_ms: int) -> HoldRecord:
-        found = self.hold_on(classroom_id, student_id, now_ms)
-        is_own = found is not None and found.key_sha256 == digest
-        if found is None or not is_own or not self._context.sees(classroom_id):
+        found = self.hold_with(classroom_id, student_id, digest, now_ms)
+        if found is None or not self._context.sees(classroom_id):
             text = "this device holds the name no more: join again"
             raise refused(refusal.FAILED_PRECONDITION, "NAME_FREED", text)
         return found
@@ -198,9 +230,7 @@ class HoldTable:
     def open(self, body: join_record_pb2.OpenJoin) -> command_pb2.CommandResult:
         """Replaces the code. The same command again changes nothing."""
         context, classroom_id = self._context, body.classroom_id
-        self._classrooms.visible(classroom_id)
-        if not context.settings.is_on("classroom.join_codes"):
-            raise switched_off("JOIN_CODES_OFF", "joining by a code", "classroom.join_codes")
+        self._check_joining(classroom_id)
         if self._by_code.get(body.code, classroom_id) != classroom_id:
             raise refusal.full("CODE_IN_USE", "another classroom has drawn this code")
         code = self._room(classroom_id).code
@@ -210,6 +240,15 @@ class HoldTable:
             self._change(classroom_id, code)
             self._names.put(classroom_id, {})
         return command_pb2.CommandResult(join_code=code)
+
+    def _check_joining(self, classroom_id: str) -> None:
+        self._classrooms.visible(classroom_id)
+        if not self._context.settings.is_on("classroom.join_codes"):
+            raise switched_off("JOIN_CODES_OFF", "joining by a code", "classroom.join_codes")
+
+    def issue_links(self, body: join_record_pb2.IssueLinks) -> command_pb2.CommandResult:
+        self._check_joining(body.classroom_id)
+        return self.links.issue(body)
 
     def close(self, body: join_record_pb2.CloseJoin) -> command_pb2.CommandResult:
         self._classrooms.visible(body.classroom_id)
@@ -224,6 +263,7 @@ class HoldTable:
         self._change(body.classroom_id, room.code, freed)
         lost = self.devices.of(body.classroom_id) if body.everybody else body.student_ids
         self.devices.forget(body.classroom_id, lost)
+        self.links.sign_out(body.classroom_id, None if body.everybody else body.student_ids)
         audited = self._context.audited(freed)
         return command_pb2.CommandResult(changed_count=len(freed), audited_student_ids=audited)
 
@@ -275,6 +315,10 @@ class HoldTable:
             first_answer=self._answers.next_number,
             earlier_edges=self.devices.pop(classroom_id, student_id, earlier),
         )
+        if body.has_unsent_text and self._context.feature_level >= OVERTIME_LEVEL:
+            # Without answers no device is remembered, so whoever picks the name could read it.
+            continues = known is not None and not known.hides_text
+            record.hides_text = not (record.earlier_edges or continues)
         self._change(classroom_id, code, replaced, [record])
         return command_pb2.CommandResult(hold=record.hold)
 
@@ -303,9 +347,12 @@ class HoldTable:
         room, now_ms = self._rooms[str(key)], self._context.now_ms
         room.timer = None
         ended = [at for at, each in room.holds.items() if each.hold.end_ms <= now_ms]
+        staying = [at for at in ended if self._gets_overtime(str(key), room.holds[at], now_ms)]
+        ended = [at for at in ended if at not in staying]
         is_open = room.code is not None and room.code.end_ms > now_ms
         self._remember(str(key), ended)
-        self._change(str(key), room.code if is_open else None, ended)
+        longer = [_prolonged(room.holds[at], now_ms) for at in staying]
+        self._change(str(key), room.code if is_open else None, ended, longer)
 
     def _remember(self, classroom_id: str, student_ids: Sequence[str]) -> None:
         """Keeps the devices of holds that are about to end without a sign-out."""
@@ -356,6 +403,17 @@ class HoldTable:
         room = Room(code, {each.student_id: each for each in stored.holds})
         self._rooms[stored.classroom_id] = room
         self._index(stored.classroom_id, room)
+
+
+def _latest_end_ms(hold: join_pb2.Hold) -> int:
+    return hold.start_ms + STAY_MS[hold.stay] + OVERTIME_MS
+
+
+def _prolonged(known: HoldRecord, now_ms: int) -> HoldRecord:
+    record = HoldRecord()
+    record.CopyFrom(known)
+    record.hold.end_ms = min(now_ms + OVERTIME_STEP_MS, _latest_end_ms(known.hold))
+    return record
 
 
 def switched_off(reason: str, what: str, setting: str) -> Refused:

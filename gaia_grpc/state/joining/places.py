@@ -64,7 +64,7 @@ class PlaceTable:
         context.timers.register(LEASE_TIMER, self._lease_due, work_time=True)
         context.timers.register(OFFLINE_TIMER, self._offline_due)
         classrooms.followers.append(self._follow_roster)
-        holds.on_end = self._follow_hold
+        holds.on_end, holds.place_of = self._follow_hold, self.of
         self.commands: Mapping[str, CommandHandler] = {"report_places": self.report}
         self.queries: Mapping[str, QueryHandler] = {"get_places": self.get}
         self.parts: Sequence[Part] = (
@@ -112,10 +112,9 @@ class PlaceTable:
         is_member = student_id and self._classrooms.names(classroom_id, "", student_id)
         if not is_member or not self._context.sees(*key):
             return False
-        if sent.key_sha256:
-            held = self._holds.hold_on(*key, self._context.now_ms)
-            if held is None or held.key_sha256 != sent.key_sha256:
-                return False
+        digest = sent.key_sha256
+        if digest and self._holds.hold_with(*key, digest, self._context.now_ms) is None:
+            return False
         if not sent.place.online:  # her page may have gone on at another web process
             return key in self._reporters[name].online
         return key in self._places or len(self._rooms.get(classroom_id, ())) < MAX_JOINED

@@ -1,4 +1,4 @@
-"""GetWork: what one student sees. Nothing here may give a right answer away."""
+"""GetWork: what one student sees. Only `_add_right_answers` may give a right answer away."""
 
 from __future__ import annotations
 
@@ -13,8 +13,14 @@ from google.protobuf.message import Message
 
 from gaia_grpc.state.answers.queries import visible_room
 from gaia_grpc.state.answers.record import Answer, Question
-from gaia_grpc.state.answers.store import AnswerStore
-from gaia_grpc.state.base.commands import LEADING_LEVEL, MARKED_AGAIN_LEVEL, SCIENCE_LEVEL
+from gaia_grpc.state.answers.scores import Scores
+from gaia_grpc.state.answers.table import AnswerTable
+from gaia_grpc.state.base.commands import (
+    LEADING_LEVEL,
+    MARKED_AGAIN_LEVEL,
+    RESULTS_LEVEL,
+    SCIENCE_LEVEL,
+)
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.joining.devices import ALL_ANSWERS, Edges, edges_of, shows
@@ -31,11 +37,18 @@ class StudentWork:
     parts: Sequence[Part] = ()
 
     def __init__(
-        self, context: Context, classrooms: ClassroomTable, store: AnswerStore, holds: HoldTable
+        self,
+        context: Context,
+        classrooms: ClassroomTable,
+        answers: AnswerTable,
+        scores: Scores,
+        holds: HoldTable,
     ) -> None:
         self._context = context
         self._classrooms = classrooms
-        self._store = store
+        self._answers = answers
+        self._store = answers.store
+        self._scores = scores
         self._holds = holds
         self.queries: Mapping[str, QueryHandler] = {"get_work": self.get}
 
@@ -51,11 +64,16 @@ class StudentWork:
             edges, waits = edges_of(held), self._holds.devices.waits(classroom_id, held)
         sets = visible_room(self._context, self._store, classroom_id).sets
         chosen = [each for each in sets.values() if each.state == SET_STATE_OPEN]
+        reopened = self._answers.assigning.reopened_for(classroom_id, student_id)
+        chosen += [sets[each] for each in reopened]
         reads_closed = self._context.feature_level >= LEADING_LEVEL
         closed = []
         if reads_closed and (body.with_closed or body.set_id):
-            answered = self._store.in_sets(classroom_id, student_id).counts
-            closed = [sets[each] for each in answered if sets[each].state == SET_STATE_CLOSED]
+            closed = [
+                each
+                for each in self._answered(classroom_id, student_id)
+                if each.state == SET_STATE_CLOSED and each.set_id not in reopened
+            ]
         if body.set_id:
             chosen = [at for at in (*chosen, *closed) if reads_closed and at.set_id == body.set_id]
         listed = _newest_first(closed)[:MAX_CLOSED_SETS] if body.with_closed else []
@@ -64,10 +82,23 @@ class StudentWork:
             closed_sets=[self._summary(each, student_id, edges) for each in listed],
             waits=waits and reads_closed,
         )
+        for each in work.sets if self._context.feature_level >= RESULTS_LEVEL else ():
+            if each.closed:
+                self._add_expiry(each, sets[each.set_id], student_id, edges)
         if self._classrooms.names(classroom_id, "", ""):
             work.classroom_name = self._classrooms.visible(classroom_id).name
         work.version = _version_of(work)
         return query_pb2.QueryResult(get_work=work)
+
+    def _answered(self, classroom_id: str, student_id: str) -> list[QuestionSet]:
+        own, sets = (
+            self._store.in_sets(classroom_id, student_id),
+            self._store.room(classroom_id).sets,
+        )
+        if len(own.numbers) == own.counts.total():  # none of her answers has left a result
+            return [sets[each] for each in own.counts]
+        students = self._answers.results.students
+        return [at for key, at in sets.items() if key in own.counts or student_id in students(key)]
 
     def _summary(self, record: QuestionSet, student_id: str, edges: Edges) -> answer_pb2.ClosedSet:
         """It is cached, because a page asks again after each answer.
@@ -90,18 +121,21 @@ class StudentWork:
             title=record.title,
             version=_version_of(whole),
             marked_ms=max(times_ms, default=0),
+            score=whole.score if whole.HasField("score") else None,
         )
         cache[record.set_id] = record, edges, summary
         return summary
 
     def _set(self, record: QuestionSet, student_id: str, edges: Edges) -> answer_pb2.WorkSet:
-        is_closed, revealed = record.state == SET_STATE_CLOSED, {*record.revealed_question_ids}
+        is_reopened = self._answers.assigning.is_reopened(record, student_id)
+        is_closed = record.state == SET_STATE_CLOSED and not is_reopened
+        revealed = {*self._answers.ended_questions(record, student_id)}
         questions = [self._shown(each, student_id, edges) for each in self._store.of_set(record)]
         for each in questions if is_closed or revealed else ():
             each.revealed = each.question_id in revealed
             if is_closed or each.revealed:
                 each.attempts_left = 0
-        return answer_pb2.WorkSet(
+        found = answer_pb2.WorkSet(
             set_id=record.set_id,
             title=record.title,
             decimal_comma=record.decimal_comma,
@@ -109,7 +143,32 @@ class StudentWork:
             closed=is_closed,
             paused=record.paused,
             paced_question_id=record.paced_question_id,
+            due_ms=record.due_ms,
         )
+        if is_closed and self._context.feature_level >= RESULTS_LEVEL:
+            self._add_right_answers(found, record)
+            result = self._scores.result(record, student_id)
+            if result.HasField("score") and not any(each.earlier_answers for each in questions):
+                found.score.CopyFrom(result.score)
+        return found
+
+    def _add_right_answers(self, closed: answer_pb2.WorkSet, record: QuestionSet) -> None:
+        for shown, question in zip(closed.questions, self._store.of_set(record), strict=True):
+            if record.shows_right_answers or shown.revealed:
+                shown.right_answers.extend(question.content.references)
+
+    def _add_expiry(
+        self, closed: answer_pb2.WorkSet, record: QuestionSet, student_id: str, edges: Edges
+    ) -> None:
+        """These times follow the settings, so the cached summary must not depend on them."""
+        times_ms = [
+            answer.submit_ms
+            for question in self._store.of_set(record)
+            for answer in question.by_student.get(student_id, ())
+            if shows(edges, answer.number)
+        ]
+        closed.answers_expire_ms = self._answers.expiry.answer_end_ms(min(times_ms, default=0))
+        closed.result_expires_ms = self._answers.expiry.results_end_ms(record)
 
     def _shown(self, question: Question, student_id: str, edges: Edges) -> answer_pb2.WorkQuestion:
         """Hides the answers of other devices: this one may be a classmate's who took the name."""
@@ -117,7 +176,9 @@ class StudentWork:
         own = [each for each in answers if shows(edges, each.number)]
         most = self._context.settings.integer("answer.max_attempts")
         goes_on = len(own) == len(answers) or self._context.feature_level >= LEADING_LEVEL
-        return answer_pb2.WorkQuestion(
+        results = self._answers.results
+        deleted = results.tally(question, student_id)
+        found = answer_pb2.WorkQuestion(
             question_id=question.content.question_id,
             kind=form.kind,
             text=question.text,
@@ -129,8 +190,13 @@ class StudentWork:
             and self._context.feature_level >= SCIENCE_LEVEL,
             answers=[self._own(each) for each in own],
             earlier_answers=len(answers) - len(own),
-            attempts_left=question.attempts_left(student_id, most) if goes_on else 0,
+            attempts_left=question.attempts_left(student_id, most, deleted) if goes_on else 0,
         )
+        if deleted.tries and shows(edges, results.first_number(form.set_id, student_id)):
+            found.deleted.tries, found.deleted.outcome = deleted
+        else:
+            found.earlier_answers += deleted.tries
+        return found
 
     def _own(self, answer: Answer) -> answer_pb2.OwnAnswer:
         mark = answer.mark()

@@ -88,6 +88,11 @@ class LessonTable:
         lesson = book.lesson_of(time_ms, self._silence_ms) if book else None
         return lesson is not None and bool(lesson.ended_ms)
 
+    def is_running(self, classroom_id: str, now_ms: int) -> bool:
+        """Returns whether a classroom is at work, and no teacher has ended its lesson."""
+        book = self.store.books.get(classroom_id)
+        return book is not None and book.running(now_ms, self._silence_ms) is not None
+
     # --- metrics
 
     def note_batch(

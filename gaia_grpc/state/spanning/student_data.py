@@ -97,6 +97,7 @@ class StudentDataTable:
         context = self._context
         is_shared = self._classrooms.shares(student_id, context.school_id)
         removed_answers = self._answers.forget_student(student_id)
+        removed_results = self._answers.forget_results(student_id)
         events, alerts = self._alerts.forget_student(student_id)
         answer = classroom_pb2.DeleteStudentDataResponse(
             removed_windows=self._metrics.forget_student(student_id),
@@ -106,6 +107,7 @@ class StudentDataTable:
             removed_memberships=self._classrooms.forget_student(student_id),
             removed_lessons=self._lessons.forget_student(student_id),
             removed_answers=removed_answers,
+            removed_results=removed_results,
             compact_through_index=context.index,
             id_is_shared=is_shared and context.feature_level >= SHARES_LEVEL,
         )

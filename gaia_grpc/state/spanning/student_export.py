@@ -17,8 +17,10 @@ from gaia.command.v1 import query_pb2
 
 from gaia_grpc.state.access.table import AccessTable
 from gaia_grpc.state.alerts.table import AlertsTable
+from gaia_grpc.state.answers.scores import Scores
 from gaia_grpc.state.answers.table import AnswerTable
 from gaia_grpc.state.base import page_tokens
+from gaia_grpc.state.base.commands import RESULTS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler, Table
 from gaia_grpc.state.base.refusal import invalid
 from gaia_grpc.state.base.snapshot import Part
@@ -82,6 +84,7 @@ class StudentExport:
         access: AccessTable,
         lessons: LessonTable,
         answers: AnswerTable,
+        scores: Scores,
         names: Names,
         holds: HoldTable,
         places: PlaceTable,
@@ -95,6 +98,7 @@ class StudentExport:
         self._access = access
         self._lessons = lessons
         self._answers = answers
+        self._scores = scores
         self._names = names
         self._holds = holds
         self._places = places
@@ -111,6 +115,7 @@ class StudentExport:
             Kind(self._pasts, self._read_history),
             Kind(self._pasts, self._read_inputs),
             Kind(lambda _: [WHOLE], self._read_answers),
+            Kind(lambda _: [WHOLE], self._read_results),
         )
         self.queries: Mapping[str, QueryHandler] = {"export_student_data": self.export}
 
@@ -131,7 +136,8 @@ class StudentExport:
             place = kind.read(Page(answer.data, body.student_id, left[0], place, now_ms))
             left = left if place else left[1:]
         following = (number, *left[0], place) if left else (number + 1, *WHOLE, "")
-        if following[0] < len(self._kinds):
+        # An older peer would refuse the token for the last kind.
+        if following[0] < len(self._kinds) - (self._context.feature_level < RESULTS_LEVEL):
             answer.next_page_token = page_tokens.encode(body, SEPARATOR.join(map(str, following)))
         return query_pb2.QueryResult(export_student_data=answer)
 
@@ -194,6 +200,7 @@ class StudentExport:
                 group_ids=self._classrooms.groups.of_student(room, student_id),
                 remembers_device=student_id in self._holds.devices.of(room),
                 place=self._places.of(room, student_id),
+                has_link=self._holds.links.has_link(room, student_id),
             )
         for each in self._access.bound_to(student_id):
             data.principals.append(self._ask(page, "get_principal", principal_id=each).principal)
@@ -239,6 +246,17 @@ class StudentExport:
         for answer in left[:PAGE]:
             page.into.answers.add(question=answer.question.text, answer=answer.message())
         return str(left[PAGE - 1].number) if len(left) > PAGE else ""
+
+    def _read_results(self, page: Page) -> str:
+        sets = self._scores.of_student(
+            page.student_id, self._classrooms.classrooms_with(page.student_id)
+        )
+        left = sorted([at for at in sets if at.set_id > page.place], key=lambda at: at.set_id)
+        for each in left[:PAGE]:
+            page.into.results.add(
+                title=each.title, result=self._scores.result(each, page.student_id)
+            )
+        return left[PAGE - 1].set_id if len(left) > PAGE else ""
 
     def _read_alerts(self, page: Page) -> str:
         about = {"student_id": page.student_id, "timeline_id": page.subject[0]}

@@ -1,6 +1,8 @@
 """Typed and scanned codes, and the limits on wrong ones.
 
 A QR holds `/join#CODE.TAG`. TAG is a keyed hash of the code, so a scan is no guess and never waits.
+A personal link is `/join#link=ID.TAG`. Browsers send no server what follows the `#`, and the
+cluster knows only the ID. So no log has a whole link.
 """
 
 from __future__ import annotations
@@ -17,10 +19,12 @@ from dataclasses import dataclass
 from typing import Final
 
 from gaia_grpc.common.rate import Rate
+from gaia_grpc.common.roster_limits import LINK_CHARACTERS
 from gaia_grpc.errors import ResourceExhaustedError
 
 CODE_LETTERS: Final = 8
 TAG_CHARACTERS: Final = 12
+LINK_TAG_CHARACTERS: Final = 20
 WRONG_AN_ADDRESS: Final = 100
 WRONG_IN_ALL: Final = 600
 """Both are for a minute and one web process."""
@@ -35,8 +39,32 @@ def scan_path(pass_key: str, code: str) -> str:
 
 def tag_of(pass_key: str, code: str) -> str:
     """Returns the proof that a code comes from a web process."""
-    digest = hmac.digest(pass_key.encode(), f"join code {code}".encode(), "sha256")
-    return base64.b32encode(digest).decode()[:TAG_CHARACTERS]
+    return _keyed_hash(pass_key, f"join code {code}")[:TAG_CHARACTERS]
+
+
+def _keyed_hash(pass_key: str, text: str) -> str:
+    return base64.b32encode(hmac.digest(pass_key.encode(), text.encode(), "sha256")).decode()
+
+
+def link_path(pass_key: str, link_id: str) -> str:
+    """Returns the path of a personal link."""
+    return f"/join#link={link_id}.{_link_tag(pass_key, link_id)}"
+
+
+def _link_tag(pass_key: str, link_id: str) -> str:
+    return _keyed_hash(pass_key, f"personal link {link_id}")[:LINK_TAG_CHARACTERS]
+
+
+def read_link(pass_key: str, text: str) -> str:
+    """Returns the id in `ID.TAG`; nothing unless the tag is right.
+
+    Case and punctuation don't count: a chat may have added a full stop or a bracket. A link has no
+    0, 1 or 8, so these are letters that somebody has misread on a card.
+    """
+    text = text.upper().translate(str.maketrans("018", "OIB"))
+    signs = "".join(each for each in text if each.isascii() and each.isalnum())
+    link_id, tag = signs[:LINK_CHARACTERS], signs[LINK_CHARACTERS:]
+    return link_id if hmac.compare_digest(tag, _link_tag(pass_key, link_id)) else ""
 
 
 def read_code(pass_key: str, text: str) -> tuple[str, bool]:

@@ -1,4 +1,4 @@
-"""/join/: the names of a code, the pass for one of them, and the place of a page.
+"""/join/: the names of a code, the pass for one of them or for a link, and the place of a page.
 
 A student sees no id. Each free name comes with a ticket: its code, cell and ids, sealed. So taking
 a name is no way to try codes, and can be repeated after the code has ended.
@@ -11,16 +11,18 @@ import json
 import math
 import re
 import time
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, TypeVar
 
 import structlog
 from gaia.join.v1 import join_pb2
 from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
 from gaia_grpc import errors
+from gaia_grpc.client import Client
 from gaia_grpc.common.rate import Rate
-from gaia_grpc.common.roster_limits import LESSON_STAY_MS, WEEK_STAY_MS
+from gaia_grpc.common.roster_limits import LESSON_STAY_MS, OVERTIME_MS, WEEK_STAY_MS
 from gaia_grpc.web.doors.entrance import CALL_TIMEOUT_S
 from gaia_grpc.web.doors.exchange import JSON, Exchange
 from gaia_grpc.web.doors.holds import ASK_TIMEOUT_S, Recent
@@ -28,7 +30,7 @@ from gaia_grpc.web.doors.passes import OWN_APP, Pass, cipher_for, lock, unlock
 from gaia_grpc.web.doors.permits import GET_WORK
 from gaia_grpc.web.doors.refusals import HttpError
 from gaia_grpc.web.doors.routes import PRIVATE
-from gaia_grpc.web.join.codes import Guesses, read_code, tag_of
+from gaia_grpc.web.join.codes import Guesses, read_code, read_link, tag_of
 from gaia_grpc.web.join.places import read_place
 from gaia_grpc.web.site import Site
 
@@ -38,6 +40,8 @@ SHARED_S: Final = 0.25
 """A class that scans at once costs a few calls, and so does one page that asks without pause."""
 TAKES_A_SECOND: Final = 1
 """For one name, after 10 at once. Each is an entry of the log."""
+LINK_PASS_S: Final = 400 * 86_400
+"""Longer than a school year. The cluster ends the pass sooner, when its link ends."""
 HOLD_KEY: Final = re.compile(r"[A-Za-z0-9]{16,128}")
 NO_DOOR: Final = (
     "students can't join by a code, because the token of this web process is not a door's: make "
@@ -48,6 +52,7 @@ log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.web")
 
 Found = tuple[str, join_pb2.LookUpCodeResponse]
 """The cell of a code, and its class."""
+Response = TypeVar("Response")
 
 
 class Ticket(NamedTuple):
@@ -70,6 +75,8 @@ class JoinDoor:
         self._proxies: Any = ProxyHeadersMiddleware(_do_nothing, proxies)
         self._guesses = Guesses()
         self._classes: Recent[Found | list[errors.GaiaError]] = Recent(SHARED_S)
+        self._links: Recent[tuple[str, join_pb2.LookUpLinkResponse] | list[errors.GaiaError]]
+        self._links = Recent(SHARED_S)
         self._takes = Rate()
         self._has_warned = False
 
@@ -77,7 +84,11 @@ class JoinDoor:
         if exchange.path == "/join/names":
             answer = await self._names(exchange, *await _read(exchange, "code", earlier=""))
         elif exchange.path == "/join/take":
-            answer = await self._take(*await _read(exchange, "ticket", "key", earlier=""))
+            answer = await self._take(
+                *await _read(exchange, "ticket", "key", earlier="", unsent="")
+            )
+        elif exchange.path == "/join/link":
+            answer = await self._link(*await _read(exchange, "link", earlier=""))
         elif exchange.path == "/join/place":
             answer = await self._place(exchange)
         else:
@@ -92,16 +103,17 @@ class JoinDoor:
         guess = None if is_scanned else self._guesses.count(await self._address(exchange), code)
         if guess and guess.is_wrong:
             raise self._refusal(errors.NotFoundError(""))
-        found = await self._classes.get(code, lambda: self._look_up(code))
+        found = await self._classes.get(
+            code,
+            lambda: self._ask_cells(lambda at: at.joining.look_up(code, timeout=ASK_TIMEOUT_S)),
+        )
         failures = found if isinstance(found, list) else []
         if guess and any(map(_is_wrong, failures)):
             guess.is_wrong = all(isinstance(each, errors.DomainError) for each in failures)
         elif guess:
             self._guesses.take_back(guess)
         if isinstance(found, list):
-            # It may be the code of a cell that does not answer.
-            silent = [each for each in found if not isinstance(each, errors.DomainError)]
-            raise self._refusal([*silent, *filter(_is_wrong, found), *found][0])
+            raise self._refusal(_likeliest(found))
         cell, classroom = found
         members = {each.student_id: each for each in classroom.members}
         typed = {student_id: each.name for student_id, each in members.items() if each.name}
@@ -111,9 +123,7 @@ class JoinDoor:
             if not members[student_id].HasField("hold"):
                 ids = classroom.school_id, classroom.classroom_id, student_id
                 offered[-1]["ticket"] = lock(self._tickets, Ticket(code, cell, *ids))
-                # By it a device tells one child in two classes from two with one given name.
-                if len(parts := sorted(name["name"].casefold().split())) > 1:
-                    offered[-1]["child"] = site.entrance.seal.holder("a whole name", *parts)[:6]
+                offered[-1] |= self._child(name["name"])
         offered.sort(key=lambda each: each["name"])  # or their order would tell of the ids
         return {
             "title": classroom.name,
@@ -122,6 +132,12 @@ class JoinDoor:
             "names": offered,
             **self._extension(code, found, earlier),
         }
+
+    def _child(self, whole_name: str) -> dict[str, str]:
+        """By `child`, a device tells one child in two classes from two with one given name."""
+        parts = sorted(whole_name.casefold().split())
+        child = self._site.entrance.seal.holder("a whole name", *parts)[:6]
+        return {"child": child} if len(parts) > 1 else {}
 
     def _extension(self, code: str, found: Found, earlier: str) -> dict[str, object]:
         """Offers a device the name that it holds, for the stay of this code.
@@ -148,10 +164,15 @@ class JoinDoor:
         await self._proxies(scope, None, None)
         return str(scope["client"][0]) if scope.get("client") else ""
 
-    async def _look_up(self, code: str) -> Found | list[errors.GaiaError]:
-        """Returns the class of a code, or the error of each cell. No cell waits for another."""
-        cells = ("", *self._site.cells.others)
-        asks = [asyncio.create_task(self._look_up_in(cell, code)) for cell in cells]
+    async def _ask_cells(
+        self, call: Callable[[Client], Awaitable[Response]]
+    ) -> tuple[str, Response] | list[errors.GaiaError]:
+        """Asks all cells at once. Returns the first response with its cell, or all errors."""
+
+        async def ask_in(cell: str) -> tuple[str, Response]:
+            return cell, await call((await self._site.cells.get(cell)).client)
+
+        asks = [asyncio.create_task(ask_in(cell)) for cell in ("", *self._site.cells.others)]
         failures: list[errors.GaiaError] = []
         try:
             for ask in asyncio.as_completed(asks):
@@ -165,11 +186,48 @@ class JoinDoor:
             await asyncio.gather(*asks, return_exceptions=True)
         return failures
 
-    async def _look_up_in(self, cell: str, code: str) -> Found:
-        client = (await self._site.cells.get(cell)).client
-        return cell, await client.joining.look_up(code, timeout=ASK_TIMEOUT_S)
+    async def _link(self, text: str, earlier: str) -> dict[str, object]:
+        """Returns the pass of a personal link, with the names that the page shows."""
+        site, seal = self._site, self._site.entrance.seal
+        no_link = errors.NotFoundError("the link is wrong, or has ended", reason="NO_SUCH_LINK")
+        if not (link_id := read_link(site.config.pass_key, text)):
+            raise no_link
+        found = await self._links.get(
+            link_id,
+            lambda: self._ask_cells(
+                lambda client: client.joining.look_up_link(link_id, timeout=ASK_TIMEOUT_S)
+            ),
+        )
+        if isinstance(found, list):
+            error = _likeliest(found)
+            raise no_link if _is_wrong(error) else self._refusal(error)
+        cell, own = found
+        typed = {own.student_id: own.typed_name} if own.typed_name else {}
+        name = (await site.names.of((), [own.student_id], typed)).get(own.student_id, {})
+        ticket = Ticket("", cell, own.school_id, own.classroom_id, own.student_id)
+        new_pass = self._pass_for(ticket, own.hold_key, LINK_PASS_S)
+        # A new pass would end the work in the device's other tabs.
+        with suppress(errors.UnauthenticatedError):
+            known = seal.open(earlier)
+            if known.hold_key == own.hold_key and known.end_s > time.time() + LINK_PASS_S / 2:
+                new_pass = earlier
+        return {
+            "pass": new_pass,
+            "expiresInS": LINK_PASS_S // 2,
+            "title": own.name,
+            "class": seal.holder("", cell, own.classroom_id),
+            "name": name.get("short", ""),
+            **self._child(name.get("name", "")),
+        }
 
-    async def _take(self, text: str, key: str, earlier: str) -> dict[str, object]:
+    def _pass_for(self, ticket: Ticket, key: str, lifetime_s: int) -> str:
+        seal, ids = self._site.entrance.seal, (ticket.student_id, ticket.classroom_id, OWN_APP)
+        # The holder is the student's, or each new hold would bring new limits.
+        holder = seal.holder("", *ids, *filter(None, [ticket.cell]))
+        end_s = math.ceil(time.time()) + lifetime_s
+        return seal.close(Pass(holder, "", *ids, ticket.school_id, end_s, key, ticket.cell))
+
+    async def _take(self, text: str, key: str, earlier: str, unsent: str) -> dict[str, object]:
         if not HOLD_KEY.fullmatch(key):
             raise errors.InvalidArgumentError("key must be 16 to 128 random letters and digits")
         if not (fields := unlock(self._tickets, text)):
@@ -179,7 +237,6 @@ class JoinDoor:
             text = "too many devices ask for this name"
             raise errors.ResourceExhaustedError(text, retry_after_ms=math.ceil(wait_s * 1000))
         self._takes.count(ticket, TAKES_A_SECOND)
-        ids = ticket.student_id, ticket.classroom_id, OWN_APP
         seal, earlier_key = self._site.entrance.seal, ""
         # The device's last pass has its key, also after its end. The cluster says whose that is.
         with suppress(errors.UnauthenticatedError):
@@ -192,6 +249,7 @@ class JoinDoor:
                 ticket.student_id,
                 key,
                 earlier_key=earlier_key,
+                has_unsent_text=bool(unsent),
                 timeout=CALL_TIMEOUT_S,
             )
         except errors.GaiaError as error:
@@ -199,11 +257,9 @@ class JoinDoor:
         self._classes.forget(ticket.code)
         # Log time may differ from this machine's, so only the length of the hold is used.
         lifetime_s = math.ceil((hold.end_ms - hold.start_ms) / 1000)
-        end_s = math.ceil(time.time()) + lifetime_s
-        # The holder is the student's, or each new hold would bring new limits.
-        holder = seal.holder("", *ids, *filter(None, [ticket.cell]))
         return {
-            "pass": seal.close(Pass(holder, "", *ids, ticket.school_id, end_s, key, ticket.cell)),
+            # The cluster may prolong the hold, and it decides when the device is signed out.
+            "pass": self._pass_for(ticket, key, lifetime_s + OVERTIME_MS // 1000),
             "expiresInS": lifetime_s,
             "week": hold.stay == join_pb2.STAY_WEEK,
         }
@@ -233,6 +289,12 @@ class JoinDoor:
             text = "joining needs the setting classroom.join_codes, and feature level 22"
             return errors.FailedPreconditionError(f"{text} ({reason})", reason="JOIN_CODES_OFF")
         return errors.UnavailableError(f"the cluster does not answer ({reason}): try again")
+
+
+def _likeliest(failures: list[errors.GaiaError]) -> errors.GaiaError:
+    """A code or link that no cell knows may be that of a cell that does not respond."""
+    silent = [each for each in failures if not isinstance(each, errors.DomainError)]
+    return [*silent, *filter(_is_wrong, failures), *failures][0]
 
 
 def _is_wrong(error: errors.GaiaError) -> bool:

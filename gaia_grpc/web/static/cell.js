@@ -19,7 +19,7 @@ export const hasNamesake = (classroom) => Boolean(classroom?.studentIds?.include
 export const answersAddress = (classroomId, questionId, classroom) =>
   inCell(`/class/${segmentOf(classroomId)}/answers${questionId ? `/${segmentOf(questionId)}` : hasNamesake(classroom) ? "/~" : ""}`);
 
-// `page` is sets, edit, projector or names. The ids are class, set and student, as far as it has them.
+// `page` is sets, edit, projector, results, links or names. The ids are class, set and student, as far as it has them.
 export const pageAddress = (page, ...ids) => inCell(["", page, ...ids.filter(Boolean).map(segmentOf)].join("/"));
 
 // Any time in a lesson names it.

@@ -21,6 +21,8 @@ const PAGES = [
   { address: /^\/sets\/([^/]+)\/([^/]+)(?:\/([^/]+))?\/?$/, module: "./sets/grid.js" },
   { address: /^\/edit\/([^/]+)(?:\/([^/]+))?\/?$/, module: "./sets/editor.js" },
   { address: /^\/projector\/([^/]+)(?:\/([^/]+))?\/?$/, module: "./sets/projector.js" },
+  { address: /^\/results\/([^/]+)\/?$/, module: "./sets/results.js" },
+  { address: /^\/links\/([^/]+)\/?$/, module: "./sets/links.js" },
   { address: /^\/names(?:\/([^/]+))?$/, module: "./sets/names.js" },
   { address: /^\/$/, module: "./board/home.js" },
   { address: /^\/cluster(?:\/([^/]+))?$/, module: "./cluster/page.js" },

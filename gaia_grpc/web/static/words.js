@@ -21,6 +21,7 @@ export const weekdayLetterOf = new Intl.DateTimeFormat(language, { weekday: "nar
 export const dateOf = date.format;
 export const weekdayDateOf = weekdayDate.format;
 export const fullDateOf = (ms) => fullDate.format(ms).replace(/^./, (first) => first.toUpperCase());
+export const calendarDayOf = dateWithYear.format;
 export const rangeOf = (from, to) => dateWithYear.formatRange(from, to);
 export const byName = new Intl.Collator(language, { numeric: true }).compare;
 

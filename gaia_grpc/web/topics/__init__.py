@@ -16,6 +16,8 @@
     projector.py     the code and counts of answers, without any student
     sets.py          sets of questions and who has joined, with their actions
     set_tables.py    the questions and answers of a set as CSV
+    results.py       the scores of a class in all its sets
+    links.py         personal links for homework
     imports.py       reads the questions or names that a teacher brings
     sessions.py      AI sessions
     student.py       the visits to one student, in all classes

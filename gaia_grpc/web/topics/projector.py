@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
-from fractions import Fraction
 from ipaddress import ip_address
 from typing import Any, ClassVar, NamedTuple
 from urllib.parse import urlsplit
@@ -16,7 +14,6 @@ from gaia.join.v1 import join_pb2
 
 from gaia_grpc.client import Client
 from gaia_grpc.client.calls.answer_changes import Changes
-from gaia_grpc.common.written_numbers import read_number
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
 from gaia_grpc.files.answer_tables import counted_try, outcome_of
 from gaia_grpc.web.config import WebConfig, parse_base
@@ -24,7 +21,7 @@ from gaia_grpc.web.feeds import Shape
 from gaia_grpc.web.join.codes import scan_path
 from gaia_grpc.web.messages import Request
 from gaia_grpc.web.topics.presence import Presence, count_presence
-from gaia_grpc.web.topics.sets import SetWatch, Students
+from gaia_grpc.web.topics.sets import SetWatch, Students, value_of
 
 MAX_ADDRESS = 500
 MAX_WRONG_NUMBERS = 3
@@ -41,14 +38,18 @@ class Screen(NamedTuple):
     """Where students reach the pages."""
 
 
-def read_screen(request: Request, config: WebConfig) -> Screen:
+def students_address(request: Request, config: WebConfig) -> str:
     """Students get the operator's address, or else the one at which the teacher has the pages."""
     try:
-        address = config.students_base or parse_base(
+        return config.students_base or parse_base(
             "address", request.text("address", longest=MAX_ADDRESS, required=True)
         )
     except ConfigError as error:
         raise InvalidArgumentError(error.message) from None
+
+
+def read_screen(request: Request, config: WebConfig) -> Screen:
+    address = students_address(request, config)
     return Screen(
         request.text("classroom_id", required=True),
         request.text("set_id"),
@@ -78,9 +79,9 @@ class ProjectorFeed(SetWatch):
         roster, join = students
         address, code = self._screen.address, join.code.code
         if self._square[0] != code:
-            is_useful = code and not _is_local(address)
+            is_useful = code and not is_local(address)
             link = address + scan_path(self._pass_key, code)
-            self._square = code, _modules(link) if is_useful else None
+            self._square = code, qr_rows(link) if is_useful else None
         door = {
             "name": (roster and roster.name) or self._classroom_id,
             "students": len(join.members),
@@ -175,16 +176,15 @@ def _wrong_numbers(
     for each in answers:
         if outcome_of(each) == "wrong":
             writers[each.text.strip()].add(each.student_id)
-    values: dict[Fraction, tuple[str, set[str]]] = {}
+    values: dict[str, tuple[str, set[str]]] = {}
     for text in sorted(writers, key=lambda each: (-len(writers[each]), len(each), each)):
-        with suppress(InvalidArgumentError):  # the unit may have changed since
-            number = read_number(text, unit=question.number.unit, decimal_comma=decimal_comma)
-            values.setdefault(number.value, (text, set()))[1].update(writers[text])
+        if value := value_of(text, question, decimal_comma):
+            values.setdefault(value, (text, set()))[1].update(writers[text])
     shared = Counter({text: len(ids) for text, ids in values.values() if len(ids) > 1})
     return shared.most_common(MAX_WRONG_NUMBERS)
 
 
-def _is_local(address: str) -> bool:
+def is_local(address: str) -> bool:
     """Returns whether the address would lead a phone to itself."""
     host = urlsplit(address).hostname or ""
     try:
@@ -193,6 +193,6 @@ def _is_local(address: str) -> bool:
         return host.rpartition(".")[2] == "localhost"
 
 
-def _modules(text: str) -> list[str]:
+def qr_rows(text: str) -> list[str]:
     """Returns the rows of a QR, with 1 for a dark module."""
     return ["".join(map(str, row)) for row in segno.make_qr(text, error="m").matrix]

@@ -14,6 +14,7 @@ from gaia.join.v1 import join_pb2
 
 from gaia_grpc.client import LINEARIZABLE, LOCAL, Client
 from gaia_grpc.client.calls.answer_changes import Changes, watch_changes
+from gaia_grpc.common.written_numbers import read_number
 from gaia_grpc.errors import InvalidArgumentError, NotFoundError
 from gaia_grpc.web.access import Visitor
 from gaia_grpc.web.feeds import Feed, Shape, insist, repeat
@@ -27,6 +28,7 @@ from gaia_grpc.web.topics.presence import Presence, read_presence
 
 ROSTER_INTERVAL_S = 5.0
 LONG_WAIT_S = 50.0
+MAX_SEARCHED_CLASSES = 50
 
 
 class Students(NamedTuple):
@@ -121,7 +123,10 @@ class SetWatch(Feed):
 
 
 class SetFeed(SetWatch):
-    """`sets` has all of the class; `questions` and `answers` are those of the watched ones."""
+    """`sets` has all of the class; `questions` and `answers` are those of the watched ones.
+
+    `results` has what the deleted answers to one watched set have left.
+    """
 
     sections: ClassVar[Mapping[str, Shape]] = {
         "classroom": Shape.ONE,
@@ -131,11 +136,14 @@ class SetFeed(SetWatch):
         "sets": Shape.LIST,
         "questions": Shape.LIST,
         "answers": Shape.LIST,
+        "results": Shape.LIST,
     }
 
     def __init__(self, client: Client, classroom_id: str, set_id: str, names: Names) -> None:
         super().__init__(client, classroom_id, set_id)
         self._names = names
+        self._sets: dict[str, answer_pb2.QuestionSet] = {}
+        self._questions: dict[str, answer_pb2.Question] = {}
 
     async def _show_students(self, students: Students) -> None:
         roster, join = students
@@ -150,7 +158,33 @@ class SetFeed(SetWatch):
         (self.replace if are_all else self.put)("presence", records)
 
     def _show_sets(self, update: Changes) -> None:
-        show_changes(self, update, "sets", "questions", "answers")
+        update.apply("sets", self._sets)
+        update.apply("questions", self._questions)
+        show_changes(self, update, "sets", "questions", "results")
+        answers = {
+            key: self._shown(each) for key, each in sorted(update.changed("answers").items())
+        }
+        (self.replace if update.is_whole else self.put)("answers", answers)
+        self.remove("answers", *update.removed("answers"))
+
+    def _shown(self, answer: answer_pb2.Answer) -> dict[str, Any]:
+        """A wrong number gets its `value`, by which the grid groups it as the projector does."""
+        shown, question = plain(answer), self._questions.get(answer.question_id)
+        if question is None or answer.mark.verdict != answer_pb2.VERDICT_WRONG:
+            return shown
+        decimal_comma = self._sets.get(question.set_id, answer_pb2.QuestionSet()).decimal_comma
+        value = value_of(answer.text, question, decimal_comma)
+        return shown | {"value": value} if value else shown
+
+
+def value_of(text: str, question: answer_pb2.Question, decimal_comma: bool) -> str:
+    """Returns one text for all ways to write a number; nothing if it is no number."""
+    if question.kind != answer_pb2.QUESTION_KIND_NUMBER:
+        return ""
+    try:
+        return str(read_number(text, unit=question.number.unit, decimal_comma=decimal_comma).value)
+    except InvalidArgumentError:
+        return ""  # the unit may have changed since
 
 
 def subject_of(request: Request) -> tuple[str, str]:
@@ -198,6 +232,37 @@ async def lead_set(client: Client, visitor: Visitor, request: Request) -> dict[s
         request_id=request.text("request_id"),
     )
     return {"set": plain(led)}
+
+
+async def assign_set(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    """Gives homework, opens a set for one student, or shows right answers. The rest stays."""
+    shows = "shows_right_answers"
+    assigned = await client.sets.assign(
+        *subject_of(request),
+        due_ms=request.time_ms("due_ms") if "due_ms" in request else None,
+        shows_right_answers=request.flag(shows) if shows in request else None,
+        reopen_for=request.text("reopen_student_id"),
+        close_for=request.text("close_student_id"),
+        request_id=request.text("request_id"),
+    )
+    return {"set": plain(assigned)}
+
+
+async def find_copies(client: Client, request: Request, names: Names) -> dict[str, Any]:
+    """Returns the sets of `classroom_ids` with this set's title and a differing right answer."""
+    own, copies = await client.sets.get(*subject_of(request)), []
+    right = {(each.text, *sorted(each.choices)): each.references for each in own.questions}
+    for classroom_id in request.texts("classroom_ids")[:MAX_SEARCHED_CLASSES]:
+        with suppress(NotFoundError):
+            sets = [each async for each in client.sets.list(classroom_id)]
+            for each in (at for at in sets if at.title == own.set.title):
+                questions = (await client.sets.get(classroom_id, each.set_id)).questions
+                if any(
+                    right.get((at.text, *sorted(at.choices)), at.references) != at.references
+                    for at in questions
+                ):
+                    copies.append({"classroom_id": classroom_id, "set_id": each.set_id})
+    return {"copies": copies}
 
 
 async def copy_set(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:

@@ -110,6 +110,26 @@ class OwnClass(School):
     def lead(self, **fields):
         return self.do(lead_set=self.set_ids | fields).question_set
 
+    def assign(self, **fields):
+        """Returns the reason of a refusal, or else the set."""
+        result = self.apply_fields(assign_set=self.set_ids | fields)
+        return result.refusal.reason or result.question_set
+
+    def stored_set(self):
+        return self.ask(get_set=self.set_ids).get_set.set
+
+    def wait(self, length_ms):
+        self.advance(length_ms)
+        self.do(advance_time={})
+
+    def results(self, **fields):
+        asked = {**self.room, "page_size": 1_000, **fields}
+        return list(self.ask(list_results=asked).list_results.results)
+
+    def texts(self):
+        asked = {**self.room, "page_size": 1_000}
+        return [each.text for each in self.ask(list_answers=asked).list_answers.answers]
+
     def place(self, name="Ana", key="", **fields):
         place = {**self.student(name), "question_id": self.set.question_ids[0], "online": True}
         return {"place": place | fields, "key_sha256": digest(key) if key else b""}

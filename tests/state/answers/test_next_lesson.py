@@ -113,8 +113,8 @@ def test_a_device_that_was_signed_out_is_nobodys_own(end):
     assert seen(room, "second") == ([], 1, 4, True)
 
 
-def test_a_device_is_in_the_export_until_its_last_answer_expires(room):
-    for wait_ms, is_kept in ((7 * DAY_MS - 1, True), (1, False)):
+def test_a_device_is_in_the_export_until_its_last_result_expires(room):
+    for wait_ms, is_kept in ((120 * DAY_MS - 1, True), (1, False)):
         room.advance(wait_ms)
         room.do(advance_time={})
         assert room.membership().remembers_device == (digest("key") in room.snapshot()) == is_kept

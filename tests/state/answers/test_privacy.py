@@ -134,7 +134,7 @@ def test_a_classroom_goes_as_a_whole_and_leaves_the_others_as_they_were(quiz, mo
 
 def test_answers_end_by_the_calendar_but_an_outage_costs_no_task(quiz):
     quiz.submit(SECRET)
-    skip(quiz, 6 * DAY_MS)
+    skip(quiz, 34 * DAY_MS)
     assert quiz.seen().state == WAITING
     quiz.advance(120_000)
     assert quiz.seen().state == OPEN

@@ -24,7 +24,7 @@ class Lessons(OwnClass):
         self.draw, self.happened = random.Random(seed), Counter()
         self.held, self.remembered = {}, {}
         """By name: the key of a device, and the texts that it sees."""
-        self.texts = {name: set() for name in NAMES}
+        self.written = {name: set() for name in NAMES}
         self.keys = {name: [""] for name in NAMES}
 
     def step(self):
@@ -43,7 +43,7 @@ class Lessons(OwnClass):
     def answers(self, name):
         text = str(len(self.entries))
         if name in self.held and isinstance(self.hand_in(text, name=name), int):
-            self.texts[name].add(text)
+            self.written[name].add(text)
             self.held[name][1].add(text)
 
     def moves(self, name):
@@ -73,12 +73,12 @@ class Lessons(OwnClass):
     def is_confirmed(self, name):
         self.confirm(self.member(name))
         if name in self.held:
-            self.held[name][1].update(self.texts[name])
+            self.held[name][1].update(self.written[name])
             self.remembered.pop(name, None)
 
     def starts_again(self, name):
         self.do(remove_answers=self.set_ids | self.student(name))
-        self.texts[name].clear()
+        self.written[name].clear()
         self.held.get(name, ("", set()))[1].clear()
         self.remembered.pop(name, None)
 
@@ -96,8 +96,8 @@ class Lessons(OwnClass):
         key, texts = self.held[name]
         work = self.work(name, key, set_id=self.set.set_id, with_closed=True)
         assert {at.text for each in work.sets for at in each.questions[0].answers} == texts
-        assert self.member(name).waits == (texts != self.texts[name])
-        self.happened["waits"] += texts != self.texts[name]
+        assert self.member(name).waits == (texts != self.written[name])
+        self.happened["waits"] += texts != self.written[name]
         if work.closed_sets and self.draw.random() < 0.2:
             cached, self.machine = self.machine, restored(whole_snapshot(self.machine))
             assert self.work(name, key, set_id=self.set.set_id, with_closed=True) == work

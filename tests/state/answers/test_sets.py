@@ -5,7 +5,7 @@ from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.state.answers import sets
 from gaia_grpc.state.answers.table import AnswerTable
-from gaia_grpc.state.base.commands import SCIENCE_LEVEL, SETS_LEVEL
+from gaia_grpc.state.base.commands import RESULTS_LEVEL, SCIENCE_LEVEL, SETS_LEVEL
 from tests.state.access.school import School
 from tests.state.answers.sets import CHOICE, CLOSED, DRAFT, FREE, NUMBER, OPEN, TEXT, OwnClass
 
@@ -173,7 +173,8 @@ def test_starting_again_gives_the_attempts_back_and_takes_the_counts(room):
     assert room.hand_in("1/2", 1) == 0
 
 
-def test_a_set_closes_when_an_answer_expires(room):
+def test_below_the_level_of_results_a_set_closes_when_an_answer_expires():
+    room = OwnClass(level=RESULTS_LEVEL - 1)
     room.hand_in("1/3", 1)
     room.advance(8 * DAY_MS)
     room.do(advance_time={})
@@ -181,7 +182,8 @@ def test_a_set_closes_when_an_answer_expires(room):
     assert (found.state, found.answers_expired) == (CLOSED, True)
 
 
-def test_a_set_that_is_opened_again_a_week_later_stays_open(room):
+def test_below_that_level_a_set_that_is_opened_again_a_week_later_stays_open():
+    room = OwnClass(level=RESULTS_LEVEL - 1)
     room.hand_in("1/3", 1)
     room.do(put_set=room.revised(state=CLOSED))
     room.advance(7 * DAY_MS - 300_000)

@@ -259,10 +259,10 @@ async def test_marks_after_the_bell_arrive_and_are_new_until_she_has_seen_them(s
         await expect(closed).to_contain_text(f"Hint: {WICKED}")
         await check_screen(page)
         await press(page, "Back")
-        await expect(page.locator(".earlier button")).to_have_text("Ice")
+        await expect(page.locator(".earlier button")).to_have_text("Ice 0/2")
 
         await mark("Think of the density.")
-        await expect(page.locator(".earlier button")).to_have_text("Ice New")
+        await expect(page.locator(".earlier button")).to_have_text("Ice New 0/2")
         await check_screen(page)
         await school.client.sets.put(room.id, "Steam", [FREE], state=answer_pb2.SET_STATE_OPEN)
         await next_lesson(room, page, "Ben")

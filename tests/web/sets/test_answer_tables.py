@@ -58,3 +58,22 @@ def test_only_a_plain_number_becomes_one_of_the_spreadsheet(kind, text, cell):
 
 def test_unless_asked_a_number_stays_as_it_was_written():
     assert ",'0.750," in csv_text(*tables([[RIGHT]], kind=NUMBER, text="0.750").by_try(""))
+
+
+def test_deleted_tries_count_in_the_score_and_a_later_try_goes_on_from_their_number():
+    found = answer_pb2.GetSetResponse(
+        set={"answers_expired": True, "keeps_results": True, "question_ids": ["a", "b"]},
+        questions=[{"question_id": each, "text": each} for each in "ab"],
+    )
+    deleted = {
+        ("ana", key): answer_pb2.QuestionResult(tries=2, outcome=outcome)
+        for key, outcome in (("a", "OUTCOME_CORRECT"), ("b", "OUTCOME_WRONG"))
+    }
+    tries = {("ana", "b"): [answer_pb2.Answer(text="new", mark={"verdict": "VERDICT_CORRECT"})]}
+    tables = AnswerTables(found, {"ana": "Ana", "ben": "Ben"}, tries, {}, deleted)
+    assert [row[3:] for row in tables.by_student("5b")[1]][:2] == [(2, 2, 0, 1, 1), (None,) * 5]
+    assert [row[4:] for row in tables.by_try("")[1]][:3] == [
+        (2, "text_deleted", "correct"),
+        (2, "text_deleted", "wrong"),
+        (3, "new", "correct"),
+    ]

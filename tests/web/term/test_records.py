@@ -73,7 +73,7 @@ async def test_a_long_term_has_a_column_a_week_and_a_holiday_is_a_gap(school):
         page, plot = kim.page, kim.page.locator(".plot").first
         await expect(plot.locator("li .unseen")).to_have_text([
             f"Week of {monday(ago):%b} {monday(ago).day}: "
-            + (f"{100 - 5 * ago}% of 40 answers" if ago in WEEKS_AGO else "no lesson")
+            + (f"{100 - 5 * ago}% of 40 tries" if ago in WEEKS_AGO else "no lesson")
             for ago in range(9, 0, -1)
         ])  # fmt: skip
         whole = (await plot.locator(".area").bounding_box())["height"]

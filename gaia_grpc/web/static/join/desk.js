@@ -11,10 +11,13 @@ import { draw } from "./view.js";
  * @typedef {{ text: string, mark?: Mark, markedAgain?: boolean }} Answer
  * @typedef {{ questionId: string, kind: string, text: string, choices?: string[], unit?: string,
  *   form?: string, spellingCounts?: boolean, answers?: Answer[],
- *   earlierAnswers?: number, attemptsLeft?: number, revealed?: boolean }} Question
+ *   earlierAnswers?: number, attemptsLeft?: number, revealed?: boolean,
+ *   deleted?: { tries: number, outcome: string }, rightAnswers?: string[] }} Question
+ * @typedef {{ right?: number, outOf?: number, unmarked?: number }} Score
  * @typedef {{ setId: string, title?: string, decimalComma?: boolean, questions?: Question[],
- *   paused?: boolean, pacedQuestionId?: string }} WorkSet
- * @typedef {{ setId: string, title?: string, version: string, markedMs?: string }} ClosedSet
+ *   paused?: boolean, pacedQuestionId?: string, dueMs?: string, score?: Score,
+ *   answersExpireMs?: string, resultExpiresMs?: string }} WorkSet
+ * @typedef {{ setId: string, title?: string, version: string, markedMs?: string, score?: Score }} ClosedSet
  * @typedef {{ sets?: WorkSet[], closedSets?: ClosedSet[], classroomName?: string, waits?: boolean, version: string }} Work
  */
 
@@ -31,8 +34,8 @@ export const LEAVE_MS = 3_000;
 const HELP_MS = 120_000;
 
 /** @param {Question} question */
-export const isAnswered = ({ answers, earlierAnswers }) =>
-  Boolean(answers?.length || earlierAnswers);
+export const isAnswered = ({ answers, earlierAnswers, deleted }) =>
+  Boolean(answers?.length || earlierAnswers || deleted);
 
 export class Desk {
   /**
@@ -60,6 +63,7 @@ export class Desk {
     this.isAskedToLeave = false;
     this.isLeaving = false;
     this.isClosed = false;
+    this.onWork = () => {};
     this.abort = new AbortController();
     /** Ends a wait, so that the work is read anew. */
     this.wake = () => this.abort.abort();
@@ -123,6 +127,7 @@ export class Desk {
     const before = this.place();
     const known = this.work?.sets?.map((each) => each.setId) ?? [this.notes.get("newest")];
     this.work = work;
+    this.onWork();
     if (!work.waits) this.drafts.unhide();
     const [newest] = this.openSets();
     if (before && work.closedSets?.some((each) => each.setId === before.set.setId))
@@ -131,7 +136,9 @@ export class Desk {
     const writes = this.openQuestions().some(
       ({ questionId }) => questionId === before?.question.questionId && this.drafts.has(questionId),
     );
-    if (newest && !known.includes(newest.setId) && !writes) {
+    // Nor does an old set that was opened again take her out of her present one.
+    const isOld = before && newest?.questions?.some(isAnswered);
+    if (newest && !known.includes(newest.setId) && !writes && !isOld) {
       const begun = newest.questions?.find((each) => this.drafts.has(each.questionId));
       this.turn({ at: begun?.questionId, reading: undefined });
     }

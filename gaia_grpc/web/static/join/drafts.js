@@ -57,6 +57,14 @@ export class Drafts {
     return Boolean(this.get(id)?.trim()) && !this.about(id).isCopy;
   }
 
+  hasHidden() {
+    return this.hidden.keys().some((id) => this.hidden.get(id));
+  }
+
+  hasAny() {
+    return this.hasHidden() || this.ids().length > 0;
+  }
+
   ids() {
     return this.texts.keys().filter((id) => this.has(id));
   }

@@ -1,9 +1,25 @@
 // Beside the open question: closed sets with their marks, what is new, and text that was not handed in.
 
 import { Outcome, outcomeOf, Unsent } from "./question.js";
-import { html, words } from "./view.js";
+import { dayOf, html, words } from "./view.js";
 
 /** @typedef {import("./desk.js").Desk} Desk */
+
+const TEXT = "QUESTION_KIND_TEXT";
+
+/** @param {{ question: import("./desk.js").Question }} props */
+function RightAnswer({ question: { kind, unit = "", rightAnswers: [right] = [] } }) {
+  if (!right) return null;
+  const label = kind === TEXT ? words.exampleAnswer : words.rightAnswer;
+  return html`<p class="written solution"><b>${label} </b><bdi>${right.endsWith(unit) ? right : `${right} ${unit}`}</bdi></p>`;
+}
+
+/** @param {{ set: import("./desk.js").WorkSet }} props */
+function Expiry({ set: { answersExpireMs, resultExpiresMs } }) {
+  /** A server that was off deletes late, so the time may be past. @param {string} ms */
+  const day = (ms) => dayOf(Math.max(Number(ms), Date.now()));
+  return html`<p class="soft note">${answersExpireMs && `${words.answersGo(day(answersExpireMs))} `}${resultExpiresMs && words.marksGo(day(resultExpiresMs))}</p>`;
+}
 
 /** A closed set, with all questions on one page. @param {{ desk: Desk, title: string }} props */
 export function ClosedPart({ desk, title }) {
@@ -19,6 +35,7 @@ export function ClosedPart({ desk, title }) {
       <${Outcome} desk=${desk} question=${question} />
       ${isUnsent(question) && html`<${Unsent} desk=${desk} id=${id} />`}
       ${!outcome && !isUnsent(question) && html`<p class="soft">${words.notAnswered}</p>`}
+      ${(outcome !== "right" || question.kind === TEXT) && html`<${RightAnswer} question=${question} />`}
     </li>`;
   };
   return html`
@@ -27,9 +44,11 @@ export function ClosedPart({ desk, title }) {
         <span aria-hidden="true">‹ </span>${desk.openSets().length ? words.toOpen : words.back}
       </button>
       <h1 tabindex="-1" dir="auto">${title}</h1>
+      ${set?.score?.outOf && html`<p class="score"><b>${words.score(set.score.right ?? 0, set.score.outOf)}</b>${set.score.unmarked && ` ${words.unmarked(set.score.unmarked)}`}</p>`}
       <p class="soft">${set ? words.closed : words.oneMoment}</p>
       ${set?.questions?.some(isUnsent) && html`<p><b>${words.textBelow}</b></p>`}
       <ol aria-live="polite">${set?.questions?.map(item)}</ol>
+      ${set && html`<${Expiry} set=${set} />`}
       ${set && !desk.openSets().length && html`<p class="soft note">${words.noneOpen}</p>`}
     </section>`;
 }
@@ -63,6 +82,7 @@ export function ClosedList({ desk }) {
       ${sets.map(
         (each) => html`<button key=${each.setId} onClick=${() => desk.read(each.setId)}>
           <bdi>${each.title}</bdi> ${desk.news.isInClosed(each) && html`<mark>${words.isNew}</mark>`}
+          ${each.score?.outOf && html`<span class="points">${each.score.right ?? 0}/${each.score.outOf}</span>`}
         </button>`,
       )}
     </details>`;

@@ -1,8 +1,8 @@
-// The code and the name.
+// The code and the name, or a personal link.
 
 import { NO_ANSWER, pause, post } from "./calls.js";
 import { inTab } from "./device.js";
-import { isHeld, seatIn, settle } from "./seats.js";
+import { hasUnsentText, isHeld, seatIn, seats, settle } from "./seats.js";
 import { draw, html, language, onInput, onSubmit, sentence, words } from "./view.js";
 
 /**
@@ -10,6 +10,7 @@ import { draw, html, language, onInput, onSubmit, sentence, words } from "./view
  * @typedef {{ name: string, ticket?: string, child?: string }} Name Without a ticket it is taken.
  * @typedef {{ title: string, scan: string, class: string, names: Name[], extension?: string, expiresInS?: number }} Offer
  * @typedef {{ ticket: string, key: string, name: string, child?: string, title: string, classKey: string }} Taking
+ * @typedef {{ pass: string, expiresInS: number, title: string, class: string, name: string, child?: string }} Opened
  */
 
 const REFRESH_MS = 3_000;
@@ -36,13 +37,15 @@ export class Entry {
     /** @type {Offer | undefined} */
     this.offer = undefined;
     this.isBusy = false;
+    this.isOpeningLink = false;
     this.isClosed = false;
   }
 
   /** Goes on where this tab was, or with a scanned code. @param {string} [scanned] */
   async begin(scanned) {
     if (scanned) inTab.set("scan", scanned);
-    if (inTab.get("taking")) await this.take(inTab.get("taking"));
+    if (inTab.get("link")) await this.openLink(inTab.get("link"));
+    if (inTab.get("taking") && !this.isClosed) await this.take(inTab.get("taking"));
     if (inTab.get("scan") && !this.isClosed) {
       this.change({ typed: scanned?.replace(/\..*/, "") ?? "", isBusy: true });
       await this.lookUp(inTab.get("scan"), Boolean(scanned));
@@ -59,6 +62,29 @@ export class Entry {
 
   close() {
     this.isClosed = true;
+  }
+
+  /** Asks until there is an answer. The link stays in this tab only until then. @param {string} link */
+  async openLink(link) {
+    inTab.set("scan", undefined);
+    this.change({ isBusy: true, isOpeningLink: true });
+    const earlier = seats().find((each) => each.isLink)?.pass;
+    while (!this.isClosed) {
+      /** @type {import("./calls.js").Outcome<Opened>} */
+      const { answer, reason, isPassing } = await post("/join/link", { link, earlier });
+      if (this.isClosed) return;
+      if (!isPassing) inTab.set("link", undefined);
+      if (answer) {
+        const { pass, title, name, child } = answer;
+        const endMs = Date.now() + answer.expiresInS * 1000;
+        const names = { name: name || words.me, child, title, classKey: answer.class };
+        return this.arrive(settle({ ...names, pass, endMs, week: true, isLink: true }));
+      }
+      if (!isPassing)
+        return this.change({ isBusy: false, isOpeningLink: false, notice: sentence(reason) });
+      this.change({ notice: words.stillTrying });
+      await pause(RETRY_MS);
+    }
   }
 
   async submit() {
@@ -122,12 +148,21 @@ export class Entry {
   /** Asks until there is an answer: the name may be this device's already. @param {Taking} taking */
   async take(taking) {
     const { ticket, key, ...names } = taking;
-    const earlier = seatIn(names.classKey)?.pass;
+    const last = seatIn(names.classKey);
+    const [earlier, unsent] = [
+      last?.pass,
+      hasUnsentText(last?.name === names.name ? last : undefined) ? "yes" : "",
+    ];
     inTab.set("taking", taking);
     this.change({ isBusy: true, notice: "" });
     while (!this.isClosed) {
       /** @type {import("./calls.js").Outcome<{ pass: string, expiresInS: number, week: boolean }>} */
-      const { answer, reason, isPassing } = await post("/join/take", { ticket, key, earlier });
+      const { answer, reason, isPassing } = await post("/join/take", {
+        ticket,
+        key,
+        earlier,
+        unsent,
+      });
       if (this.isClosed) return;
       if (!isPassing) inTab.set("taking", undefined);
       if (answer) {
@@ -153,7 +188,10 @@ function ignoreHeldEnter(event) {
 }
 
 /** @param {{ entry: Entry, seats: Seat[], sit: (seat: Seat) => void }} props */
-export function EntryScreen({ entry, seats, sit }) {
+export function EntryScreen({ entry, seats: held, sit }) {
+  if (entry.isOpeningLink)
+    return html`<header>GAIA</header>
+      <main><h1 tabindex="-1">${words.oneMoment}</h1><p class="refusal" role="alert">${entry.notice}</p></main>`;
   if (entry.offer) return html`<${Names} entry=${entry} offer=${entry.offer} />`;
   const type = onInput((typed) => entry.change({ typed }));
   return html`
@@ -166,7 +204,7 @@ export function EntryScreen({ entry, seats, sit }) {
         <p id="notice" class="refusal" role="alert">${entry.notice}</p>
         <button class="main" aria-disabled=${entry.isBusy}>${entry.isBusy ? words.oneMoment : words.goOn}</button>
       </form>
-      ${seats.map(
+      ${held.map(
         (seat) => html`<button class="seat" onClick=${() => sit(seat)}>
           ${words.backTo(seat.title)}<small>${seat.name}</small>
         </button>`,

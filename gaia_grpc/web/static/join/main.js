@@ -4,7 +4,7 @@
 //   device.js    the browser's storage
 //   seats.js     the names that the device holds, and whose device it is
 //   calls.js     its calls to the web process
-//   entry.js     the code and the name
+//   entry.js     the code and the name, or a personal link
 //   desk.js      a student's work: follows it, hands in, asks for help
 //   drafts.js    her typed text
 //   news.js      the marks that she has not seen
@@ -22,8 +22,8 @@ import { inMemory, inTab, onDevice } from "./device.js";
 import { Entry, EntryScreen } from "./entry.js";
 import { exampleLink } from "./example.js";
 import { Unsent } from "./question.js";
-import { forget, holderOf, keep, leaving, notesOf, retire, seats, tidy } from "./seats.js";
-import { draw, html, show, words } from "./view.js";
+import { forget, holderOf, keep, leaving, notesOf, prolong, retire, seats, tidy } from "./seats.js";
+import { draw, html, show, words, wordsLoaded } from "./view.js";
 import { WorkScreen } from "./work.js";
 
 /** @typedef {import("./seats.js").Seat} Seat */
@@ -44,14 +44,15 @@ function begin() {
     return showExample(given.get("gaia_preview"));
   }
   if (hash) inTab.set("lms", pass ?? undefined);
+  if (hash) inTab.set("link", given.get("link") ?? undefined);
   cleanAddress();
   const fromLms = inTab.get("lms");
   if (fromLms) return showCourse(fromLms);
   tidy();
   seeOff();
   const [seat] = seats();
-  if (seat && !hash && !inTab.get("taking")) return sit(seat);
-  enter("", hash || undefined);
+  if (seat && !hash && !inTab.get("taking") && !inTab.get("link")) return sit(seat);
+  enter("", given.has("link") ? undefined : hash || undefined);
 }
 
 function cleanAddress() {
@@ -99,9 +100,10 @@ function sit(seat) {
   keep(seat);
   const own = new Desk(linkTo(seat.pass), notesOf(seat));
   [desk, seated] = [own, seat.pass];
+  own.onWork = () => prolong(seat);
   const end = () => {
     if (own.isClosed && !own.isLeaving) return;
-    const notice = own.isLeaving ? "" : signedOut(own);
+    const notice = own.isLeaving ? "" : signedOut(own, seat);
     void own.close(true);
     if (own.isLeaving) forget(seat);
     else retire(seat);
@@ -118,10 +120,11 @@ function sit(seat) {
   void own.follow().then((reason) => reason && end());
 }
 
-/** The next child may read this, so it quotes nothing. @param {Desk} left */
-function signedOut(left) {
+/** The next child may read this, so it quotes nothing. @param {Desk} left @param {Seat} seat */
+function signedOut(left, seat) {
   const hasText = left.drafts.ids().some((id) => !left.drafts.about(id).isNoted);
-  return hasText ? `${words.signedOut} ${words.textWaits}` : words.signedOut;
+  const why = seat.isLink ? words.linkSignedOut : words.signedOut;
+  return hasText ? `${why} ${words.textWaits}` : why;
 }
 
 /** @param {string} pass */
@@ -155,12 +158,16 @@ function showExample(ticket) {
   void own.follow();
 }
 
-addEventListener("hashchange", begin);
-// Each scan opens a tab, and a later one may have signed this one's student out.
-addEventListener("storage", () => {
+/** Each scan opens a tab, and a later one may have signed this one's student out. */
+function followOtherTabs() {
   if (document.hidden && desk?.link.isBehind?.()) desk.wake();
   if (!seated || seats().some((seat) => seat.pass === seated)) return draw();
   inTab.set("scan", undefined);
   enter("");
+}
+
+void wordsLoaded.then(() => {
+  addEventListener("hashchange", begin);
+  addEventListener("storage", followOtherTabs);
+  begin();
 });
-begin();

@@ -29,11 +29,19 @@ const AS_TYPED = {
   writingsuggestions: "false",
 };
 
-/** Returns the answer that counts: the teacher may have found an earlier one right. @param {Question} question */
-function answerOf({ answers = [] }) {
-  return (
-    answers.find((each) => each.mark?.verdict === "VERDICT_CORRECT") ?? answers[answers.length - 1]
-  );
+/** @type {Record<string, string>} */
+const VERDICTS = { OUTCOME_CORRECT: "VERDICT_CORRECT", OUTCOME_WRONG: "VERDICT_WRONG" };
+
+/**
+ * Returns the answer that counts: the teacher may have found an earlier one right.
+ * @param {Question} question
+ * @returns {import("./desk.js").Answer | undefined} Its text is empty if that was deleted.
+ */
+function answerOf({ answers = [], deleted }) {
+  const all = deleted
+    ? [{ text: "", mark: { verdict: VERDICTS[deleted.outcome] } }, ...answers]
+    : answers;
+  return all.find((each) => each.mark?.verdict === "VERDICT_CORRECT") ?? all[all.length - 1];
 }
 
 /** @param {Desk} desk @param {Question} question */
@@ -132,6 +140,7 @@ export function Outcome({ desk, question }) {
   return html`<div class="card ${outcome}">
     <strong>${sign(outcome)} ${title} ${desk.news.shown.has(question.questionId) && html`<mark>${words.isNew}</mark>`}</strong>
     ${text && html`<p class="written"><span class="soft">${words.yourAnswer}: </span><bdi>${text}</bdi></p>`}
+    ${text === "" && html`<p class="soft note">${words.textDeleted}</p>`}
     ${hinted(mark.hint)}
     ${note && html`<p class="soft note">${note}</p>`}
     ${others?.map(

@@ -11,6 +11,7 @@ import { Drafts } from "./drafts.js";
  * @property {string} title The class.
  * @property {string} classKey Stands for the class, and is not its id.
  * @property {boolean} week Whether it outlasts the lesson.
+ * @property {boolean} [isLink] It comes from a personal link.
  * @property {number} endMs
  * @property {boolean} [isOver] The hold has ended early.
  * @property {boolean} [needsCode] She has gone on to another class's lesson.
@@ -18,6 +19,7 @@ import { Drafts } from "./drafts.js";
  */
 
 const KEPT_MS = 30 * 86_400_000;
+const OVERTIME_MS = 5 * 60_000;
 const allNotes = onDevice.part("notes");
 /** Passes whose hold and unsent answers must still be ended, also after a reload. */
 export const leaving = onDevice.part("leaving");
@@ -72,6 +74,16 @@ export function settle(picked) {
 export function keep(seat) {
   save([{ ...seat, needsCode: false }, ...all().filter((each) => each.pass !== seat.pass)]);
 }
+
+/** The cluster prolongs a hold while its student works, so a reload must find the seat. @param {Seat} seat */
+export function prolong(seat) {
+  const endMs = Date.now() + OVERTIME_MS;
+  if (seat.endMs < endMs)
+    save(all().map((each) => (each.pass === seat.pass ? { ...each, endMs } : each)));
+}
+
+/** Returns whether a device has text from a student's earlier hold. @param {Seat} [seat] */
+export const hasUnsentText = (seat) => Boolean(seat && new Drafts(notesOf(seat)).hasAny());
 
 /** Notes the end of a hold. Its pass and its notes stay for the next one. @param {Seat} seat */
 export function retire(seat) {

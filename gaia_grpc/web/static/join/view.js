@@ -2,9 +2,6 @@
 
 import htm from "../vendor/htm.mjs";
 import * as preact from "../vendor/preact.mjs";
-import de from "./words/de.js";
-import en from "./words/en.js";
-import es from "./words/es.js";
 
 /** @typedef {import("preact").ComponentChildren} Shown */
 
@@ -14,13 +11,27 @@ export const html = /** @type {typeof import("htm").default} */ (/** @type {unkn
   h,
 );
 
-const LANGUAGES = new Map(Object.entries({ en, de, es }));
+const LANGUAGES = new Set(["en", "de", "es"]);
 export const language =
   navigator.languages
     .map((each) => each.toLowerCase().replace(/-.*/, ""))
     .find((each) => LANGUAGES.has(each)) ?? "en";
-export const words = LANGUAGES.get(language) ?? en;
+/** @type {typeof import("./words/en.js").default} */
+export let words;
+/** Only one language is loaded. Older tablets have no `await` at the top of a module. */
+export const wordsLoaded = import(`./words/${language}.js`).then((loaded) => {
+  words = loaded.default;
+});
 document.documentElement.lang = language;
+
+export const dayOf = new Intl.DateTimeFormat(language, { dateStyle: "long" }).format;
+export const momentOf = new Intl.DateTimeFormat(language, {
+  weekday: "long",
+  day: "numeric",
+  month: "long",
+  hour: "numeric",
+  minute: "2-digit",
+}).format;
 
 const SIGNS = {
   right: "M5 13l4 4L19 7",

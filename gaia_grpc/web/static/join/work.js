@@ -4,7 +4,7 @@ import { NO_ANSWER } from "./calls.js";
 import { ClosedList, ClosedPart, Kept, Lost, NewsLine } from "./earlier.js";
 import { EXAMPLE } from "./example.js";
 import { outcomeOf, QuestionPart } from "./question.js";
-import { html, onInput, sentence, sign, words } from "./view.js";
+import { html, momentOf, onInput, sentence, sign, words } from "./view.js";
 
 /**
  * @typedef {import("./desk.js").Desk} Desk
@@ -30,7 +30,9 @@ export function WorkScreen({ desk, seat, leave, other, isExample }) {
     <p class="banner" role="status">${isExample ? preview : problem}</p>
     <main>
       <div class="lead" role="status">${place && html`<${Lead} ...${place} />`}</div>
+      ${place?.set.dueMs && html`<p class="due">${words.homeworkUntil(momentOf(Number(place.set.dueMs)))}</p>`}
       <${NewsLine} desk=${desk} />
+      ${desk.work?.waits && desk.drafts.hasHidden() && html`<p class="note">${words.textHidden}</p>`}
       <${Lost} desk=${desk} />
       ${place && !desk.ledSet() && html`<${Steps} desk=${desk} ...${place} />`}
       ${place && html`<${QuestionPart} key=${place.question.questionId} desk=${desk} ...${place} />`}
@@ -109,7 +111,7 @@ function Leaving({ desk, seat, leave }) {
     <header><bdi>${seat.name}</bdi></header>
     <main>
       <h1 tabindex="-1">${words.notYou(seat.name)}</h1>
-      <p>${words.leaving}</p>
+      <p>${seat.isLink ? words.leavingLink : words.leaving}</p>
       <p class="refusal" role="alert">${reason && sentence(reason)}</p>
       <button class="main" aria-disabled=${desk.isLeaving} onClick=${leave}>
         ${desk.isLeaving ? words.oneMoment : words.signOut}

@@ -5,7 +5,7 @@ import { merge } from "../socket.js";
 import { stored } from "../stored.js";
 import { sets as words } from "../words.js";
 
-/** @import { Action, Answer, Found, Question, QuestionSet, Refused, Socket } from "./types.js" */
+/** @import { Action, Answer, Found, Question, QuestionSet, Refused, Result, Socket } from "./types.js" */
 
 export const DRAFT = "SET_STATE_DRAFT";
 export const OPEN = "SET_STATE_OPEN";
@@ -82,6 +82,12 @@ export function useSet(socket, classroomId, setId = "") {
             message.answers,
             (/** @type {Answer} */ each) => each.answerId,
           ),
+          results: merge(
+            known.results,
+            message,
+            message.results,
+            (/** @type {Result} */ each) => each.studentId,
+          ),
         };
         setFound(known);
       },
@@ -96,6 +102,18 @@ export function useSet(socket, classroomId, setId = "") {
  */
 export const questionsOf = (found, set) =>
   (set.questionIds ?? []).map((id) => found.questions.get(id)).filter((each) => each !== undefined);
+
+/**
+ * A set belongs to the day on which it was given, also if it is corrected weeks later.
+ * @param {QuestionSet} set
+ */
+export const timeOf = (set) => Number((set.state !== DRAFT && set.openMs) || set.updateMs);
+
+/**
+ * Returns whether an older GAIA has deleted answers and kept no result. A score would be too low.
+ * @param {QuestionSet} set
+ */
+export const hasLostAnswers = (set) => Boolean(set.answersExpired && !set.keepsResults);
 
 /** @param {Found} found */
 export const membersOf = (found) => found.join.members ?? [];

@@ -1,18 +1,18 @@
 // /edit/CLASS makes a set; /edit/CLASS/SET changes one.
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { classes, followClasses } from "../board/data.js";
 import { icon } from "../board/draw.js";
 import { pageAddress } from "../cell.js";
 import { saveCsv } from "../csv.js";
 import { html } from "../html.js";
 import { answers, board, dateOf, sets as words } from "../words.js";
-import { CHOICE, DRAFT, NUMBER, OPEN, useAct } from "./data.js";
+import { Copy, StaleCopies } from "./copies.js";
+import { CHOICE, DRAFT, FREE, NUMBER, OPEN, useAct } from "./data.js";
 import { isBlank, MOST_QUESTIONS, missing, toEdit, toSave, useDraft } from "./draft.js";
-import { Bar, Dialog, Frame, Gone, Refusal } from "./frame.js";
+import { Bar, Frame, Gone, Refusal } from "./frame.js";
 import { Import, Imported } from "./import.js";
 import { QuestionFields } from "./question.js";
 
-/** @import { BodyProps, Classroom, Edited, FieldEvent, PageProps, Question, SetState, Table } from "./types.js" */
+/** @import { BodyProps, Edited, FieldEvent, PageProps, Question, SetState, Table } from "./types.js" */
 
 /** @param {PageProps} props */
 export const Page = ({ parts: [classroomId, setId], ...others }) =>
@@ -51,8 +51,14 @@ function Editor(props) {
   const current = /** @type {Edited} */ (questions[at]); // a draft has at least one
   const state = set?.state ?? DRAFT;
   const isBusy = action.isBusy || awaited > 0;
+  const deleted = [...found.results.values()].flatMap((each) => each.questions ?? []);
   /** @param {Edited} question */
-  const countOf = (question) => answersTo(found.questions.get(question.questionId ?? ""));
+  const deletedOf = ({ questionId }) =>
+    deleted.reduce((sum, each) => sum + (each.questionId === questionId ? each.tries : 0), 0);
+  const answerCount = deleted.reduce((sum, each) => sum + each.tries, found.answers.size);
+  /** @param {Edited} question */
+  const countOf = (question) =>
+    answersTo(found.questions.get(question.questionId ?? "")) + deletedOf(question);
   /**
    * @param {Edited[]} next
    * @param {number} place
@@ -154,7 +160,7 @@ function Editor(props) {
   };
   const removeSet = async () => {
     if (
-      !confirm(words.reallyDeleteSet(found.answers.size)) ||
+      !confirm(words.reallyDeleteSet(answerCount)) ||
       !(await action.act("delete_set", { set_id: setId }))
     )
       return;
@@ -200,6 +206,7 @@ function Editor(props) {
           }
           ${action.refusal?.reason === "QUESTION_HAS_ANSWERS" && html`<p><button class="main" onClick=${split}>${words.keepBoth}</button></p>`}
         <//>
+        ${set && html`<${StaleCopies} ...${props} />`}
         ${imported && html`<${Imported} read=${imported} />`}
         <form class="box fields" ref=${form} onSubmit=${(/** @type {Event} */ event) => event.preventDefault()}>
           <header class="do links">
@@ -214,11 +221,12 @@ function Editor(props) {
                 questions.map((each, place) => (place === at ? { ...each, ...fields } : each)),
                 at,
               )} />
+          ${deletedOf(current) > 0 && current.kind !== FREE && html`<p class="soft">${words.deletedKeepMarks}</p>`}
         </form>
         <p class="do links">
           <button class="bare" disabled=${questions.every(isBlank)} onClick=${saveTable}>${icon("save")} ${words.saveTable}</button>
           ${set && html`<button class="bare" disabled=${isChanged} onClick=${() => setDialog("copy")}>${words.copy}</button>`}
-          ${set && state !== DRAFT && !found.answers.size && html`<button class="bare" onClick=${() => save({ state: DRAFT })}>${words.toDraft}</button>`}
+          ${set && state !== DRAFT && !answerCount && html`<button class="bare" onClick=${() => save({ state: DRAFT })}>${words.toDraft}</button>`}
           ${isChanged && html`<button class="bare" onClick=${discard}>${words.discard}</button>`}
           ${set && html`<button class="bare" onClick=${removeSet}>${words.deleteSet}</button>`}
         </p>
@@ -248,25 +256,4 @@ function Entry({ question, place, isChosen, onChoose }) {
   return html`<li ref=${item}><button aria-current=${isChosen} onClick=${() => onChoose(place)}>
     <span>${place + 1}</span><span dir="auto">${text || answers.newQuestion}</span><small>${words.kinds[kind]}${right && ` · ${right}`}</small>
   </button></li>`;
-}
-
-/** @param {BodyProps & { onClose: () => void }} props */
-function Copy({ socket, classroomId, className, setId, go, onClose }) {
-  const action = useAct(socket, classroomId);
-  useEffect(() => followClasses(socket), []);
-  const known = /** @type {Map<string, Classroom> | null} */ (classes.value);
-  const targets = new Map([...(known ?? [])].map(([id, each]) => [id, each.name || id])).set(
-    classroomId,
-    className,
-  );
-  /** @param {string} id */
-  const copy = async (id) => {
-    const done = await action.act("copy_set", { set_id: setId, to_classroom_id: id });
-    if (done) go(pageAddress("edit", id, done.set.setId));
-  };
-  return html`<${Dialog} title=${words.copy} onClose=${onClose}>
-    <p>${words.copyHelp}</p>
-    <p class="do">${[...targets].map(([id, name]) => html`<button key=${id} disabled=${action.isBusy} onClick=${() => copy(id)}>${name}</button>`)}</p>
-    <${Refusal} refusal=${action.refusal} />
-  <//>`;
 }

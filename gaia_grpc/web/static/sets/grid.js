@@ -8,9 +8,11 @@ import { pageAddress } from "../cell.js";
 import { dialect, orderOf, saveCsv } from "../csv.js";
 import { html } from "../html.js";
 import { byName, term, sets as words } from "../words.js";
-import { membersOf, OPEN, questionsOf, useAct } from "./data.js";
+import { hasLostAnswers, membersOf, OPEN, questionsOf, useAct } from "./data.js";
 import { Confirm, SignAllOut } from "./devices.js";
+import { Expiry, Unmarked } from "./expiry.js";
 import { Bar, Frame, Gone, LetJoin, Nameless, Refusal } from "./frame.js";
+import { Homework, Reopened, stateOf } from "./homework.js";
 import { CloseSet, Leading, Pause } from "./lead.js";
 import { classLine, standingsOf, usesOwnPage } from "./presence.js";
 import { hardQuestions, triesOf } from "./progress.js";
@@ -53,8 +55,8 @@ function Grid(props) {
   const asking = useAsking(socket, classroomId);
   if (!set) return html`<${Gone} ...${props} />`;
   const questions = questionsOf(found, set);
-  const tries = triesOf(found.answers);
-  const writers = new Set([...found.answers.values()].map((each) => each.studentId));
+  const tries = triesOf(found.answers, found.results);
+  const writers = new Set(questions.flatMap((each) => [...tries(each.questionId).keys()]));
   const ids = [...new Set([...membersOf(found).map((each) => each.studentId), ...writers])].sort(
     (a, b) => byName(nameOf(a), nameOf(b)),
   );
@@ -75,7 +77,7 @@ function Grid(props) {
       by_student: byStudent,
       order: orderOf(ids),
       ...dialect,
-      words: { ...words.outcomes, ...words.columns },
+      words: { ...words.outcomes, ...words.columns, text_deleted: `(${words.textDeleted})` },
     });
     const name = [className, set.title, ...(byStudent ? [] : [words.allTries])].join(" - ");
     if (done) saveCsv(name, done.csv);
@@ -88,7 +90,7 @@ function Grid(props) {
       <h1 dir="auto">${className} · ${set.title}</h1>
       <div class="stack side">
         <header class="do state">
-          <p role="status"><b>${set.paused ? html`<mark>${words.paused}</mark>` : words.states[set.state]}</b>${isOpen && ` · ${count}`}</p>
+          <p role="status"><b>${set.paused ? html`<mark>${words.paused}</mark>` : stateOf(set)}</b>${isOpen && ` · ${count}`}</p>
           ${
             isOpen
               ? html`<${Pause} setId=${setId} isPaused=${set.paused} action=${action} /><${CloseSet} found=${found} set=${set} tries=${tries} action=${action} />`
@@ -98,6 +100,7 @@ function Grid(props) {
         <${Refusal} refusal=${action.refusal} />
         ${(isOpen || writers.size > 0) && html`<${LetJoin} ...${props} action=${action} isMain=${!hasBegun} /><${Nameless} ...${props} />`}
         <${Confirm} ...${props} look="box stack" />
+        <${Reopened} found=${found} set=${set} action=${action} />
         ${isOpen && html`<${Leading} set=${set} action=${action} />`}
         ${
           hard[0] &&
@@ -113,6 +116,7 @@ function Grid(props) {
             ? html`<${Student} key=${openId} ...${props} id=${openId} questions=${questions} tries=${tries} isAsking=${asking.has(openId)} action=${action} />`
             : html`<p class="soft">${hasBegun || !isOpen || !found.join.joinCodes ? words.gridHelp : words.joinHelp}</p>`
         }
+        <${Homework} ...${props} action=${action} />
         <p class="do links">
           <button class="bare" onClick=${() => print()}>${icon("print")} ${term.print}</button>
           <button class="bare" onClick=${() => save(true)}>${icon("save")} CSV</button>
@@ -121,9 +125,12 @@ function Grid(props) {
         </p>
       </div>
       <div class="stack">
-        ${set.answersExpired && html`<p class="box">${words.expired} ${words.noScores}</p>`}
+        ${hasLostAnswers(set) && html`<p class="box">${words.expired} ${words.noScores}</p>`}
+        ${set.resultsExpired && html`<p class="box">${words.scoresDeleted}</p>`}
+        <${Unmarked} set=${set} found=${found} now=${socket.now()} />
         <${Sheet} set=${set} questions=${questions} tries=${tries} ids=${ids} hardIds=${hard.map((each) => each.questionId)}
           standingOf=${standingOf} asking=${asking} openId=${openId} />
+        <${Expiry} set=${set} now=${socket.now()} />
       </div>
     </main>`;
 }

@@ -1,12 +1,26 @@
 // /sets/CLASS: the sets of a class, and who has joined.
+import { icon } from "../board/draw.js";
 import { nameOf } from "../board/names.js";
 import { pageAddress } from "../cell.js";
 import { hasDecimalComma } from "../csv.js";
 import { html } from "../html.js";
 import { byName, dayOf, sets as words } from "../words.js";
-import { CHOICE, CLOSED, DRAFT, FREE, membersOf, NUMBER, OPEN, TEXT, useAct } from "./data.js";
+import {
+  CHOICE,
+  CLOSED,
+  DRAFT,
+  FREE,
+  membersOf,
+  NUMBER,
+  OPEN,
+  TEXT,
+  timeOf,
+  useAct,
+} from "./data.js";
 import { Confirm, SignAllOut } from "./devices.js";
+import { warningOf } from "./expiry.js";
 import { Bar, Frame, LetJoin, Nameless, Refusal } from "./frame.js";
+import { stateOf, usesLinks } from "./homework.js";
 import { CloseSet, restraintsOf } from "./lead.js";
 import { classLine, Label, standingsOf, usesOwnPage } from "./presence.js";
 import { triesOf } from "./progress.js";
@@ -14,9 +28,6 @@ import { triesOf } from "./progress.js";
 /** @import { Action, BodyProps, PageProps, QuestionSet, TriesOf } from "./types.js" */
 
 const ORDER = [OPEN, DRAFT, CLOSED];
-
-/** A set belongs to the day on which it was given, also if it is corrected weeks later. @param {QuestionSet} set */
-const timeOf = (set) => Number((set.state !== DRAFT && set.openMs) || set.updateMs);
 
 /** @param {PageProps} props */
 export const Page = ({ parts: [classroomId], ...others }) =>
@@ -56,7 +67,7 @@ function List(props) {
   return html`<${Bar} ...${props} />
     <main class="overview">
       <section class="stack">
-        <header class="do"><h1>${words.listTitle}</h1>${sets.length > 0 && create}</header>
+        <header class="do"><h1>${words.listTitle}</h1>${sets.length > 0 && html`<a class="button" href=${pageAddress("results", classroomId)}>${icon("weeks")} ${words.results}</a>${create}`}</header>
         <${Refusal} refusal=${action.refusal} />
         <${Confirm} ...${props} look="box stack" />
         ${
@@ -74,15 +85,17 @@ function List(props) {
 }
 
 /** @param {BodyProps & { set: QuestionSet, tries: TriesOf, action: Action }} props */
-function Row({ found, set, tries, action, go }) {
+function Row({ socket, found, set, tries, action, go }) {
   const { classroomId, setId, title, state, questionIds = [] } = set;
+  const warning = warningOf(set, socket.now());
   const open = async () =>
     (await action.act("set_state", { set_id: setId, state: OPEN })) &&
     go(pageAddress("sets", classroomId, setId));
   return html`<li>
     <div>
       <a href=${pageAddress(state === DRAFT ? "edit" : "sets", classroomId, setId)} id=${setId} dir="auto">${title}</a>
-      <p class="soft">${state === OPEN ? html`<mark>${[words.states[state], ...restraintsOf(set)].join(" · ")}</mark>` : words.states[state]} · ${words.questions(questionIds.length)} · ${dayOf(timeOf(set))}</p>
+      <p class="soft">${state === OPEN ? html`<mark>${[stateOf(set), ...restraintsOf(set)].join(" · ")}</mark>` : words.states[state]} · ${words.questions(questionIds.length)} · ${dayOf(timeOf(set))}</p>
+      ${warning && html`<p class="soft">${warning}</p>`}
     </div>
     <a class="button bare" href=${pageAddress("edit", classroomId, setId)} aria-describedby=${setId}>${words.edit}</a>
     ${
@@ -109,6 +122,7 @@ function Students(props) {
     <${Nameless} ...${props} />
     <p class="do links">
       ${mayEdit && html`<a class="button bare" href=${pageAddress("names", classroomId)}>${words.editClass}</a>`}
+      ${members.length > 0 && usesLinks(found, classroomId) && html`<a class="button bare" href=${pageAddress("links", classroomId)}>${words.personalLinks}</a>`}
       <${SignAllOut} ...${props} />
     </p>
     <ul class="members">

@@ -178,15 +178,15 @@ function Door({ door, count, onOpen }) {
 
 /**
  * Always black on white, with the margin of four modules that scanners need.
- * @param {{ rows: string[] }} props
+ * @param {{ rows: string[], label?: string }} props
  */
-function Square({ rows }) {
+export function Square({ rows, label = words.qr }) {
   const path = rows
     .flatMap((row, y) =>
       [...row.matchAll(/1+/g)].map((run) => `M${run.index} ${y}h${run[0].length}v1H${run.index}z`),
     )
     .join("");
-  return html`<svg class="qr" viewBox=${`-4 -4 ${rows.length + 8} ${rows.length + 8}`} role="img" aria-label=${words.qr} shape-rendering="crispEdges"><path d=${path} /></svg>`;
+  return html`<svg class="qr" viewBox=${`-4 -4 ${rows.length + 8} ${rows.length + 8}`} role="img" aria-label=${label} shape-rendering="crispEdges"><path d=${path} /></svg>`;
 }
 
 /** @param {{ question: Tally, number: number, all: number, writing?: number, isRevealed: boolean }} props */

@@ -5,9 +5,9 @@ import { nameOf } from "../board/names.js";
 import { answersAddress, pageAddress } from "../cell.js";
 import { html } from "../html.js";
 import { sets as words } from "../words.js";
-import { CHOICE, FREE, NUMBER } from "./data.js";
+import { CHOICE, FREE, hasLostAnswers, NUMBER } from "./data.js";
 import { Label } from "./presence.js";
-import { countedTry, countOutcomes, outcomeOf } from "./progress.js";
+import { countedTry, countOutcomes, numberOf, outcomeOf } from "./progress.js";
 import { Sign } from "./student.js";
 
 /** @import { Question, QuestionSet, Standing, Tries, TriesOf } from "./types.js" */
@@ -30,8 +30,7 @@ const widthOf = ({ kind }) => (kind === CHOICE || kind === NUMBER ? "brief" : "l
 /** @param {SheetProps} props */
 export function Sheet(props) {
   const { set, questions, ids, standingOf } = props;
-  // Without the deleted answers, a score would be too low.
-  const most = set.answersExpired ? 0 : questions.filter(({ kind }) => kind !== FREE).length;
+  const most = hasLostAnswers(set) ? 0 : questions.filter(({ kind }) => kind !== FREE).length;
   return html`<div class="sheet" role="group" aria-label=${set.title} tabindex="0"><table>
     <thead><tr>
       <th scope="col">${words.columns.name}</th>
@@ -51,7 +50,8 @@ function Heading({ set, tries, ids, hardIds, question, number }) {
   return html`<th scope="col" class=${widthOf(question)}>
     <a href=${answersAddress(set.classroomId, questionId)} title=${text} dir="auto">${number}. ${text}</a>
     ${
-      !set.answersExpired &&
+      !hasLostAnswers(set) &&
+      (!set.resultsExpired || tries(questionId).size > 0) &&
       html`<small>${words.answered(tries(questionId).size, ids.length)}</small>
       ${marked > 0 && html`<span class="share">${words.shareRight(correct / marked)}${open > 0 && html` <small>(${correct}/${marked})</small>`}</span>`}`
     }
@@ -63,6 +63,7 @@ function Heading({ set, tries, ids, hardIds, question, number }) {
 function Row({ set, questions, tries, standingOf, asking, openId, id, most }) {
   const own = questions.map(({ questionId }) => tries(questionId).get(id));
   const standing = standingOf?.(id);
+  const isExpired = hasLostAnswers(set) || (set.resultsExpired && !own.some(Boolean));
   return html`<tr class=${standing?.state} aria-current=${id === openId}>
     <th scope="row"><div><a href=${pageAddress("sets", set.classroomId, set.setId, id === openId ? "" : id)} dir="auto">${nameOf(id)}</a>
       ${asking.has(id) && html` <mark>${icon("hand")} ${words.help}</mark>`}</div></th>
@@ -70,7 +71,7 @@ function Row({ set, questions, tries, standingOf, asking, openId, id, most }) {
     ${most > 0 && html`<td class="score">${own.some(Boolean) && html`<b>${countOutcomes(own).correct}</b>/${most}`}</td>`}
     ${questions.map(
       (each, at) =>
-        html`<${Cell} key=${each.questionId} width=${widthOf(each)} tries=${own[at]} isExpired=${set.answersExpired} isWriting=${standing?.writing.includes(each.questionId)} />`,
+        html`<${Cell} key=${each.questionId} width=${widthOf(each)} tries=${own[at]} isExpired=${isExpired} isWriting=${standing?.writing.includes(each.questionId)} />`,
     )}
   </tr>`;
 }
@@ -81,7 +82,11 @@ function Cell({ width, tries, isExpired, isWriting }) {
   if (!tries)
     return html`<td>${isExpired ? words.outcomes.deleted : html`<span aria-hidden="true">–</span><span class="unseen">${words.noAnswer}</span>`}</td>`;
   const counted = countedTry(tries);
-  return html`<td class=${`${width} ${outcomeOf(counted)}`} title=${shown(counted.text)}><div>
-    <${Sign} answer=${counted} /> <span class="wrote" dir="auto">${shown(counted.text)}</span>${counted !== tries[0] && html` <small>${words.attempt(tries.indexOf(counted) + 1)}</small>`}
+  const [number, text] = [
+    numberOf(tries, counted),
+    counted.deletedTries ? words.textDeleted : shown(counted.text),
+  ];
+  return html`<td class=${`${width} ${outcomeOf(counted)}`} title=${text}><div>
+    <${Sign} answer=${counted} /> <span class=${counted.deletedTries ? "wrote gone" : "wrote"} dir="auto">${text}</span>${number > 1 && html` <small>${words.attempt(number)}</small>`}
   </div></td>`;
 }

@@ -3,11 +3,11 @@ import { useEffect, useRef } from "preact/hooks";
 import { shown } from "../answers/piles.js";
 import { me } from "../board/data.js";
 import { icon } from "../board/draw.js";
-import { fullNameOf } from "../board/names.js";
+import { fullNameOf, nameOf } from "../board/names.js";
 import { studentAddress } from "../cell.js";
 import { html } from "../html.js";
 import { answers, dayOf, sets as words } from "../words.js";
-import { CHOICE, membersOf, setShown, shownIds } from "./data.js";
+import { CHOICE, CLOSED, hasLostAnswers, membersOf, setShown, shownIds } from "./data.js";
 import { FreeName } from "./devices.js";
 import { outcomeOf } from "./progress.js";
 
@@ -19,6 +19,7 @@ const SIGNS = { correct: "check", wrong: "cross", received: "written" };
 /** @param {{ answer: Answer }} props */
 export function Sign({ answer }) {
   const outcome = outcomeOf(answer);
+  if (outcome === "open" && answer.deletedTries) return html`<b>${words.neverMarked}</b>`;
   return outcome === "open"
     ? html`<mark>${words.outcomes.open}</mark>`
     : html`${icon(SIGNS[outcome])}<span class="unseen">${words.outcomes[outcome]}:</span>`;
@@ -47,12 +48,13 @@ export function Student({ id, found, set, classroomId, questions, tries, isAskin
         ? html`<ol>${written.map(
             ({ question, at, all }) => html`<li key=${question.questionId}>
           <small class="soft" dir="auto">${at + 1}. ${question.text}</small>
-          ${all?.map((each) => html`<${Try} key=${each.answerId} answer=${each} mayShow=${question.kind !== CHOICE} action=${action} />`)}
+          ${all?.map((each) => (each.deletedTries ? html`<p class="try"><span><${Sign} answer=${each} /> <span class="gone">${words.triesDeleted(each.deletedTries)}</span></span></p>` : html`<${Try} key=${each.answerId} answer=${each} mayShow=${question.kind !== CHOICE} action=${action} />`))}
         </li>`,
           )}</ol>`
-        : html`<p class="soft">${set.answersExpired ? words.expired : words.nothingYet}</p>`
+        : html`<p class="soft">${hasLostAnswers(set) ? words.expired : set.resultsExpired ? words.scoresDeleted : words.nothingYet}</p>`
     }
     <p class="do">
+      ${member && set.state === CLOSED && !found.results.get(id)?.reopened && html`<button onClick=${() => action.act("assign_set", { set_id: set.setId, reopen_student_id: id })}>${words.reopenFor(nameOf(id))}</button>`}
       ${written.length > 0 && html`<button onClick=${again}>${words.startAgain}</button>`}
       ${member && html`<${FreeName} found=${found} classroomId=${classroomId} member=${member} action=${action} />`}
     </p>

@@ -18,6 +18,12 @@
  * @property {string[]} [questionIds]
  * @property {boolean} [decimalComma]
  * @property {boolean} [answersExpired]
+ * @property {boolean} [keepsResults]
+ * @property {boolean} [resultsExpired]
+ * @property {string} [answersExpireMs]
+ * @property {string} [resultsExpireMs]
+ * @property {string} [dueMs]
+ * @property {boolean} [showsRightAnswers]
  * @property {boolean} [paused]
  * @property {string} [pacedQuestionId]
  * @property {string[]} [revealedQuestionIds]
@@ -49,6 +55,15 @@
  * @property {string} text
  * @property {string} submitMs
  * @property {{ state: string, verdict?: string }} mark
+ * @property {string} [value] Of a wrong number: the same for all ways to write it.
+ * @property {number} [deletedTries] It stands for so many tries whose texts were deleted.
+ */
+/**
+ * @typedef {object} Result What a student's deleted answers have left.
+ * @property {string} classroomId
+ * @property {string} studentId
+ * @property {{ questionId: string, tries: number, outcome: string }[]} [questions]
+ * @property {boolean} [reopened]
  */
 /**
  * @typedef {{ studentId: string, name?: string, hold?: { startMs: string }, waits?: boolean }} Member
@@ -74,6 +89,7 @@
  * @property {Map<string, QuestionSet>} sets
  * @property {Map<string, Question>} questions
  * @property {Map<string, Answer>} answers
+ * @property {Map<string, Result>} results By student.
  * @property {undefined} [refusal]
  */
 /**
@@ -102,6 +118,15 @@
  * @property {string[]} keys Those among which the teacher should pick.
  */
 /**
+ * @typedef {[kind: string, right: number, outOf: number, unmarked: number]} ScoreCell
+ * @typedef {[setsDone: number, right: number, outOf: number, unmarked: number]} Total
+ * @typedef {{ student_id: string, total: Total, cells: ScoreCell[] }} ScoreRow
+ * @typedef {{ sets: QuestionSet[], students: ScoreRow[], deleted_sets: number }} Scores
+ * @typedef {{ student_id: string, url: string, qr: string[] }} PersonalLink
+ * @typedef {{ links: PersonalLink[], end_ms: number, is_local: boolean }} PersonalLinks
+ * @typedef {{ classroom_id: string, set_id: string }} SetCopy
+ */
+/**
  * @typedef {object} Done The answer to each action.
  * @property {{ set: QuestionSet }} put_set
  * @property {{ set: QuestionSet }} copy_set
@@ -110,6 +135,11 @@
  * @property {{ csv: string }} write_set
  * @property {{ csv: string }} export_set
  * @property {{ classroom_id: string }} put_own_class
+ * @property {Scores} read_results
+ * @property {{ csv: string }} export_results
+ * @property {PersonalLinks} issue_links
+ * @property {{ copies: SetCopy[] }} find_copies
+ * @property {object} assign_set
  * @property {object} set_state
  * @property {object} lead_set
  * @property {object} confirm_names

@@ -4,13 +4,13 @@ import { Cover, covered, setCovered, useCover } from "../board/cover.js";
 import { ownerId, room } from "../board/data.js";
 import { icon } from "../board/draw.js";
 import { inRoom, served } from "../board/names.js";
-import { classAddress, termAddress } from "../cell.js";
+import { classAddress, pageAddress, termAddress } from "../cell.js";
 import { dialect, orderOf, saveCsv } from "../csv.js";
 import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
 import { pathOf } from "../root.js";
 import { merge } from "../socket.js";
-import { board, common, term as words } from "../words.js";
+import { board, common, sets, term as words } from "../words.js";
 import { lessonOf } from "./figures.js";
 import { Legend } from "./plots.js";
 
@@ -52,6 +52,7 @@ export function Frame({ Body, found, state, ...others }) {
       <nav aria-label=${className}>
         <a href=${classAddress(classroomId)}>${icon("back")} ${words.board}</a>
         <a href=${weeks} aria-current=${weeks === pathOf(location) + location.search ? "page" : null}>${words.weeks}</a>
+        <a href=${pageAddress("results", classroomId)}>${sets.results}</a>
       </nav>
       ${!state.value.live && html`<span class="live lost" role="status">${common.connecting}</span>`}
       <button onClick=${() => setCovered(true)}>${icon("cover")} <span>${board.cover}</span><kbd>P</kbd></button>

@@ -34,7 +34,7 @@ function Body({ found, socket, classroomId, className }) {
       [words.gotHelp, words.count(sum.visited), sum.wait !== null && words.usuallyAfter(sum.wait)],
     ]} />
     <div class="sides">
-      <div class="card"><${Summary} lesson=${lesson} roster=${roster} /></div>
+      <div class="card"><${Summary} lesson=${lesson} roster=${roster} rosterMs=${Date.parse(found.classroom?.updateTime)} /></div>
       <${Students} classroomId=${classroomId} rows=${rows} start=${start} end=${end} />
     </div>
     <footer class="soft"><p>${words.meaning} ${words.written} ${words.revised}</p></footer>`;

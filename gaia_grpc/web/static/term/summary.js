@@ -17,8 +17,8 @@ function visitText(row, { at, kind }) {
   return words.visitAt(kindOf(kind), timeOf(at)) + (answered ? words.after(at - answered.start) : "");
 }
 
-// `roster` has the ids of the class as it is now.
-export function Summary({ lesson, roster }) {
+// `roster` has the ids of the class as it is now, and `rosterMs` is the time of its last change.
+export function Summary({ lesson, roster, rosterMs = 0 }) {
   const rows = inNameOrder(rowsOf(lesson));
   const known = new Set(rows.map((each) => each.id));
   const isRunning = lesson.state === "LESSON_STATE_RUNNING";
@@ -41,7 +41,7 @@ export function Summary({ lesson, roster }) {
     ${cases("helped", words.gotHelp, rows.filter((each) => each.visits.length), (row) => row.visits.map((each) => visitText(row, each)))}
     ${cases("closed", words.closed, rows.filter((each) => each.stuck && !isUnanswered(each) && !each.visits.length), (row) => once(row.alerts.map(began)))}
     ${names("unvisited", words.noVisit, rows.filter((each) => !each.visits.length))}
-    ${names("absent", words.noWork, inNameOrder(roster.filter((id) => !known.has(id)).map((id) => ({ id }))))}
+    ${names("absent", rosterMs > Number(lesson.endMs) ? words.noWorkOrNew : words.noWork, inNameOrder(roster.filter((id) => !known.has(id)).map((id) => ({ id }))))}
     ${lesson.incomplete && html`<p class="soft">${words.incomplete}</p>`}
   </div>`;
 }

@@ -178,8 +178,8 @@ class _SetStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_SetState.Val
     SET_STATE_OPEN: _SetState.ValueType  # 2
     """Students see it and hand in."""
     SET_STATE_CLOSED: _SetState.ValueType  # 3
-    """Students hand in no more. A set closes by itself when an answer expires that was handed in
-    since it was opened last.
+    """Students hand in no more. A set closes by itself at its due time, and when its results expire.
+    Below feature level 26 it closes when an answer expires that came since it was opened last.
     """
 
 class SetState(_SetState, metaclass=_SetStateEnumTypeWrapper):
@@ -192,10 +192,44 @@ SET_STATE_DRAFT: SetState.ValueType  # 1
 SET_STATE_OPEN: SetState.ValueType  # 2
 """Students see it and hand in."""
 SET_STATE_CLOSED: SetState.ValueType  # 3
-"""Students hand in no more. A set closes by itself when an answer expires that was handed in
-since it was opened last.
+"""Students hand in no more. A set closes by itself at its due time, and when its results expire.
+Below feature level 26 it closes when an answer expires that came since it was opened last.
 """
 Global___SetState: _TypeAlias = SetState  # noqa: Y015
+
+class _Outcome:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _OutcomeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Outcome.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    OUTCOME_UNSPECIFIED: _Outcome.ValueType  # 0
+    """The student has not answered."""
+    OUTCOME_CORRECT: _Outcome.ValueType  # 1
+    """A try is right."""
+    OUTCOME_WRONG: _Outcome.ValueType  # 2
+    """The last try is wrong."""
+    OUTCOME_UNMARKED: _Outcome.ValueType  # 3
+    """The last try has no mark."""
+    OUTCOME_RECEIVED: _Outcome.ValueType  # 4
+    """The question has no right answer."""
+
+class Outcome(_Outcome, metaclass=_OutcomeEnumTypeWrapper):
+    """Outcome is the result of all of a student's tries at one question: correct if one of them is, and
+    otherwise that of the last one.
+    """
+
+OUTCOME_UNSPECIFIED: Outcome.ValueType  # 0
+"""The student has not answered."""
+OUTCOME_CORRECT: Outcome.ValueType  # 1
+"""A try is right."""
+OUTCOME_WRONG: Outcome.ValueType  # 2
+"""The last try is wrong."""
+OUTCOME_UNMARKED: Outcome.ValueType  # 3
+"""The last try has no mark."""
+OUTCOME_RECEIVED: Outcome.ValueType  # 4
+"""The question has no right answer."""
+Global___Outcome: _TypeAlias = Outcome  # noqa: Y015
 
 @_typing.final
 class NumberRule(_message.Message):
@@ -247,6 +281,12 @@ class QuestionSet(_message.Message):
     PACED_QUESTION_ID_FIELD_NUMBER: _builtins.int
     REVEALED_QUESTION_IDS_FIELD_NUMBER: _builtins.int
     LEAD_END_MS_FIELD_NUMBER: _builtins.int
+    KEEPS_RESULTS_FIELD_NUMBER: _builtins.int
+    RESULTS_EXPIRED_FIELD_NUMBER: _builtins.int
+    DUE_MS_FIELD_NUMBER: _builtins.int
+    SHOWS_RIGHT_ANSWERS_FIELD_NUMBER: _builtins.int
+    ANSWERS_EXPIRE_MS_FIELD_NUMBER: _builtins.int
+    RESULTS_EXPIRE_MS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     set_id: _builtins.str
@@ -256,7 +296,7 @@ class QuestionSet(_message.Message):
     state: Global___SetState.ValueType
     """The state."""
     version: _builtins.int
-    """Grows with each change, except those of pause, pace and revealed questions."""
+    """Grows with each change of its title, state or questions."""
     decimal_comma: _builtins.bool
     """Its author writes 0,5 and not 0.5. The other sign counts too, unless it could group thousands."""
     update_ms: _builtins.int
@@ -264,7 +304,7 @@ class QuestionSet(_message.Message):
     open_ms: _builtins.int
     """When it was opened last; 0 if never."""
     answers_expired: _builtins.bool
-    """Some of its answers were deleted after answer.retention."""
+    """Some of its answers were deleted after answer.retention, or to stay within answer.max_mib."""
     paused: _builtins.bool
     """It takes no answers for now."""
     paced_question_id: _builtins.str
@@ -273,6 +313,22 @@ class QuestionSet(_message.Message):
     """Pause and pace end with the lesson, when the set closes, or at this time: 3 hours after the last
     LeadSet. It is 0 without them.
     """
+    keeps_results: _builtins.bool
+    """With answers_expired: the results include the deleted answers. Otherwise answers were deleted
+    below feature level 26, and scores would be too low.
+    """
+    results_expired: _builtins.bool
+    """Its results have expired. A student without a result may have done the set before that."""
+    due_ms: _builtins.int
+    """An open set is homework, and closes at this time; 0 if it is none."""
+    shows_right_answers: _builtins.bool
+    """While the set is closed, students who have answered can read the right answers."""
+    answers_expire_ms: _builtins.int
+    """Earliest time at which one of its answers expires; 0 if it has none. Only GetSet, ListSets and
+    WatchAnswers set it, and a watch does not send a set again for a hand-in.
+    """
+    results_expire_ms: _builtins.int
+    """Earliest time at which its results expire; 0 if it has none. It is set like answers_expire_ms."""
     @_builtins.property
     def question_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Its questions, in their order."""
@@ -298,14 +354,128 @@ class QuestionSet(_message.Message):
         paced_question_id: _builtins.str = ...,
         revealed_question_ids: _abc.Iterable[_builtins.str] | None = ...,
         lead_end_ms: _builtins.int = ...,
+        keeps_results: _builtins.bool = ...,
+        results_expired: _builtins.bool = ...,
+        due_ms: _builtins.int = ...,
+        shows_right_answers: _builtins.bool = ...,
+        answers_expire_ms: _builtins.int = ...,
+        results_expire_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers_expired", b"answers_expired", "classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "lead_end_ms", b"lead_end_ms", "open_ms", b"open_ms", "paced_question_id", b"paced_question_id", "paused", b"paused", "question_ids", b"question_ids", "revealed_question_ids", b"revealed_question_ids", "set_id", b"set_id", "state", b"state", "title", b"title", "update_ms", b"update_ms", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers_expire_ms", b"answers_expire_ms", "answers_expired", b"answers_expired", "classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "due_ms", b"due_ms", "keeps_results", b"keeps_results", "lead_end_ms", b"lead_end_ms", "open_ms", b"open_ms", "paced_question_id", b"paced_question_id", "paused", b"paused", "question_ids", b"question_ids", "results_expire_ms", b"results_expire_ms", "results_expired", b"results_expired", "revealed_question_ids", b"revealed_question_ids", "set_id", b"set_id", "shows_right_answers", b"shows_right_answers", "state", b"state", "title", b"title", "update_ms", b"update_ms", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___QuestionSet: _TypeAlias = QuestionSet  # noqa: Y015
+
+@_typing.final
+class Result(_message.Message):
+    """Result is what one student has achieved in one set. It has no text. The results of a set expire
+    together: after lesson.retention or answer.retention, whichever is longer, from its last hand-in.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    SCORE_FIELD_NUMBER: _builtins.int
+    QUESTIONS_FIELD_NUMBER: _builtins.int
+    REOPENED_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    student_id: _builtins.str
+    """The student."""
+    reopened: _builtins.bool
+    """The set is closed, but open for this student."""
+    @_builtins.property
+    def score(self) -> Global___Score:
+        """Absent if the student has not answered, or if the set has lost answers (see keeps_results)."""
+
+    @_builtins.property
+    def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuestionResult]:
+        """The questions that the student has answered, in the order of the set."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        student_id: _builtins.str = ...,
+        score: Global___Score | None = ...,
+        questions: _abc.Iterable[Global___QuestionResult] | None = ...,
+        reopened: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["score", b"score"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "questions", b"questions", "reopened", b"reopened", "score", b"score", "set_id", b"set_id", "student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Result: _TypeAlias = Result  # noqa: Y015
+
+@_typing.final
+class Score(_message.Message):
+    """Score counts the questions of a set that have a right answer."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RIGHT_FIELD_NUMBER: _builtins.int
+    OUT_OF_FIELD_NUMBER: _builtins.int
+    UNMARKED_FIELD_NUMBER: _builtins.int
+    right: _builtins.int
+    """Those with OUTCOME_CORRECT."""
+    out_of: _builtins.int
+    """All of them, also those without an answer."""
+    unmarked: _builtins.int
+    """Those with OUTCOME_UNMARKED."""
+    def __init__(
+        self,
+        *,
+        right: _builtins.int = ...,
+        out_of: _builtins.int = ...,
+        unmarked: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["out_of", b"out_of", "right", b"right", "unmarked", b"unmarked"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Score: _TypeAlias = Score  # noqa: Y015
+
+@_typing.final
+class QuestionResult(_message.Message):
+    """QuestionResult sums up a student's tries at one question."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUESTION_ID_FIELD_NUMBER: _builtins.int
+    TRIES_FIELD_NUMBER: _builtins.int
+    OUTCOME_FIELD_NUMBER: _builtins.int
+    question_id: _builtins.str
+    """The question."""
+    tries: _builtins.int
+    """Number of the tries."""
+    outcome: Global___Outcome.ValueType
+    """Their outcome."""
+    def __init__(
+        self,
+        *,
+        question_id: _builtins.str = ...,
+        tries: _builtins.int = ...,
+        outcome: Global___Outcome.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["outcome", b"outcome", "question_id", b"question_id", "tries", b"tries"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___QuestionResult: _TypeAlias = QuestionResult  # noqa: Y015
 
 @_typing.final
 class Question(_message.Message):
@@ -1478,6 +1648,8 @@ class WatchAnswersResponse(_message.Message):
     REMOVED_SET_IDS_FIELD_NUMBER: _builtins.int
     PLACES_FIELD_NUMBER: _builtins.int
     REMOVED_PLACE_IDS_FIELD_NUMBER: _builtins.int
+    RESULTS_FIELD_NUMBER: _builtins.int
+    REMOVED_RESULT_IDS_FIELD_NUMBER: _builtins.int
     more: _builtins.bool
     """More changes of the same moment follow at once."""
     @_builtins.property
@@ -1512,6 +1684,14 @@ class WatchAnswersResponse(_message.Message):
     def removed_place_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Students whose places are gone."""
 
+    @_builtins.property
+    def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___Result]:
+        """With set_id: new and changed results, as ListResults returns them with only_deleted."""
+
+    @_builtins.property
+    def removed_result_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Students whose results are gone."""
+
     def __init__(
         self,
         *,
@@ -1524,10 +1704,12 @@ class WatchAnswersResponse(_message.Message):
         removed_set_ids: _abc.Iterable[_builtins.str] | None = ...,
         places: _abc.Iterable[Global___Place] | None = ...,
         removed_place_ids: _abc.Iterable[_builtins.str] | None = ...,
+        results: _abc.Iterable[Global___Result] | None = ...,
+        removed_result_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "more", b"more", "places", b"places", "questions", b"questions", "removed_answer_ids", b"removed_answer_ids", "removed_place_ids", b"removed_place_ids", "removed_question_ids", b"removed_question_ids", "removed_set_ids", b"removed_set_ids", "sets", b"sets"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "more", b"more", "places", b"places", "questions", b"questions", "removed_answer_ids", b"removed_answer_ids", "removed_place_ids", b"removed_place_ids", "removed_question_ids", b"removed_question_ids", "removed_result_ids", b"removed_result_ids", "removed_set_ids", b"removed_set_ids", "results", b"results", "sets", b"sets"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2055,6 +2237,7 @@ class ClosedSet(_message.Message):
     TITLE_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
     MARKED_MS_FIELD_NUMBER: _builtins.int
+    SCORE_FIELD_NUMBER: _builtins.int
     set_id: _builtins.str
     """The set."""
     title: _builtins.str
@@ -2065,6 +2248,10 @@ class ClosedSet(_message.Message):
     """Time of the newest mark that she can see, except exact marks that came with their hand-in; 0 if
     there is none.
     """
+    @_builtins.property
+    def score(self) -> Global___Score:
+        """Her score, as in WorkSet."""
+
     def __init__(
         self,
         *,
@@ -2072,10 +2259,11 @@ class ClosedSet(_message.Message):
         title: _builtins.str = ...,
         version: _builtins.str = ...,
         marked_ms: _builtins.int = ...,
+        score: Global___Score | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["score", b"score"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["marked_ms", b"marked_ms", "set_id", b"set_id", "title", b"title", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["marked_ms", b"marked_ms", "score", b"score", "set_id", b"set_id", "title", b"title", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2094,6 +2282,10 @@ class WorkSet(_message.Message):
     CLOSED_FIELD_NUMBER: _builtins.int
     PAUSED_FIELD_NUMBER: _builtins.int
     PACED_QUESTION_ID_FIELD_NUMBER: _builtins.int
+    DUE_MS_FIELD_NUMBER: _builtins.int
+    SCORE_FIELD_NUMBER: _builtins.int
+    ANSWERS_EXPIRE_MS_FIELD_NUMBER: _builtins.int
+    RESULT_EXPIRES_MS_FIELD_NUMBER: _builtins.int
     set_id: _builtins.str
     """The set."""
     title: _builtins.str
@@ -2106,9 +2298,19 @@ class WorkSet(_message.Message):
     """It takes no answers for now."""
     paced_question_id: _builtins.str
     """The question at which the page should stay; may be empty."""
+    due_ms: _builtins.int
+    """The time at which homework closes; 0 if the set is no homework."""
+    answers_expire_ms: _builtins.int
+    """In a closed set, the earliest time at which one of the answers in this message expires, or 0."""
+    result_expires_ms: _builtins.int
+    """In a closed set, the earliest time at which her result expires."""
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___WorkQuestion]:
         """Its questions, in their order."""
+
+    @_builtins.property
+    def score(self) -> Global___Score:
+        """Her score in a closed set. It is absent if this device can't see all her answers to the set."""
 
     def __init__(
         self,
@@ -2120,10 +2322,14 @@ class WorkSet(_message.Message):
         closed: _builtins.bool = ...,
         paused: _builtins.bool = ...,
         paced_question_id: _builtins.str = ...,
+        due_ms: _builtins.int = ...,
+        score: Global___Score | None = ...,
+        answers_expire_ms: _builtins.int = ...,
+        result_expires_ms: _builtins.int = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["score", b"score"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["closed", b"closed", "decimal_comma", b"decimal_comma", "paced_question_id", b"paced_question_id", "paused", b"paused", "questions", b"questions", "set_id", b"set_id", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers_expire_ms", b"answers_expire_ms", "closed", b"closed", "decimal_comma", b"decimal_comma", "due_ms", b"due_ms", "paced_question_id", b"paced_question_id", "paused", b"paused", "questions", b"questions", "result_expires_ms", b"result_expires_ms", "score", b"score", "set_id", b"set_id", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2131,7 +2337,7 @@ Global___WorkSet: _TypeAlias = WorkSet  # noqa: Y015
 
 @_typing.final
 class WorkQuestion(_message.Message):
-    """WorkQuestion is a question without anything that gives its answer away, and the student's answers."""
+    """WorkQuestion is a question as one student may see it, with her answers."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -2146,6 +2352,8 @@ class WorkQuestion(_message.Message):
     ATTEMPTS_LEFT_FIELD_NUMBER: _builtins.int
     SPELLING_COUNTS_FIELD_NUMBER: _builtins.int
     REVEALED_FIELD_NUMBER: _builtins.int
+    DELETED_FIELD_NUMBER: _builtins.int
+    RIGHT_ANSWERS_FIELD_NUMBER: _builtins.int
     question_id: _builtins.str
     """The id for SubmitAnswer, whose app_name must be "gaia"."""
     kind: Global___QuestionKind.ValueType
@@ -2174,6 +2382,14 @@ class WorkQuestion(_message.Message):
     def answers(self) -> _containers.RepeatedCompositeFieldContainer[Global___OwnAnswer]:
         """The student's answers, oldest first."""
 
+    @_builtins.property
+    def deleted(self) -> Global___QuestionResult:
+        """Her tries whose texts were deleted, which came before those in answers; may be absent."""
+
+    @_builtins.property
+    def right_answers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """In a closed set, the right answers if the set has shows_right_answers or the question is revealed."""
+
     def __init__(
         self,
         *,
@@ -2188,10 +2404,12 @@ class WorkQuestion(_message.Message):
         attempts_left: _builtins.int = ...,
         spelling_counts: _builtins.bool = ...,
         revealed: _builtins.bool = ...,
+        deleted: Global___QuestionResult | None = ...,
+        right_answers: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["deleted", b"deleted"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "attempts_left", b"attempts_left", "choices", b"choices", "earlier_answers", b"earlier_answers", "form", b"form", "kind", b"kind", "question_id", b"question_id", "revealed", b"revealed", "spelling_counts", b"spelling_counts", "text", b"text", "unit", b"unit"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "attempts_left", b"attempts_left", "choices", b"choices", "deleted", b"deleted", "earlier_answers", b"earlier_answers", "form", b"form", "kind", b"kind", "question_id", b"question_id", "revealed", b"revealed", "right_answers", b"right_answers", "spelling_counts", b"spelling_counts", "text", b"text", "unit", b"unit"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2212,8 +2430,8 @@ class OwnAnswer(_message.Message):
     text: _builtins.str
     """What the student wrote."""
     marked_again: _builtins.bool
-    """Whether its exact mark has changed since the hand-in, because the question was corrected. Since
-    feature level 26.
+    """Whether it has got its exact mark after the hand-in, because the question was corrected or a
+    teacher's mark was taken back. Since feature level 26.
     """
     @_builtins.property
     def mark(self) -> Global___Mark:
@@ -2319,6 +2537,241 @@ class LeadSetResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___LeadSetResponse: _TypeAlias = LeadSetResponse  # noqa: Y015
+
+@_typing.final
+class AssignSetRequest(_message.Message):
+    """AssignSetRequest names what changes; all else stays."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    DUE_MS_FIELD_NUMBER: _builtins.int
+    SHOWS_RIGHT_ANSWERS_FIELD_NUMBER: _builtins.int
+    REOPEN_STUDENT_ID_FIELD_NUMBER: _builtins.int
+    CLOSE_STUDENT_ID_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    due_ms: _builtins.int
+    """Opens the set as homework until this time, at most 60 days after the end of today
+    (BAD_DUE_TIME). 0 removes the due time, and leaves the state as it is.
+    """
+    shows_right_answers: _builtins.bool
+    """Whether students can read the right answers while the set is closed."""
+    reopen_student_id: _builtins.str
+    """A student of the roster for whom this closed set is open, until the set's state changes."""
+    close_student_id: _builtins.str
+    """A student for whom it is closed again."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        due_ms: _builtins.int | None = ...,
+        shows_right_answers: _builtins.bool | None = ...,
+        reopen_student_id: _builtins.str = ...,
+        close_student_id: _builtins.str = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_due_ms", b"_due_ms", "_shows_right_answers", b"_shows_right_answers", "due_ms", b"due_ms", "shows_right_answers", b"shows_right_answers"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_due_ms", b"_due_ms", "_shows_right_answers", b"_shows_right_answers", "classroom_id", b"classroom_id", "close_student_id", b"close_student_id", "due_ms", b"due_ms", "reopen_student_id", b"reopen_student_id", "request_id", b"request_id", "set_id", b"set_id", "shows_right_answers", b"shows_right_answers"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__due_ms: _TypeAlias = _typing.Literal["due_ms"]  # noqa: Y015
+    _WhichOneofArgType__due_ms: _TypeAlias = _typing.Literal["_due_ms", b"_due_ms"]  # noqa: Y015
+    _WhichOneofReturnType__shows_right_answers: _TypeAlias = _typing.Literal["shows_right_answers"]  # noqa: Y015
+    _WhichOneofArgType__shows_right_answers: _TypeAlias = _typing.Literal["_shows_right_answers", b"_shows_right_answers"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__due_ms) -> _WhichOneofReturnType__due_ms | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__shows_right_answers) -> _WhichOneofReturnType__shows_right_answers | None: ...
+
+Global___AssignSetRequest: _TypeAlias = AssignSetRequest  # noqa: Y015
+
+@_typing.final
+class AssignSetResponse(_message.Message):
+    """AssignSetResponse has the set as it is stored."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SET_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def set(self) -> Global___QuestionSet:
+        """The set."""
+
+    def __init__(
+        self,
+        *,
+        set: Global___QuestionSet | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["set", b"set"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "set", b"set", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AssignSetResponse: _TypeAlias = AssignSetResponse  # noqa: Y015
+
+@_typing.final
+class ListResultsRequest(_message.Message):
+    """ListResultsRequest selects results."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    ONLY_DELETED_FIELD_NUMBER: _builtins.int
+    ONLY_SCORES_FIELD_NUMBER: _builtins.int
+    PAGE_SIZE_FIELD_NUMBER: _builtins.int
+    PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """Only results in this set, if set."""
+    student_id: _builtins.str
+    """Only results of this student, if set."""
+    only_deleted: _builtins.bool
+    """Counts only the deleted answers, which ListAnswers lacks, and leaves out the scores."""
+    only_scores: _builtins.bool
+    """Leaves out the questions of each result."""
+    page_size: _builtins.int
+    """Most results to return, 1 to 1,000; 0 is 100."""
+    page_token: _builtins.str
+    """next_page_token of the page before; empty for the first page."""
+    consistency: _common_pb2.Consistency.ValueType
+    """Freshness of the response; linearizable by default."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        student_id: _builtins.str = ...,
+        only_deleted: _builtins.bool = ...,
+        only_scores: _builtins.bool = ...,
+        page_size: _builtins.int = ...,
+        page_token: _builtins.str = ...,
+        consistency: _common_pb2.Consistency.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency", "only_deleted", b"only_deleted", "only_scores", b"only_scores", "page_size", b"page_size", "page_token", b"page_token", "set_id", b"set_id", "student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListResultsRequest: _TypeAlias = ListResultsRequest  # noqa: Y015
+
+@_typing.final
+class ListResultsResponse(_message.Message):
+    """ListResultsResponse is one page."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RESULTS_FIELD_NUMBER: _builtins.int
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    next_page_token: _builtins.str
+    """Token of the next page; empty on the last."""
+    @_builtins.property
+    def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___Result]:
+        """Results, sorted by set and student."""
+
+    def __init__(
+        self,
+        *,
+        results: _abc.Iterable[Global___Result] | None = ...,
+        next_page_token: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["next_page_token", b"next_page_token", "results", b"results"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListResultsResponse: _TypeAlias = ListResultsResponse  # noqa: Y015
+
+@_typing.final
+class ImportResultsRequest(_message.Message):
+    """ImportResultsRequest holds results of one set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    RESULTS_FIELD_NUMBER: _builtins.int
+    SOURCE_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set in this cluster."""
+    @_builtins.property
+    def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___Result]:
+        """Up to 100 results. Only student_id and questions are read, with the question ids of this cluster."""
+
+    @_builtins.property
+    def source(self) -> Global___QuestionSet:
+        """The set in the other cluster. This one takes over its open_ms, results_expired and
+        results_expire_ms, and whether it has lost answers.
+        """
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        results: _abc.Iterable[Global___Result] | None = ...,
+        source: Global___QuestionSet | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["source", b"source"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "results", b"results", "set_id", b"set_id", "source", b"source"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ImportResultsRequest: _TypeAlias = ImportResultsRequest  # noqa: Y015
+
+@_typing.final
+class ImportResultsResponse(_message.Message):
+    """ImportResultsResponse counts the results that were stored."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    IMPORTED_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    imported: _builtins.int
+    """Their number; 0 for a repeated request."""
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        imported: _builtins.int = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "imported", b"imported", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ImportResultsResponse: _TypeAlias = ImportResultsResponse  # noqa: Y015
 
 @_typing.final
 class Place(_message.Message):

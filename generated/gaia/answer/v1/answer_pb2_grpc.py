@@ -27,8 +27,9 @@ if _version_not_supported:
 
 class AnswerServiceStub(object):
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
-    mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
+    mark, and the teacher has the last word. Answers are kept for answer.retention. A deleted
+    answer to a set leaves its verdict in the student's result. Times are log time in milliseconds
+    since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -131,6 +132,21 @@ class AnswerServiceStub(object):
                 request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetRequest.SerializeToString,
                 response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetResponse.FromString,
                 _registered_method=True)
+        self.AssignSet = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/AssignSet',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.AssignSetRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.AssignSetResponse.FromString,
+                _registered_method=True)
+        self.ListResults = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/ListResults',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ListResultsRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ListResultsResponse.FromString,
+                _registered_method=True)
+        self.ImportResults = channel.unary_unary(
+                '/gaia.answer.v1.AnswerService/ImportResults',
+                request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ImportResultsRequest.SerializeToString,
+                response_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ImportResultsResponse.FromString,
+                _registered_method=True)
         self.ReportPlaces = channel.unary_unary(
                 '/gaia.answer.v1.AnswerService/ReportPlaces',
                 request_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ReportPlacesRequest.SerializeToString,
@@ -140,8 +156,9 @@ class AnswerServiceStub(object):
 
 class AnswerServiceServicer(object):
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
-    mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
+    mark, and the teacher has the last word. Answers are kept for answer.retention. A deleted
+    answer to a set leaves its verdict in the student's result. Times are log time in milliseconds
+    since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -278,7 +295,8 @@ class AnswerServiceServicer(object):
 
     def GetWork(self, request, context):
         """GetWork reads what one student sees: the open sets, and the student's own answers with their
-        marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
+        marks. It can wait for a change. It has a hint only after a wrong answer, and right answers only
+        in a closed set whose teacher allows that.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -288,6 +306,30 @@ class AnswerServiceServicer(object):
         """LeadSet pauses a set, keeps the students' pages at one question, or ends the attempts at a
         question whose answers are shown. Pause and pace need an open set (SET_CLOSED). It needs feature
         level 25.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def AssignSet(self, request, context):
+        """AssignSet gives a set as homework, opens a closed set for one student, or lets students read the
+        right answers. It needs feature level 26.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListResults(self, request, context):
+        """ListResults reads the results of a classroom by set and student, a page at a time. A student
+        who has handed in nothing to a set has no result in it. It needs feature level 26.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ImportResults(self, request, context):
+        """ImportResults stores results that another cluster has listed, as those of deleted answers. It
+        skips students who have answers or a result in the set. It needs feature level 26.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -394,6 +436,21 @@ def add_AnswerServiceServicer_to_server(servicer, server):
                     request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetRequest.FromString,
                     response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetResponse.SerializeToString,
             ),
+            'AssignSet': grpc.unary_unary_rpc_method_handler(
+                    servicer.AssignSet,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.AssignSetRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.AssignSetResponse.SerializeToString,
+            ),
+            'ListResults': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListResults,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ListResultsRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ListResultsResponse.SerializeToString,
+            ),
+            'ImportResults': grpc.unary_unary_rpc_method_handler(
+                    servicer.ImportResults,
+                    request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ImportResultsRequest.FromString,
+                    response_serializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ImportResultsResponse.SerializeToString,
+            ),
             'ReportPlaces': grpc.unary_unary_rpc_method_handler(
                     servicer.ReportPlaces,
                     request_deserializer=gaia_dot_answer_dot_v1_dot_answer__pb2.ReportPlacesRequest.FromString,
@@ -409,8 +466,9 @@ def add_AnswerServiceServicer_to_server(servicer, server):
  # This class is part of an EXPERIMENTAL API.
 class AnswerService(object):
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
-    mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
+    mark, and the teacher has the last word. Answers are kept for answer.retention. A deleted
+    answer to a set leaves its verdict in the student's result. Times are log time in milliseconds
+    since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -893,6 +951,87 @@ class AnswerService(object):
             '/gaia.answer.v1.AnswerService/LeadSet',
             gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetRequest.SerializeToString,
             gaia_dot_answer_dot_v1_dot_answer__pb2.LeadSetResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def AssignSet(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/AssignSet',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.AssignSetRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.AssignSetResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ListResults(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/ListResults',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.ListResultsRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.ListResultsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ImportResults(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.answer.v1.AnswerService/ImportResults',
+            gaia_dot_answer_dot_v1_dot_answer__pb2.ImportResultsRequest.SerializeToString,
+            gaia_dot_answer_dot_v1_dot_answer__pb2.ImportResultsResponse.FromString,
             options,
             channel_credentials,
             insecure,

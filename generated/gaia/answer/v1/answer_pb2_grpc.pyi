@@ -28,8 +28,9 @@ GRPC_VERSION: str
 
 class AnswerServiceStub:
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
-    mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
+    mark, and the teacher has the last word. Answers are kept for answer.retention. A deleted
+    answer to a set leaves its verdict in the student's result. Times are log time in milliseconds
+    since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -99,12 +100,25 @@ class AnswerServiceStub:
     """DeleteSet removes a set with its questions and their answers."""
     GetWork: _grpc.UnaryUnaryMultiCallable[_answer_pb2.GetWorkRequest, _answer_pb2.GetWorkResponse]
     """GetWork reads what one student sees: the open sets, and the student's own answers with their
-    marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
+    marks. It can wait for a change. It has a hint only after a wrong answer, and right answers only
+    in a closed set whose teacher allows that.
     """
     LeadSet: _grpc.UnaryUnaryMultiCallable[_answer_pb2.LeadSetRequest, _answer_pb2.LeadSetResponse]
     """LeadSet pauses a set, keeps the students' pages at one question, or ends the attempts at a
     question whose answers are shown. Pause and pace need an open set (SET_CLOSED). It needs feature
     level 25.
+    """
+    AssignSet: _grpc.UnaryUnaryMultiCallable[_answer_pb2.AssignSetRequest, _answer_pb2.AssignSetResponse]
+    """AssignSet gives a set as homework, opens a closed set for one student, or lets students read the
+    right answers. It needs feature level 26.
+    """
+    ListResults: _grpc.UnaryUnaryMultiCallable[_answer_pb2.ListResultsRequest, _answer_pb2.ListResultsResponse]
+    """ListResults reads the results of a classroom by set and student, a page at a time. A student
+    who has handed in nothing to a set has no result in it. It needs feature level 26.
+    """
+    ImportResults: _grpc.UnaryUnaryMultiCallable[_answer_pb2.ImportResultsRequest, _answer_pb2.ImportResultsResponse]
+    """ImportResults stores results that another cluster has listed, as those of deleted answers. It
+    skips students who have answers or a result in the set. It needs feature level 26.
     """
     ReportPlaces: _grpc.UnaryUnaryMultiCallable[_answer_pb2.ReportPlacesRequest, _answer_pb2.ReportPlacesResponse]
     """ReportPlaces says which students have come, gone or moved to another question. It renews the
@@ -114,8 +128,9 @@ class AnswerServiceStub:
 @_typing.type_check_only
 class AnswerServiceAsyncStub(AnswerServiceStub):
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
-    mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
+    mark, and the teacher has the last word. Answers are kept for answer.retention. A deleted
+    answer to a set leaves its verdict in the student's result. Times are log time in milliseconds
+    since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -182,12 +197,25 @@ class AnswerServiceAsyncStub(AnswerServiceStub):
     """DeleteSet removes a set with its questions and their answers."""
     GetWork: _aio.UnaryUnaryMultiCallable[_answer_pb2.GetWorkRequest, _answer_pb2.GetWorkResponse]  # type: ignore[assignment]
     """GetWork reads what one student sees: the open sets, and the student's own answers with their
-    marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
+    marks. It can wait for a change. It has a hint only after a wrong answer, and right answers only
+    in a closed set whose teacher allows that.
     """
     LeadSet: _aio.UnaryUnaryMultiCallable[_answer_pb2.LeadSetRequest, _answer_pb2.LeadSetResponse]  # type: ignore[assignment]
     """LeadSet pauses a set, keeps the students' pages at one question, or ends the attempts at a
     question whose answers are shown. Pause and pace need an open set (SET_CLOSED). It needs feature
     level 25.
+    """
+    AssignSet: _aio.UnaryUnaryMultiCallable[_answer_pb2.AssignSetRequest, _answer_pb2.AssignSetResponse]  # type: ignore[assignment]
+    """AssignSet gives a set as homework, opens a closed set for one student, or lets students read the
+    right answers. It needs feature level 26.
+    """
+    ListResults: _aio.UnaryUnaryMultiCallable[_answer_pb2.ListResultsRequest, _answer_pb2.ListResultsResponse]  # type: ignore[assignment]
+    """ListResults reads the results of a classroom by set and student, a page at a time. A student
+    who has handed in nothing to a set has no result in it. It needs feature level 26.
+    """
+    ImportResults: _aio.UnaryUnaryMultiCallable[_answer_pb2.ImportResultsRequest, _answer_pb2.ImportResultsResponse]  # type: ignore[assignment]
+    """ImportResults stores results that another cluster has listed, as those of deleted answers. It
+    skips students who have answers or a result in the set. It needs feature level 26.
     """
     ReportPlaces: _aio.UnaryUnaryMultiCallable[_answer_pb2.ReportPlacesRequest, _answer_pb2.ReportPlacesResponse]  # type: ignore[assignment]
     """ReportPlaces says which students have come, gone or moved to another question. It renews the
@@ -196,8 +224,9 @@ class AnswerServiceAsyncStub(AnswerServiceStub):
 
 class AnswerServiceServicer:
     """AnswerService keeps a teacher's questions and the students' written answers. A worker proposes a
-    mark, and the teacher has the last word. Answers are kept for answer.retention. Times are log
-    time in milliseconds since 1970. It needs feature level 18, and for sets of questions level 22.
+    mark, and the teacher has the last word. Answers are kept for answer.retention. A deleted
+    answer to a set leaves its verdict in the student's result. Times are log time in milliseconds
+    since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
     FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
@@ -347,7 +376,8 @@ class AnswerServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_answer_pb2.GetWorkResponse, _abc.Awaitable[_answer_pb2.GetWorkResponse]]:
         """GetWork reads what one student sees: the open sets, and the student's own answers with their
-        marks. It can wait for a change. It has no right answer, and a hint only after a wrong one.
+        marks. It can wait for a change. It has a hint only after a wrong answer, and right answers only
+        in a closed set whose teacher allows that.
         """
 
     def LeadSet(
@@ -358,6 +388,33 @@ class AnswerServiceServicer:
         """LeadSet pauses a set, keeps the students' pages at one question, or ends the attempts at a
         question whose answers are shown. Pause and pace need an open set (SET_CLOSED). It needs feature
         level 25.
+        """
+
+    def AssignSet(
+        self,
+        request: _answer_pb2.AssignSetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.AssignSetResponse, _abc.Awaitable[_answer_pb2.AssignSetResponse]]:
+        """AssignSet gives a set as homework, opens a closed set for one student, or lets students read the
+        right answers. It needs feature level 26.
+        """
+
+    def ListResults(
+        self,
+        request: _answer_pb2.ListResultsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.ListResultsResponse, _abc.Awaitable[_answer_pb2.ListResultsResponse]]:
+        """ListResults reads the results of a classroom by set and student, a page at a time. A student
+        who has handed in nothing to a set has no result in it. It needs feature level 26.
+        """
+
+    def ImportResults(
+        self,
+        request: _answer_pb2.ImportResultsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_answer_pb2.ImportResultsResponse, _abc.Awaitable[_answer_pb2.ImportResultsResponse]]:
+        """ImportResults stores results that another cluster has listed, as those of deleted answers. It
+        skips students who have answers or a result in the set. It needs feature level 26.
         """
 
     def ReportPlaces(

@@ -942,6 +942,7 @@ class DeleteStudentDataResponse(_message.Message):
     REMOVED_LESSONS_FIELD_NUMBER: _builtins.int
     REMOVED_ANSWERS_FIELD_NUMBER: _builtins.int
     ID_IS_SHARED_FIELD_NUMBER: _builtins.int
+    REMOVED_RESULTS_FIELD_NUMBER: _builtins.int
     removed_windows: _builtins.int
     """Rolling windows removed, one for each timeline and app."""
     removed_alerts: _builtins.int
@@ -964,6 +965,8 @@ class DeleteStudentDataResponse(_message.Message):
     """Written answers removed, with their marks and hints."""
     id_is_shared: _builtins.bool
     """As in StudentData, before the deletion."""
+    removed_results: _builtins.int
+    """Sets from which the result of her deleted answers was removed."""
     def __init__(
         self,
         *,
@@ -978,10 +981,11 @@ class DeleteStudentDataResponse(_message.Message):
         removed_lessons: _builtins.int = ...,
         removed_answers: _builtins.int = ...,
         id_is_shared: _builtins.bool = ...,
+        removed_results: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "compact_through_index", b"compact_through_index", "id_is_shared", b"id_is_shared", "removed_alert_events", b"removed_alert_events", "removed_alerts", b"removed_alerts", "removed_answers", b"removed_answers", "removed_history", b"removed_history", "removed_lessons", b"removed_lessons", "removed_memberships", b"removed_memberships", "removed_windows", b"removed_windows", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "compact_through_index", b"compact_through_index", "id_is_shared", b"id_is_shared", "removed_alert_events", b"removed_alert_events", "removed_alerts", b"removed_alerts", "removed_answers", b"removed_answers", "removed_history", b"removed_history", "removed_lessons", b"removed_lessons", "removed_memberships", b"removed_memberships", "removed_results", b"removed_results", "removed_windows", b"removed_windows", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

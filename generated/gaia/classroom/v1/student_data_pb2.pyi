@@ -48,6 +48,7 @@ class StudentData(_message.Message):
     DETECTOR_INPUTS_FIELD_NUMBER: _builtins.int
     ANSWERS_FIELD_NUMBER: _builtins.int
     ID_IS_SHARED_FIELD_NUMBER: _builtins.int
+    RESULTS_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
     remembered_events: _builtins.int
@@ -106,6 +107,10 @@ class StudentData(_message.Message):
     def answers(self) -> _containers.RepeatedCompositeFieldContainer[Global___StudentAnswer]:
         """Written answers with their marks."""
 
+    @_builtins.property
+    def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___StudentResult]:
+        """Results in sets, including those of deleted answers."""
+
     def __init__(
         self,
         *,
@@ -125,14 +130,43 @@ class StudentData(_message.Message):
         detector_inputs: _abc.Iterable[Global___StudentInputs] | None = ...,
         answers: _abc.Iterable[Global___StudentAnswer] | None = ...,
         id_is_shared: _builtins.bool = ...,
+        results: _abc.Iterable[Global___StudentResult] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "student_id", b"student_id", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "results", b"results", "student_id", b"student_id", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___StudentData: _TypeAlias = StudentData  # noqa: Y015
+
+@_typing.final
+class StudentResult(_message.Message):
+    """StudentResult is a result in a set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TITLE_FIELD_NUMBER: _builtins.int
+    RESULT_FIELD_NUMBER: _builtins.int
+    title: _builtins.str
+    """Title of the set."""
+    @_builtins.property
+    def result(self) -> _answer_pb2.Result:
+        """The result."""
+
+    def __init__(
+        self,
+        *,
+        title: _builtins.str = ...,
+        result: _answer_pb2.Result | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["result", b"result"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["result", b"result", "title", b"title"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___StudentResult: _TypeAlias = StudentResult  # noqa: Y015
 
 @_typing.final
 class StudentAnswer(_message.Message):
@@ -176,6 +210,7 @@ class Membership(_message.Message):
     GROUP_IDS_FIELD_NUMBER: _builtins.int
     REMEMBERS_DEVICE_FIELD_NUMBER: _builtins.int
     PLACE_FIELD_NUMBER: _builtins.int
+    HAS_LINK_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     name: _builtins.str
@@ -186,6 +221,8 @@ class Membership(_message.Message):
     """The student's name, if a teacher of this classroom has typed one."""
     remembers_device: _builtins.bool
     """The hash of a secret is kept, by which the device of an earlier lesson sees its answers again."""
+    has_link: _builtins.bool
+    """The student has a personal link for homework. The link itself is not exported."""
     @_builtins.property
     def hold(self) -> _join_pb2.Hold:
         """The hold of a device that has joined under this name; may be absent."""
@@ -209,10 +246,11 @@ class Membership(_message.Message):
         group_ids: _abc.Iterable[_builtins.str] | None = ...,
         remembers_device: _builtins.bool = ...,
         place: _answer_pb2.Place | None = ...,
+        has_link: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "hold", b"hold", "place", b"place", "seat", b"seat"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "classroom_id", b"classroom_id", "group_ids", b"group_ids", "hold", b"hold", "name", b"name", "place", b"place", "remembers_device", b"remembers_device", "seat", b"seat", "typed_name", b"typed_name"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "classroom_id", b"classroom_id", "group_ids", b"group_ids", "has_link", b"has_link", "hold", b"hold", "name", b"name", "place", b"place", "remembers_device", b"remembers_device", "seat", b"seat", "typed_name", b"typed_name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__seat: _TypeAlias = _typing.Literal["seat"]  # noqa: Y015
     _WhichOneofArgType__seat: _TypeAlias = _typing.Literal["_seat", b"_seat"]  # noqa: Y015

@@ -368,6 +368,93 @@ class LeadSet(_message.Message):
 Global___LeadSet: _TypeAlias = LeadSet  # noqa: Y015
 
 @_typing.final
+class AssignSet(_message.Message):
+    """AssignSet changes the due time of a set, or what its students may do once it is closed."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    DUE_MS_FIELD_NUMBER: _builtins.int
+    SHOWS_RIGHT_ANSWERS_FIELD_NUMBER: _builtins.int
+    REOPEN_STUDENT_ID_FIELD_NUMBER: _builtins.int
+    CLOSE_STUDENT_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    due_ms: _builtins.int
+    """Opens the set until this log time; 0 removes the due time."""
+    shows_right_answers: _builtins.bool
+    """Whether students can read the right answers while the set is closed."""
+    reopen_student_id: _builtins.str
+    """A student for whom the closed set is open."""
+    close_student_id: _builtins.str
+    """A student for whom it is closed again."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        due_ms: _builtins.int | None = ...,
+        shows_right_answers: _builtins.bool | None = ...,
+        reopen_student_id: _builtins.str = ...,
+        close_student_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_due_ms", b"_due_ms", "_shows_right_answers", b"_shows_right_answers", "due_ms", b"due_ms", "shows_right_answers", b"shows_right_answers"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_due_ms", b"_due_ms", "_shows_right_answers", b"_shows_right_answers", "classroom_id", b"classroom_id", "close_student_id", b"close_student_id", "due_ms", b"due_ms", "reopen_student_id", b"reopen_student_id", "set_id", b"set_id", "shows_right_answers", b"shows_right_answers"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__due_ms: _TypeAlias = _typing.Literal["due_ms"]  # noqa: Y015
+    _WhichOneofArgType__due_ms: _TypeAlias = _typing.Literal["_due_ms", b"_due_ms"]  # noqa: Y015
+    _WhichOneofReturnType__shows_right_answers: _TypeAlias = _typing.Literal["shows_right_answers"]  # noqa: Y015
+    _WhichOneofArgType__shows_right_answers: _TypeAlias = _typing.Literal["_shows_right_answers", b"_shows_right_answers"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__due_ms) -> _WhichOneofReturnType__due_ms | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__shows_right_answers) -> _WhichOneofReturnType__shows_right_answers | None: ...
+
+Global___AssignSet: _TypeAlias = AssignSet  # noqa: Y015
+
+@_typing.final
+class ImportResults(_message.Message):
+    """ImportResults stores results from another cluster."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    RESULTS_FIELD_NUMBER: _builtins.int
+    SOURCE_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    @_builtins.property
+    def results(self) -> _containers.RepeatedCompositeFieldContainer[_answer_pb2.Result]:
+        """The results."""
+
+    @_builtins.property
+    def source(self) -> _answer_pb2.QuestionSet:
+        """The set in the other cluster."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        results: _abc.Iterable[_answer_pb2.Result] | None = ...,
+        source: _answer_pb2.QuestionSet | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["source", b"source"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "results", b"results", "set_id", b"set_id", "source", b"source"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ImportResults: _TypeAlias = ImportResults  # noqa: Y015
+
+@_typing.final
 class DeleteSet(_message.Message):
     """DeleteSet removes a set with its questions."""
 
@@ -630,3 +717,85 @@ class TeacherMarkRecord(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___TeacherMarkRecord: _TypeAlias = TeacherMarkRecord  # noqa: Y015
+
+@_typing.final
+class ResultsRecord(_message.Message):
+    """ResultsRecord is what the deleted answers to one set have left."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    LAST_MS_FIELD_NUMBER: _builtins.int
+    QUESTIONS_FIELD_NUMBER: _builtins.int
+    STUDENT_IDS_FIELD_NUMBER: _builtins.int
+    ROWS_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    last_ms: _builtins.int
+    """Time of the newest of these hand-ins."""
+    @_builtins.property
+    def questions(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Numbers of the questions, in the order of the columns."""
+
+    @_builtins.property
+    def student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The students, sorted."""
+
+    @_builtins.property
+    def rows(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """One row for each student. It has the number of her first answer in 8 bytes, big-endian, and then
+        for each column a byte with the tries and a byte with the Outcome. Later columns may be missing.
+        """
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        last_ms: _builtins.int = ...,
+        questions: _abc.Iterable[_builtins.int] | None = ...,
+        student_ids: _abc.Iterable[_builtins.str] | None = ...,
+        rows: _abc.Iterable[_builtins.bytes] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "last_ms", b"last_ms", "questions", b"questions", "rows", b"rows", "set_id", b"set_id", "student_ids", b"student_ids"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ResultsRecord: _TypeAlias = ResultsRecord  # noqa: Y015
+
+@_typing.final
+class ReopenedRecord(_message.Message):
+    """ReopenedRecord is a closed set that is open for some students."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    SET_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_IDS_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    set_id: _builtins.str
+    """The set."""
+    @_builtins.property
+    def student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The students, sorted."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        set_id: _builtins.str = ...,
+        student_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "set_id", b"set_id", "student_ids", b"student_ids"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReopenedRecord: _TypeAlias = ReopenedRecord  # noqa: Y015

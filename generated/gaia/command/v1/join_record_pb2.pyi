@@ -133,6 +133,34 @@ class ConfirmNames(_message.Message):
 Global___ConfirmNames: _TypeAlias = ConfirmNames  # noqa: Y015
 
 @_typing.final
+class IssueLinks(_message.Message):
+    """IssueLinks makes the missing personal links of a classroom, and replaces some."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    REPLACE_STUDENT_IDS_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    @_builtins.property
+    def replace_student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Students whose links are replaced."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        replace_student_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "replace_student_ids", b"replace_student_ids"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___IssueLinks: _TypeAlias = IssueLinks  # noqa: Y015
+
+@_typing.final
 class PutOwnClass(_message.Message):
     """PutOwnClass makes or changes a teacher's own class."""
 
@@ -213,6 +241,7 @@ class HeldName(_message.Message):
     KEY_SHA256_FIELD_NUMBER: _builtins.int
     CODE_FIELD_NUMBER: _builtins.int
     EARLIER_KEY_SHA256_FIELD_NUMBER: _builtins.int
+    HAS_UNSENT_TEXT_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     student_id: _builtins.str
@@ -223,6 +252,8 @@ class HeldName(_message.Message):
     """The code, to take it."""
     earlier_key_sha256: _builtins.bytes
     """SHA-256 of the secret of the device's last hold, to take it; may be empty."""
+    has_unsent_text: _builtins.bool
+    """The device has unsent text from that hold."""
     def __init__(
         self,
         *,
@@ -231,10 +262,11 @@ class HeldName(_message.Message):
         key_sha256: _builtins.bytes = ...,
         code: _builtins.str = ...,
         earlier_key_sha256: _builtins.bytes = ...,
+        has_unsent_text: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "code", b"code", "earlier_key_sha256", b"earlier_key_sha256", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "code", b"code", "earlier_key_sha256", b"earlier_key_sha256", "has_unsent_text", b"has_unsent_text", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -285,12 +317,15 @@ class HoldRecord(_message.Message):
     HOLD_FIELD_NUMBER: _builtins.int
     FIRST_ANSWER_FIELD_NUMBER: _builtins.int
     EARLIER_EDGES_FIELD_NUMBER: _builtins.int
+    HIDES_TEXT_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
     key_sha256: _builtins.bytes
     """SHA-256 of the device's secret."""
     first_answer: _builtins.int
     """Answers with a lower number are from before it; 0 once a teacher has confirmed it."""
+    hides_text: _builtins.bool
+    """The device has unsent text, which it may show only once a teacher has confirmed the hold."""
     @_builtins.property
     def hold(self) -> _join_pb2.Hold:
         """Its times."""
@@ -307,10 +342,11 @@ class HoldRecord(_message.Message):
         hold: _join_pb2.Hold | None = ...,
         first_answer: _builtins.int = ...,
         earlier_edges: _abc.Iterable[_builtins.int] | None = ...,
+        hides_text: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["hold", b"hold"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["earlier_edges", b"earlier_edges", "first_answer", b"first_answer", "hold", b"hold", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["earlier_edges", b"earlier_edges", "first_answer", b"first_answer", "hides_text", b"hides_text", "hold", b"hold", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -589,3 +625,65 @@ class PlaceRecord(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___PlaceRecord: _TypeAlias = PlaceRecord  # noqa: Y015
+
+@_typing.final
+class LinksRecord(_message.Message):
+    """LinksRecord is the personal links of one classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    USED_MS_FIELD_NUMBER: _builtins.int
+    LINKS_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    used_ms: _builtins.int
+    """Time of the classroom's last IssueLinks or homework."""
+    @_builtins.property
+    def links(self) -> _containers.RepeatedCompositeFieldContainer[Global___LinkRecord]:
+        """Sorted by student."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        used_ms: _builtins.int = ...,
+        links: _abc.Iterable[Global___LinkRecord] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "links", b"links", "used_ms", b"used_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LinksRecord: _TypeAlias = LinksRecord  # noqa: Y015
+
+@_typing.final
+class LinkRecord(_message.Message):
+    """LinkRecord is one personal link."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    LINK_ID_FIELD_NUMBER: _builtins.int
+    SIGN_OUTS_FIELD_NUMBER: _builtins.int
+    student_id: _builtins.str
+    """The student."""
+    link_id: _builtins.str
+    """The id of the link."""
+    sign_outs: _builtins.int
+    """How often its devices were signed out. Their key is derived from it."""
+    def __init__(
+        self,
+        *,
+        student_id: _builtins.str = ...,
+        link_id: _builtins.str = ...,
+        sign_outs: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["link_id", b"link_id", "sign_outs", b"sign_outs", "student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LinkRecord: _TypeAlias = LinkRecord  # noqa: Y015

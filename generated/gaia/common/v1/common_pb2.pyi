@@ -262,6 +262,10 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """FAILED_PRECONDITION: the metadata `gaia-peer` or the page token belongs to another peer; repeat
     the call until a load balancer gives it to that peer, or call that peer directly.
     """
+    ERROR_REASON_NO_SUCH_LINK: _ErrorReason.ValueType  # 126
+    """NOT_FOUND: the personal link is wrong, was replaced, or has expired."""
+    ERROR_REASON_BAD_DUE_TIME: _ErrorReason.ValueType  # 127
+    """INVALID_ARGUMENT: the due time of homework is in the past, or more than 60 days ahead."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the trailer `gaia-reason`, and in the
@@ -482,6 +486,10 @@ ERROR_REASON_WRONG_PEER: ErrorReason.ValueType  # 125
 """FAILED_PRECONDITION: the metadata `gaia-peer` or the page token belongs to another peer; repeat
 the call until a load balancer gives it to that peer, or call that peer directly.
 """
+ERROR_REASON_NO_SUCH_LINK: ErrorReason.ValueType  # 126
+"""NOT_FOUND: the personal link is wrong, was replaced, or has expired."""
+ERROR_REASON_BAD_DUE_TIME: ErrorReason.ValueType  # 127
+"""INVALID_ARGUMENT: the due time of homework is in the past, or more than 60 days ahead."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 
 @_typing.final

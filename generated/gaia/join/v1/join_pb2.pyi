@@ -88,7 +88,9 @@ class Hold(_message.Message):
     start_ms: _builtins.int
     """When the device joined."""
     end_ms: _builtins.int
-    """Its latest end."""
+    """Its end. From feature level 26 on, the cluster postpones it by up to 4 hours while the student
+    takes part in a lesson or has unsent text on an open page.
+    """
     stay: Global___Stay.ValueType
     """Its length."""
     has_left: _builtins.bool
@@ -124,8 +126,8 @@ class Member(_message.Message):
     name: _builtins.str
     """The name that a teacher has typed; may be empty."""
     waits: _builtins.bool
-    """The student has answers that the device with the hold can't see until ConfirmNames. Only GetJoin
-    sets it, from feature level 25 on.
+    """The student has answers or typed text that the device with the hold can't show until
+    ConfirmNames. Only GetJoin sets it, from feature level 25 on.
     """
     @_builtins.property
     def hold(self) -> Global___Hold:
@@ -522,6 +524,218 @@ class ConfirmNamesResponse(_message.Message):
 Global___ConfirmNamesResponse: _TypeAlias = ConfirmNamesResponse  # noqa: Y015
 
 @_typing.final
+class Link(_message.Message):
+    """Link is a student's personal link. A web process makes the address from its id and a secret of its
+    own, so the cluster never sees the address.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    LINK_ID_FIELD_NUMBER: _builtins.int
+    student_id: _builtins.str
+    """The student."""
+    link_id: _builtins.str
+    """16 letters and digits."""
+    def __init__(
+        self,
+        *,
+        student_id: _builtins.str = ...,
+        link_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["link_id", b"link_id", "student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Link: _TypeAlias = Link  # noqa: Y015
+
+@_typing.final
+class IssueLinksRequest(_message.Message):
+    """IssueLinksRequest names a classroom of up to 1,000 students."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    REPLACE_STUDENT_IDS_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def replace_student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Students whose links are replaced. The devices that came by those links are signed out."""
+
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        replace_student_ids: _abc.Iterable[_builtins.str] | None = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "replace_student_ids", b"replace_student_ids", "request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___IssueLinksRequest: _TypeAlias = IssueLinksRequest  # noqa: Y015
+
+@_typing.final
+class IssueLinksResponse(_message.Message):
+    """IssueLinksResponse counts the new links."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ISSUED_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    issued: _builtins.int
+    """Their number."""
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        issued: _builtins.int = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "issued", b"issued", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___IssueLinksResponse: _TypeAlias = IssueLinksResponse  # noqa: Y015
+
+@_typing.final
+class ListLinksRequest(_message.Message):
+    """ListLinksRequest names a classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    consistency: _common_pb2.Consistency.ValueType
+    """Freshness of the response; linearizable by default."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        consistency: _common_pb2.Consistency.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "consistency", b"consistency"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListLinksRequest: _TypeAlias = ListLinksRequest  # noqa: Y015
+
+@_typing.final
+class ListLinksResponse(_message.Message):
+    """ListLinksResponse has all valid links of a classroom."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LINKS_FIELD_NUMBER: _builtins.int
+    END_MS_FIELD_NUMBER: _builtins.int
+    end_ms: _builtins.int
+    """The time at which they expire; 0 if there are none."""
+    @_builtins.property
+    def links(self) -> _containers.RepeatedCompositeFieldContainer[Global___Link]:
+        """Sorted by student."""
+
+    def __init__(
+        self,
+        *,
+        links: _abc.Iterable[Global___Link] | None = ...,
+        end_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["end_ms", b"end_ms", "links", b"links"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListLinksResponse: _TypeAlias = ListLinksResponse  # noqa: Y015
+
+@_typing.final
+class LookUpLinkRequest(_message.Message):
+    """LookUpLinkRequest names a link."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LINK_ID_FIELD_NUMBER: _builtins.int
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    link_id: _builtins.str
+    """Its id."""
+    consistency: _common_pb2.Consistency.ValueType
+    """Freshness of the response; linearizable by default."""
+    def __init__(
+        self,
+        *,
+        link_id: _builtins.str = ...,
+        consistency: _common_pb2.Consistency.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["consistency", b"consistency", "link_id", b"link_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LookUpLinkRequest: _TypeAlias = LookUpLinkRequest  # noqa: Y015
+
+@_typing.final
+class LookUpLinkResponse(_message.Message):
+    """LookUpLinkResponse is the student of a link. A door must show students no ids."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    SCHOOL_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    TYPED_NAME_FIELD_NUMBER: _builtins.int
+    HOLD_KEY_FIELD_NUMBER: _builtins.int
+    classroom_id: _builtins.str
+    """The classroom."""
+    name: _builtins.str
+    """Its name for people."""
+    school_id: _builtins.str
+    """Its school; may be empty."""
+    student_id: _builtins.str
+    """The student."""
+    typed_name: _builtins.str
+    """The name that a teacher has typed for her; may be empty."""
+    hold_key: _builtins.str
+    """Works like the key of a confirmed hold, until FreeNames names her or the link ends."""
+    def __init__(
+        self,
+        *,
+        classroom_id: _builtins.str = ...,
+        name: _builtins.str = ...,
+        school_id: _builtins.str = ...,
+        student_id: _builtins.str = ...,
+        typed_name: _builtins.str = ...,
+        hold_key: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "hold_key", b"hold_key", "name", b"name", "school_id", b"school_id", "student_id", b"student_id", "typed_name", b"typed_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LookUpLinkResponse: _TypeAlias = LookUpLinkResponse  # noqa: Y015
+
+@_typing.final
 class PutOwnClassRequest(_message.Message):
     """PutOwnClassRequest names what changes; all else stays."""
 
@@ -732,6 +946,7 @@ class TakeNameRequest(_message.Message):
     STUDENT_ID_FIELD_NUMBER: _builtins.int
     HOLD_KEY_FIELD_NUMBER: _builtins.int
     EARLIER_KEY_FIELD_NUMBER: _builtins.int
+    HAS_UNSENT_TEXT_FIELD_NUMBER: _builtins.int
     code: _builtins.str
     """The code. It may have ended if the device has the hold already."""
     classroom_id: _builtins.str
@@ -745,6 +960,10 @@ class TakeNameRequest(_message.Message):
     new hold sees what that one saw, and replaces it if it still runs. Another key is ignored, as is
     any below feature level 25.
     """
+    has_unsent_text: _builtins.bool
+    """The device has unsent text from that hold. Unless the cluster remembers the device, the student
+    then waits for ConfirmNames. It is ignored below feature level 26.
+    """
     def __init__(
         self,
         *,
@@ -753,10 +972,11 @@ class TakeNameRequest(_message.Message):
         student_id: _builtins.str = ...,
         hold_key: _builtins.str = ...,
         earlier_key: _builtins.str = ...,
+        has_unsent_text: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "code", b"code", "earlier_key", b"earlier_key", "hold_key", b"hold_key", "student_id", b"student_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "code", b"code", "earlier_key", b"earlier_key", "has_unsent_text", b"has_unsent_text", "hold_key", b"hold_key", "student_id", b"student_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

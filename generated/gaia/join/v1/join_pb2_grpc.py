@@ -66,6 +66,21 @@ class JoinServiceStub(object):
                 request_serializer=gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesRequest.SerializeToString,
                 response_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesResponse.FromString,
                 _registered_method=True)
+        self.IssueLinks = channel.unary_unary(
+                '/gaia.join.v1.JoinService/IssueLinks',
+                request_serializer=gaia_dot_join_dot_v1_dot_join__pb2.IssueLinksRequest.SerializeToString,
+                response_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.IssueLinksResponse.FromString,
+                _registered_method=True)
+        self.ListLinks = channel.unary_unary(
+                '/gaia.join.v1.JoinService/ListLinks',
+                request_serializer=gaia_dot_join_dot_v1_dot_join__pb2.ListLinksRequest.SerializeToString,
+                response_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.ListLinksResponse.FromString,
+                _registered_method=True)
+        self.LookUpLink = channel.unary_unary(
+                '/gaia.join.v1.JoinService/LookUpLink',
+                request_serializer=gaia_dot_join_dot_v1_dot_join__pb2.LookUpLinkRequest.SerializeToString,
+                response_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.LookUpLinkResponse.FromString,
+                _registered_method=True)
         self.PutOwnClass = channel.unary_unary(
                 '/gaia.join.v1.JoinService/PutOwnClass',
                 request_serializer=gaia_dot_join_dot_v1_dot_join__pb2.PutOwnClassRequest.SerializeToString,
@@ -133,7 +148,8 @@ class JoinServiceServicer(object):
 
     def FreeNames(self, request, context):
         """FreeNames ends holds, so that their devices are signed out and others can take the names. The
-        devices that these students had in earlier lessons are forgotten too.
+        devices that these students had in earlier lessons are forgotten too. A device that came by a
+        personal link is signed out, but the link stays valid.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -142,6 +158,30 @@ class JoinServiceServicer(object):
     def ConfirmNames(self, request, context):
         """ConfirmNames lets the devices that hold these names see all answers of their students. A device
         that such a student had before is forgotten. It needs feature level 25.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def IssueLinks(self, request, context):
+        """IssueLinks gives each student of the roster a personal link, unless she has one, and replaces
+        lost links. The links of a classroom expire 180 days after its last IssueLinks or homework. It
+        needs classroom.join_codes and feature level 26.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListLinks(self, request, context):
+        """ListLinks reads the personal links of a classroom. It needs feature level 26.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def LookUpLink(self, request, context):
+        """LookUpLink reads whose link it is, and the key with which any number of devices can work under
+        her name. NOT_FOUND has the reason NO_SUCH_LINK. It needs feature level 26.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -220,6 +260,21 @@ def add_JoinServiceServicer_to_server(servicer, server):
                     servicer.ConfirmNames,
                     request_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesRequest.FromString,
                     response_serializer=gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesResponse.SerializeToString,
+            ),
+            'IssueLinks': grpc.unary_unary_rpc_method_handler(
+                    servicer.IssueLinks,
+                    request_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.IssueLinksRequest.FromString,
+                    response_serializer=gaia_dot_join_dot_v1_dot_join__pb2.IssueLinksResponse.SerializeToString,
+            ),
+            'ListLinks': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListLinks,
+                    request_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.ListLinksRequest.FromString,
+                    response_serializer=gaia_dot_join_dot_v1_dot_join__pb2.ListLinksResponse.SerializeToString,
+            ),
+            'LookUpLink': grpc.unary_unary_rpc_method_handler(
+                    servicer.LookUpLink,
+                    request_deserializer=gaia_dot_join_dot_v1_dot_join__pb2.LookUpLinkRequest.FromString,
+                    response_serializer=gaia_dot_join_dot_v1_dot_join__pb2.LookUpLinkResponse.SerializeToString,
             ),
             'PutOwnClass': grpc.unary_unary_rpc_method_handler(
                     servicer.PutOwnClass,
@@ -394,6 +449,87 @@ class JoinService(object):
             '/gaia.join.v1.JoinService/ConfirmNames',
             gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesRequest.SerializeToString,
             gaia_dot_join_dot_v1_dot_join__pb2.ConfirmNamesResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def IssueLinks(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.join.v1.JoinService/IssueLinks',
+            gaia_dot_join_dot_v1_dot_join__pb2.IssueLinksRequest.SerializeToString,
+            gaia_dot_join_dot_v1_dot_join__pb2.IssueLinksResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ListLinks(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.join.v1.JoinService/ListLinks',
+            gaia_dot_join_dot_v1_dot_join__pb2.ListLinksRequest.SerializeToString,
+            gaia_dot_join_dot_v1_dot_join__pb2.ListLinksResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def LookUpLink(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.join.v1.JoinService/LookUpLink',
+            gaia_dot_join_dot_v1_dot_join__pb2.LookUpLinkRequest.SerializeToString,
+            gaia_dot_join_dot_v1_dot_join__pb2.LookUpLinkResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -51,11 +51,23 @@ class JoinServiceStub:
     """GetJoin reads the code, the typed names and the holds of a classroom, and can wait for a change."""
     FreeNames: _grpc.UnaryUnaryMultiCallable[_join_pb2.FreeNamesRequest, _join_pb2.FreeNamesResponse]
     """FreeNames ends holds, so that their devices are signed out and others can take the names. The
-    devices that these students had in earlier lessons are forgotten too.
+    devices that these students had in earlier lessons are forgotten too. A device that came by a
+    personal link is signed out, but the link stays valid.
     """
     ConfirmNames: _grpc.UnaryUnaryMultiCallable[_join_pb2.ConfirmNamesRequest, _join_pb2.ConfirmNamesResponse]
     """ConfirmNames lets the devices that hold these names see all answers of their students. A device
     that such a student had before is forgotten. It needs feature level 25.
+    """
+    IssueLinks: _grpc.UnaryUnaryMultiCallable[_join_pb2.IssueLinksRequest, _join_pb2.IssueLinksResponse]
+    """IssueLinks gives each student of the roster a personal link, unless she has one, and replaces
+    lost links. The links of a classroom expire 180 days after its last IssueLinks or homework. It
+    needs classroom.join_codes and feature level 26.
+    """
+    ListLinks: _grpc.UnaryUnaryMultiCallable[_join_pb2.ListLinksRequest, _join_pb2.ListLinksResponse]
+    """ListLinks reads the personal links of a classroom. It needs feature level 26."""
+    LookUpLink: _grpc.UnaryUnaryMultiCallable[_join_pb2.LookUpLinkRequest, _join_pb2.LookUpLinkResponse]
+    """LookUpLink reads whose link it is, and the key with which any number of devices can work under
+    her name. NOT_FOUND has the reason NO_SUCH_LINK. It needs feature level 26.
     """
     PutOwnClass: _grpc.UnaryUnaryMultiCallable[_join_pb2.PutOwnClassRequest, _join_pb2.PutOwnClassResponse]
     """PutOwnClass makes a teacher's own class, or changes one. The cluster draws all ids, which begin
@@ -100,11 +112,23 @@ class JoinServiceAsyncStub(JoinServiceStub):
     """GetJoin reads the code, the typed names and the holds of a classroom, and can wait for a change."""
     FreeNames: _aio.UnaryUnaryMultiCallable[_join_pb2.FreeNamesRequest, _join_pb2.FreeNamesResponse]  # type: ignore[assignment]
     """FreeNames ends holds, so that their devices are signed out and others can take the names. The
-    devices that these students had in earlier lessons are forgotten too.
+    devices that these students had in earlier lessons are forgotten too. A device that came by a
+    personal link is signed out, but the link stays valid.
     """
     ConfirmNames: _aio.UnaryUnaryMultiCallable[_join_pb2.ConfirmNamesRequest, _join_pb2.ConfirmNamesResponse]  # type: ignore[assignment]
     """ConfirmNames lets the devices that hold these names see all answers of their students. A device
     that such a student had before is forgotten. It needs feature level 25.
+    """
+    IssueLinks: _aio.UnaryUnaryMultiCallable[_join_pb2.IssueLinksRequest, _join_pb2.IssueLinksResponse]  # type: ignore[assignment]
+    """IssueLinks gives each student of the roster a personal link, unless she has one, and replaces
+    lost links. The links of a classroom expire 180 days after its last IssueLinks or homework. It
+    needs classroom.join_codes and feature level 26.
+    """
+    ListLinks: _aio.UnaryUnaryMultiCallable[_join_pb2.ListLinksRequest, _join_pb2.ListLinksResponse]  # type: ignore[assignment]
+    """ListLinks reads the personal links of a classroom. It needs feature level 26."""
+    LookUpLink: _aio.UnaryUnaryMultiCallable[_join_pb2.LookUpLinkRequest, _join_pb2.LookUpLinkResponse]  # type: ignore[assignment]
+    """LookUpLink reads whose link it is, and the key with which any number of devices can work under
+    her name. NOT_FOUND has the reason NO_SUCH_LINK. It needs feature level 26.
     """
     PutOwnClass: _aio.UnaryUnaryMultiCallable[_join_pb2.PutOwnClassRequest, _join_pb2.PutOwnClassResponse]  # type: ignore[assignment]
     """PutOwnClass makes a teacher's own class, or changes one. The cluster draws all ids, which begin
@@ -166,7 +190,8 @@ class JoinServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_join_pb2.FreeNamesResponse, _abc.Awaitable[_join_pb2.FreeNamesResponse]]:
         """FreeNames ends holds, so that their devices are signed out and others can take the names. The
-        devices that these students had in earlier lessons are forgotten too.
+        devices that these students had in earlier lessons are forgotten too. A device that came by a
+        personal link is signed out, but the link stays valid.
         """
 
     def ConfirmNames(
@@ -176,6 +201,32 @@ class JoinServiceServicer:
     ) -> _typing.Union[_join_pb2.ConfirmNamesResponse, _abc.Awaitable[_join_pb2.ConfirmNamesResponse]]:
         """ConfirmNames lets the devices that hold these names see all answers of their students. A device
         that such a student had before is forgotten. It needs feature level 25.
+        """
+
+    def IssueLinks(
+        self,
+        request: _join_pb2.IssueLinksRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_join_pb2.IssueLinksResponse, _abc.Awaitable[_join_pb2.IssueLinksResponse]]:
+        """IssueLinks gives each student of the roster a personal link, unless she has one, and replaces
+        lost links. The links of a classroom expire 180 days after its last IssueLinks or homework. It
+        needs classroom.join_codes and feature level 26.
+        """
+
+    def ListLinks(
+        self,
+        request: _join_pb2.ListLinksRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_join_pb2.ListLinksResponse, _abc.Awaitable[_join_pb2.ListLinksResponse]]:
+        """ListLinks reads the personal links of a classroom. It needs feature level 26."""
+
+    def LookUpLink(
+        self,
+        request: _join_pb2.LookUpLinkRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_join_pb2.LookUpLinkResponse, _abc.Awaitable[_join_pb2.LookUpLinkResponse]]:
+        """LookUpLink reads whose link it is, and the key with which any number of devices can work under
+        her name. NOT_FOUND has the reason NO_SUCH_LINK. It needs feature level 26.
         """
 
     def PutOwnClass(

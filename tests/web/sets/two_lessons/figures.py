@@ -125,7 +125,7 @@ def lesson_rows(ledger, day):
 
 
 def share_of(tries):
-    return f"{percent(tries)} of {sum(marks(tries))} answers"
+    return f"{percent(tries)} of {sum(marks(tries))} tries"
 
 
 async def check_groups(page, ledger, day):

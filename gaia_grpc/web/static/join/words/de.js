@@ -84,6 +84,30 @@ const words = {
   marked: (where) => `Rückmeldung ansehen: ${where}`,
   backToWrong: (number) => `Frage ${number} noch einmal versuchen`,
 
+  me: "Ich",
+  linkSignedOut:
+    "Du wurdest auf diesem Gerät abgemeldet. Öffne deinen persönlichen Link noch einmal, um weiterzumachen.",
+  leavingLink:
+    "Wenn du dich abmeldest, vergisst dieses Gerät deine Arbeit. Was abgegeben wurde, bleibt bei der Lehrkraft. Zum Zurückkommen öffnest du deinen persönlichen Link.",
+  /** @param {string} moment */
+  homeworkUntil: (moment) => `Hausaufgabe bis ${moment}`,
+  /** @param {number} right @param {number} all */
+  score: (right, all) => `${right} von ${all} richtig.`,
+  /** @param {number} count */
+  unmarked: (count) =>
+    count === 1
+      ? "Eine Antwort ist noch nicht geprüft."
+      : `${count} Antworten sind noch nicht geprüft.`,
+  rightAnswer: "Richtige Antwort:",
+  exampleAnswer: "Eine richtige Antwort:",
+  textDeleted: "Dein Text wurde gelöscht, denn GAIA bewahrt Texte nur eine Zeit lang auf.",
+  /** @param {string} day */
+  answersGo: (day) => `Deine Texte werden ab dem ${day} gelöscht.`,
+  /** @param {string} day */
+  marksGo: (day) => `Dein Ergebnis wird am ${day} gelöscht.`,
+  textHidden:
+    "Text, der hier früher getippt wurde, ist verborgen. Bitte deine Lehrkraft, ihn zu zeigen.",
+
   paused: "Pause",
   lookUp: "Hör deiner Lehrkraft zu. Deine Arbeit ist gespeichert.",
   questionOf: (number, count) => `Frage ${number} von ${count}`,
@@ -112,6 +136,8 @@ const words = {
     NOT_A_CODE: "Ein Code hat 8 Buchstaben. Schau noch einmal auf die Tafel.",
     NO_SUCH_CODE:
       "Dieser Code geht nicht. Prüfe jeden Buchstaben oder frag deine Lehrkraft nach einem neuen Code.",
+    NO_SUCH_LINK:
+      "Dieser Link funktioniert nicht. Prüfe, ob er vollständig ist, oder bitte deine Lehrkraft um einen neuen.",
     TOO_MANY_CODES:
       "Es wurden zu viele falsche Codes eingegeben. Scanne den QR-Code oder warte eine Minute.",
     NAME_HELD: "Dieser Name wurde gerade vergeben. Wenn es deiner ist, sag es deiner Lehrkraft.",

@@ -86,6 +86,26 @@ const words = {
   /** @param {number} number */
   backToWrong: (number) => `Try question ${number} again`,
 
+  me: "Me",
+  linkSignedOut: "You were signed out on this device. To go on, open your personal link again.",
+  leavingLink:
+    "If you sign out, this device forgets your work. What was handed in stays with the teacher. To come back, open your personal link.",
+  /** @param {string} moment */
+  homeworkUntil: (moment) => `Homework until ${moment}`,
+  /** @param {number} right @param {number} all */
+  score: (right, all) => `${right} of ${all} right.`,
+  /** @param {number} count */
+  unmarked: (count) =>
+    count === 1 ? "One answer is not marked yet." : `${count} answers are not marked yet.`,
+  rightAnswer: "Right answer:",
+  exampleAnswer: "A right answer:",
+  textDeleted: "Your text was deleted, because GAIA keeps texts only for some time.",
+  /** @param {string} day */
+  answersGo: (day) => `Your texts will be deleted from ${day}.`,
+  /** @param {string} day */
+  marksGo: (day) => `Your marks will be deleted on ${day}.`,
+  textHidden: "Text that was typed here earlier is hidden. Ask your teacher to show it.",
+
   paused: "Paused",
   lookUp: "Listen to your teacher. Your work is saved.",
   /** @param {number} number @param {number} count */
@@ -118,6 +138,8 @@ const words = {
     NO_ANSWER: "No connection. Check the Wi-Fi, or wait a moment.",
     NOT_A_CODE: "A code has 8 letters. Look at the board again.",
     NO_SUCH_CODE: "That code does not work. Check each letter, or ask your teacher for a new code.",
+    NO_SUCH_LINK:
+      "This link does not work. Check that it is complete, or ask your teacher for a new one.",
     TOO_MANY_CODES: "Too many wrong codes were typed. Scan the QR code, or wait a minute.",
     NAME_HELD: "This name has just been taken. If it is yours, tell your teacher.",
     JOIN_CODES_OFF: "Joining by a code is turned off here. Tell your teacher.",

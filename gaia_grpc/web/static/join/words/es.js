@@ -82,6 +82,27 @@ const words = {
   marked: (where) => `Ver la corrección: ${where}`,
   backToWrong: (number) => `Reintentar la pregunta ${number}`,
 
+  me: "Yo",
+  linkSignedOut:
+    "Se ha cerrado tu sesión en este dispositivo. Para seguir, abre otra vez tu enlace personal.",
+  leavingLink:
+    "Si sales, este dispositivo olvida tu trabajo. Lo entregado se queda con tu profe. Para volver, abre tu enlace personal.",
+  /** @param {string} moment */
+  homeworkUntil: (moment) => `Deberes hasta el ${moment}`,
+  /** @param {number} right @param {number} all */
+  score: (right, all) => `Aciertos: ${right} de ${all}.`,
+  /** @param {number} count */
+  unmarked: (count) =>
+    count === 1 ? "Queda una respuesta por corregir." : `Quedan ${count} respuestas por corregir.`,
+  rightAnswer: "Respuesta correcta:",
+  exampleAnswer: "Una respuesta correcta:",
+  textDeleted: "Tu texto se ha borrado, porque GAIA solo guarda los textos un tiempo.",
+  /** @param {string} day */
+  answersGo: (day) => `Tus textos se borrarán a partir del ${day}.`,
+  /** @param {string} day */
+  marksGo: (day) => `Tu resultado se borrará el ${day}.`,
+  textHidden: "Hay texto escrito aquí antes que está oculto. Pide a tu profe que lo muestre.",
+
   paused: "En pausa",
   lookUp: "Escucha a tu profe. Tu trabajo está guardado.",
   questionOf: (number, count) => `Pregunta ${number} de ${count}`,
@@ -109,6 +130,8 @@ const words = {
     NO_ANSWER: "Sin conexión. Revisa el wifi o espera un momento.",
     NOT_A_CODE: "Un código tiene 8 letras. Mira otra vez la pizarra.",
     NO_SUCH_CODE: "Ese código no funciona. Revisa cada letra o pide otro código a tu profe.",
+    NO_SUCH_LINK:
+      "Este enlace no funciona. Comprueba que esté completo o pide uno nuevo a tu profe.",
     TOO_MANY_CODES:
       "Se han escrito demasiados códigos incorrectos. Escanea el código QR o espera un minuto.",
     NAME_HELD: "Alguien acaba de elegir este nombre. Si es el tuyo, díselo a tu profe.",

@@ -1,0 +1,118 @@
+// Homework, the right answers of a closed set, and a closed set that is open for single students.
+import { useState } from "preact/hooks";
+import { icon } from "../board/draw.js";
+import { nameOf } from "../board/names.js";
+import { pageAddress } from "../cell.js";
+import { html } from "../html.js";
+import { midnight } from "../term/figures.js";
+import { byName, timeOf, weekdayDateOf, sets as words } from "../words.js";
+import { isCourse, useAct } from "./data.js";
+import { Dialog, Refusal } from "./frame.js";
+
+/** @import { Action, BodyProps, FormEvent, Found, QuestionSet } from "./types.js" */
+
+const MAX_DAYS = 60;
+const USUAL_DAYS = 7;
+const END_OF_DAY = "23:59";
+
+/** @param {number} number */
+const twoDigits = (number) => String(number).padStart(2, "0");
+
+/** Returns the values of a date field and a time field, in this browser's time zone. @param {number} ms */
+function fieldsOf(ms) {
+  const at = new Date(ms);
+  return {
+    day: `${at.getFullYear()}-${twoDigits(at.getMonth() + 1)}-${twoDigits(at.getDate())}`,
+    time: `${twoDigits(at.getHours())}:${twoDigits(at.getMinutes())}`,
+  };
+}
+
+/**
+ * Returns the state of a set in a few words.
+ * @param {QuestionSet} set
+ * @returns {string}
+ */
+export const stateOf = ({ state, dueMs }) =>
+  dueMs
+    ? words.homeworkUntil(weekdayDateOf(Number(dueMs)), timeOf(Number(dueMs)))
+    : words.states[state];
+
+/**
+ * The students of an LMS's course come through it, and need no link.
+ * @param {Found} found
+ * @param {string} classroomId
+ */
+export const usesLinks = (found, classroomId) =>
+  Boolean(found.join.joinCodes && found.classroom) && !isCourse(classroomId);
+
+/** @param {BodyProps & { set: QuestionSet, action: Action }} props */
+export function Homework(props) {
+  const { found, set, classroomId, action } = props;
+  const [isAsking, ask] = useState(false);
+  const toggle = () =>
+    action.act("assign_set", { set_id: set.setId, shows_right_answers: !set.showsRightAnswers });
+  return html`<div class="stack homework">
+      <p class="do">
+        <button onClick=${() => ask(true)}>${icon("clock")} ${set.dueMs ? words.changeDate : words.giveHomework}</button>
+        ${set.dueMs && usesLinks(found, classroomId) && html`<a class="button" href=${pageAddress("links", classroomId)}>${words.personalLinks}</a>`}
+      </p>
+      <label class="allow"><input type="checkbox" checked=${Boolean(set.showsRightAnswers)} onChange=${toggle} /> ${words.showRight}</label>
+    </div>
+    ${isAsking && html`<${DueDate} ...${props} onClose=${() => ask(false)} />`}`;
+}
+
+/** @param {BodyProps & { set: QuestionSet, onClose: () => void }} props */
+function DueDate({ socket, found, set, classroomId, onClose }) {
+  const action = useAct(socket, classroomId);
+  const now = socket.now();
+  // The fields keep what is typed, since these values don't change when the page is drawn anew.
+  const [first] = useState(() =>
+    set.dueMs
+      ? fieldsOf(Number(set.dueMs))
+      : { day: fieldsOf(midnight(now, USUAL_DAYS)).day, time: END_OF_DAY },
+  );
+  /** @param {number} dueMs */
+  const save = async (dueMs) =>
+    (await action.act("assign_set", { set_id: set.setId, due_ms: dueMs })) && onClose();
+  /** @param {FormEvent<{ day: HTMLInputElement, time: HTMLInputElement }>} event */
+  const submit = (event) => {
+    event.preventDefault();
+    const { day, time } = event.target.elements;
+    void save(new Date(`${day.value}T${time.value}`).getTime());
+  };
+  return html`<${Dialog} title=${words.giveHomework} onClose=${onClose}>
+    <form class="stack" onSubmit=${submit}>
+      <div class="do due">
+        <label><b>${words.dueDay}</b><input type="date" name="day" required defaultValue=${first.day}
+          min=${fieldsOf(now).day} max=${fieldsOf(midnight(now, MAX_DAYS)).day} /></label>
+        <label><b>${words.dueTime}</b><input type="time" name="time" required defaultValue=${first.time} /></label>
+      </div>
+      <p>${words.homeworkHelp}${usesLinks(found, classroomId) && ` ${words.homeworkLinks}`}</p>
+      <${Refusal} refusal=${action.refusal} />
+      <p class="do">
+        <button class="main" disabled=${action.isBusy}>${words.setHomework}</button>
+        ${set.dueMs && html`<button type="button" onClick=${() => save(0)}>${words.noDate}</button>`}
+      </p>
+    </form>
+  <//>`;
+}
+
+/**
+ * Lists the students for whom a closed set is open, each with the way back.
+ * @param {{ found: Found, set: QuestionSet, action: Action }} props
+ */
+export function Reopened({ found, set, action }) {
+  const ids = [...found.results.values()]
+    .filter((each) => each.reopened)
+    .map((each) => each.studentId)
+    .sort((a, b) => byName(nameOf(a), nameOf(b)));
+  return (
+    ids.length > 0 &&
+    html`<ul class="box leading">${ids.map(
+      (id, at) => html`<li key=${id}>
+      <b id=${`reopened-${at}`}>${words.isOpenFor(nameOf(id))}</b>
+      <button class="bare" aria-describedby=${`reopened-${at}`} onClick=${() => action.act("assign_set", { set_id: set.setId, close_student_id: id })}>${words.closeAgain}</button>
+    </li>`,
+    )}</ul>`
+  );
+}

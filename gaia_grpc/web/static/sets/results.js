@@ -1,0 +1,130 @@
+// /results/CLASS: the scores of the term, students by sets.
+import { useEffect, useState } from "preact/hooks";
+import { icon } from "../board/draw.js";
+import { fullNameOf } from "../board/names.js";
+import { pageAddress } from "../cell.js";
+import { dialect, orderOf, saveCsv } from "../csv.js";
+import { html } from "../html.js";
+import { byName, common, dateOf, term, sets as words } from "../words.js";
+import { OPEN, timeOf, useAct } from "./data.js";
+import { dayOfDeletion } from "./expiry.js";
+import { Bar, Frame, Refusal } from "./frame.js";
+
+/** @import { BodyProps, PageProps, QuestionSet, Refused, ScoreCell, ScoreRow, Scores, Socket } from "./types.js" */
+
+const REFRESH_MS = 30_000;
+const SETS_A_PAGE = 8; // as many as fit across a sheet of paper
+
+/** @param {PageProps} props */
+export const Page = ({ parts: [classroomId], ...others }) =>
+  html`<${Frame} Body=${Results} classroomId=${classroomId} ...${others} />`;
+
+/**
+ * Reads the table now, and again while the page is visible.
+ * @param {Socket} socket
+ * @param {string} classroomId
+ */
+function useScores(socket, classroomId) {
+  const [state, setState] = useState(/** @type {{ scores?: Scores, refusal?: Refused }} */ ({}));
+  useEffect(() => {
+    const read = () =>
+      socket.act({ do: "read_results", classroom_id: classroomId }).then(
+        (/** @type {Scores} */ scores) => setState({ scores }),
+        (/** @type {Refused} */ refusal) => setState((known) => ({ ...known, refusal })),
+      );
+    const refresh = () => document.hidden || read();
+    const timer = setInterval(refresh, REFRESH_MS);
+    document.addEventListener("visibilitychange", refresh);
+    void read();
+    return () => {
+      clearInterval(timer);
+      document.removeEventListener("visibilitychange", refresh);
+    };
+  }, []);
+  return state;
+}
+
+/** @param {BodyProps} props */
+function Results(props) {
+  const { socket, classroomId, className } = props;
+  const action = useAct(socket, classroomId);
+  const { scores, refusal } = useScores(socket, classroomId);
+  const sets = scores?.sets ?? [];
+  const students = [...(scores?.students ?? [])].sort((a, b) =>
+    byName(fullNameOf(a.student_id), fullNameOf(b.student_id)),
+  );
+  const save = async () => {
+    const done = await action.act("export_results", {
+      in_parts: true,
+      order: orderOf(students.map((each) => each.student_id)),
+      time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+      ...dialect,
+      words: { ...words.columns, ...words.cells },
+    });
+    if (done) saveCsv(`${className} - ${words.results}`, done.csv);
+  };
+  const starts = sets.map((_, at) => at).filter((at) => at % SETS_A_PAGE === 0);
+  return html`<${Bar} ...${props} here=${words.results} />
+    <main class="results">
+      <header class="do">
+        <h1 dir="auto">${className} · ${words.results}</h1>
+        <button disabled=${!sets.length} onClick=${() => print()}>${icon("print")} ${term.print}</button>
+        <button disabled=${!sets.length || action.isBusy} onClick=${save}>${icon("save")} CSV</button>
+      </header>
+      <${Refusal} refusal=${action.refusal ?? refusal} />
+      ${!sets.length && !refusal && html`<p class="box">${scores ? words.noResults : common.connecting}</p>`}
+      ${
+        sets.length > 0 &&
+        html`<div class="sheet on-screen" role="group" aria-label=${words.results} tabindex="0"><${Table} sets=${sets} students=${students} first=${0} /></div>
+        <div class="on-paper">${starts.map((at) => html`<${Table} key=${at} sets=${sets.slice(at, at + SETS_A_PAGE)} students=${students} first=${at} />`)}</div>`
+      }
+      ${scores && html`<${Notes} scores=${scores} now=${socket.now()} />`}
+    </main>`;
+}
+
+/** @param {{ sets: QuestionSet[], students: ScoreRow[], first: number }} props */
+const Table = ({ sets, students, first }) => html`<table>
+  <thead><tr>
+    <th scope="col">${words.columns.name}</th>
+    <th scope="col" class="total">${words.total}</th>
+    ${sets.map(
+      (each) => html`<th scope="col" key=${each.setId}>
+      <a href=${pageAddress("sets", each.classroomId, each.setId)} title=${each.title} dir="auto">${each.title}</a>
+      <small>${dateOf(timeOf(each))}${each.state === OPEN && ` · ${words.states[OPEN]}`}</small>
+    </th>`,
+    )}
+  </tr></thead>
+  <tbody>${students.map(
+    ({ student_id: id, total: [, right, outOf], cells }) => html`<tr key=${id}>
+    <th scope="row"><bdi>${fullNameOf(id)}</bdi></th>
+    <td class="total">${outOf > 0 && html`<b>${right}</b>/${outOf}`}</td>
+    ${sets.map((each, at) => html`<${Cell} key=${each.setId} cell=${cells[first + at]} href=${pageAddress("sets", each.classroomId, each.setId, id)} />`)}
+  </tr>`,
+  )}</tbody>
+</table>`;
+
+/** @param {{ cell: ScoreCell, href: string }} props */
+function Cell({ cell: [kind, right, outOf, unmarked], href }) {
+  const score = html`<b>${right}</b>/${outOf}`;
+  const content =
+    kind === "score"
+      ? score
+      : kind === "partly_marked"
+        ? html`${score} <mark>${words.toMarkCount(unmarked)}</mark>`
+        : kind === "unmarked"
+          ? html`<mark>${words.cells.unmarked}</mark>`
+          : words.cells[kind];
+  return html`<td class=${kind}><a href=${href}>${content}</a></td>`;
+}
+
+/** @param {{ scores: Scores, now: number }} props */
+function Notes({ scores: { sets, deleted_sets: deleted }, now }) {
+  const [next] = sets
+    .filter((each) => each.resultsExpireMs)
+    .sort((a, b) => Number(a.resultsExpireMs) - Number(b.resultsExpireMs));
+  return html`<div class="soft">
+    ${sets.length > 0 && html`<p>${words.resultsHelp}</p>`}
+    ${next && html`<p>${words.nextScoresGo(next.title, dayOfDeletion(next.resultsExpireMs ?? 0, now))}</p>`}
+    ${deleted > 0 && html`<p>${words.setsDeleted(deleted)}</p>`}
+  </div>`;
+}

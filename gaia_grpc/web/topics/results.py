@@ -1,0 +1,48 @@
+"""The scores of a class in all its sets, for the page and as CSV."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Any
+
+from gaia_grpc.client import Client
+from gaia_grpc.files.result_tables import ResultTable, total_of
+from gaia_grpc.files.zones import find_zone
+from gaia_grpc.web.json_form import plain
+from gaia_grpc.web.messages import Request
+from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.topics.set_tables import csv_response, named_students, title_of
+
+_PAGE_SIZE = 200
+"""A page of results is parsed on the loop that serves everybody."""
+
+
+async def read_results(client: Client, request: Request, names: Names) -> dict[str, Any]:
+    """Returns the `sets` that are columns, and for each student her `total` and `cells`."""
+    table = await _read(client, request)
+    columns, students = table.columns(), []
+    for student_id in await named_students(client, request, names, table.student_ids):
+        cells = table.row(student_id, columns)
+        students.append({"student_id": student_id, "total": total_of(cells), "cells": cells})
+        await asyncio.sleep(0)
+    sets = [plain(each) for each in columns]
+    return {"sets": sets, "students": students, "deleted_sets": table.deleted_sets()}
+
+
+async def export_results(client: Client, request: Request, names: Names) -> dict[str, Any]:
+    """Returns the same table as `csv`, or its `parts`."""
+    zone_name = request.text("time_zone")
+    zone = await asyncio.to_thread(find_zone, zone_name) if zone_name else None
+    table = await _read(client, request)
+    named = await named_students(client, request, names, table.student_ids)
+    title = await title_of(client, request.text("classroom_id"))
+    columns, rows = table.sheet(named, title, request.texts_by_key("words"), zone)
+    return await csv_response(request, columns, rows)
+
+
+async def _read(client: Client, request: Request) -> ResultTable:
+    classroom_id = request.text("classroom_id", required=True)
+    table = ResultTable([each async for each in client.sets.list(classroom_id)])
+    async for result in client.sets.results(classroom_id, page_size=_PAGE_SIZE):
+        table.add(result)
+    return table
