@@ -17,6 +17,7 @@ machine_speed.py    how fast the machine is while a case runs
 devices.py          metrics from devices with a connection each
 simulated.py        such a device that costs little
 windows.py          metrics of up to 100,000 students; memory of a full school and of a term
+results.py          the memory of a school's results in sets
 alerts.py           alerts: delay, deliveries, slow subscribers, detection
 mixed.py            tasks, metrics and alerts at the same time
 scenarios.py        five classes that send at a fixed rate

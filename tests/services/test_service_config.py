@@ -143,6 +143,8 @@ async def test_a_retried_read_stores_nothing(caller):
         await caller.do(name, known)
     await caller.do("PutSchool", {"school_id": "oak"})
     made = await caller.do("PutSet", known, title="Quiz", state=OPEN, questions=[NUMBER])
+    await caller.do("IssueLinks", known)
+    known["link_id"] = (await caller.do("ListLinks", known)).links[0].link_id
     own = {"GetSet": {"set_id": made.set.set_id}}
     before = caller.state(), len(caller.peer.node.commands)
     for name in READS:

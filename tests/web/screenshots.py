@@ -142,9 +142,9 @@ async def take_results() -> None:
         await walk(cluster, term, stays_on=True)
         with WebProcess(cluster.addresses) as web:
             async with open_browser() as browser:
-                await take(browser, web, Picture("results", f"/results/{term.id}", height=440))
+                await take(browser, web, Picture("results", f"/results/{term.id}", height=530))
                 link = f"{web.origin}/links/{term.id}#{web.tokens.teacher}"
-                async with visit(browser, link, viewport={"width": 720, "height": 330}) as visitor:
+                async with visit(browser, link, viewport={"width": 720, "height": 344}) as visitor:
                     await visitor.page.locator(".rows li").first.wait_for()
                     await visitor.page.emulate_media(media="print")
                     await visitor.page.screenshot(path=IMAGES / "cards.png")

@@ -63,7 +63,7 @@ class World:
         self._rooms = set()
         self._asked = []
         self.joined = []
-        """The requests with which devices took names."""
+        """The requests with which devices took names, and the personal links."""
         self.theirs = set()
         """Ids of the other worker's session, lock and task."""
 
@@ -226,6 +226,8 @@ class World:
         place = {"classroom_id": room, "student_id": student, "online": True}
         await self.do("ReportPlaces", reporter_id="web", places=[{"place": place}])
         self.joined.append(METHODS[PATHS["TakeName"]].request(**held))
+        await self.do("IssueLinks", classroom_id=room)
+        self.joined += (await self.do("ListLinks", classroom_id=room)).links
 
     async def _work(self, token):
         """Gives a worker a session, a lock, and five tasks: completed, cancelled, claimed."""

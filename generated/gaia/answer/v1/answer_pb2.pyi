@@ -2713,10 +2713,13 @@ class ImportResultsRequest(_message.Message):
     SET_ID_FIELD_NUMBER: _builtins.int
     RESULTS_FIELD_NUMBER: _builtins.int
     SOURCE_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     set_id: _builtins.str
     """The set in this cluster."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
     @_builtins.property
     def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___Result]:
         """Up to 100 results. Only student_id and questions are read, with the question ids of this cluster."""
@@ -2734,10 +2737,11 @@ class ImportResultsRequest(_message.Message):
         set_id: _builtins.str = ...,
         results: _abc.Iterable[Global___Result] | None = ...,
         source: Global___QuestionSet | None = ...,
+        request_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["source", b"source"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "results", b"results", "set_id", b"set_id", "source", b"source"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "request_id", b"request_id", "results", b"results", "set_id", b"set_id", "source", b"source"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2753,7 +2757,7 @@ class ImportResultsResponse(_message.Message):
     TERM_FIELD_NUMBER: _builtins.int
     APPLIED_INDEX_FIELD_NUMBER: _builtins.int
     imported: _builtins.int
-    """Their number; 0 for a repeated request."""
+    """Their number."""
     term: _builtins.int
     """Term of the log entry."""
     applied_index: _builtins.int
