@@ -20,7 +20,7 @@ _VERDICTS: Final = {answer_pb2.VERDICT_CORRECT: "correct", answer_pb2.VERDICT_WR
 _OUTCOMES: Final = {
     answer_pb2.OUTCOME_CORRECT: "correct",
     answer_pb2.OUTCOME_WRONG: "wrong",
-    answer_pb2.OUTCOME_UNMARKED: "open",
+    answer_pb2.OUTCOME_UNMARKED: "never_marked",
     answer_pb2.OUTCOME_RECEIVED: "received",
 }
 _POINTS: Final = {"correct": 1, "wrong": 0}
@@ -38,6 +38,14 @@ def outcome_of(answer: answer_pb2.Answer) -> str:
 def counted_try(tries: Sequence[answer_pb2.Answer]) -> answer_pb2.Answer:
     """Returns the right try, or else the last."""
     return next((each for each in tries if outcome_of(each) == "correct"), tries[-1])
+
+
+def outcome_with_deleted(
+    deleted: answer_pb2.QuestionResult | None, tries: Sequence[answer_pb2.Answer]
+) -> str:
+    """Returns the outcome of a student's deleted and later tries; nothing if she has none."""
+    earlier = "" if deleted is None else _OUTCOMES[deleted.outcome]
+    return earlier if earlier == "correct" or not tries else outcome_of(counted_try(tries))
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,13 +92,6 @@ class AnswerTables:
         is_unknown = self._has_lost_answers or (self.found.set.results_expired and not has_begun)
         return self._word("deleted") if is_unknown else None
 
-    def _outcome(self, key: tuple[str, str]) -> str:
-        """Returns the outcome of a student at a question; nothing without a try."""
-        earlier = _OUTCOMES[self.deleted[key].outcome] if key in self.deleted else ""
-        if earlier == "correct" or not self.tries.get(key):
-            return earlier
-        return outcome_of(counted_try(self.tries[key]))
-
     def _student_rows(self, class_title: str) -> Iterator[Cells]:
         questions = self.found.questions
         most = sum(each.kind != answer_pb2.QUESTION_KIND_FREE for each in questions)
@@ -98,7 +99,10 @@ class AnswerTables:
         has_totals = most > 0 and not self._has_lost_answers
         counts: Counter[tuple[int, str]] = Counter()
         for student_id, name in self.students.items():
-            outcomes = [self._outcome((student_id, each.question_id)) for each in questions]
+            keys = [(student_id, each.question_id) for each in questions]
+            outcomes = [
+                outcome_with_deleted(self.deleted.get(at), self.tries.get(at, ())) for at in keys
+            ]
             counts.update(enumerate(outcomes))
             totals: Cells = None, None, None
             if has_totals and any(outcomes):

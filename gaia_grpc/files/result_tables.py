@@ -15,13 +15,16 @@ WORDS: Final = {
     "not_done": "not done",
     "unmarked": "not marked yet",
     "partly_marked": "{right} + {unmarked} not marked yet",
+    "never_marked": "{right} + {unmarked} never marked",
     "received": "handed in",
     "unknown": "deleted, or none",
     "set_heading": "{title} ({date}, out of {out_of})",
 }
 """The English texts. A page sends its own."""
 
-Kind = Literal["score", "partly_marked", "unmarked", "received", "not_done", "unknown"]
+Kind = Literal[
+    "score", "partly_marked", "unmarked", "never_marked", "received", "not_done", "unknown"
+]
 
 
 class Cell(NamedTuple):
@@ -108,7 +111,8 @@ def time_of(found: QuestionSet) -> int:
 def total_of(cells: Iterable[Cell]) -> Total:
     done = [each for each in cells if each.kind not in ("not_done", "unknown")]
     right, out_of = sum(each.right for each in done), sum(each.out_of for each in done)
-    return Total(len(done), right, out_of, sum(each.unmarked for each in done))
+    to_mark = sum(each.unmarked for each in done if each.kind != "never_marked")
+    return Total(len(done), right, out_of, to_mark)
 
 
 def _has_lost(found: QuestionSet) -> bool:
@@ -122,11 +126,14 @@ def _cell_of(result: Result) -> Cell:
     numbers = score.right, score.out_of, score.unmarked
     if not score.unmarked:
         return Cell("score" if score.out_of else "received", *numbers)
+    if score.unmarked == score.never_marked:
+        return Cell("never_marked", *numbers)
+    numbers = score.right, score.out_of, score.unmarked - score.never_marked
     return Cell("partly_marked" if score.right else "unmarked", *numbers)
 
 
 def _value_of(cell: Cell, words: Mapping[str, str]) -> str | int:
-    """A score that may still rise is a text, so that no spreadsheet adds it up unnoticed."""
+    """A score that lacks marks is a text, so that no spreadsheet adds it up unnoticed."""
     if cell.kind == "score":
         return cell.right
     return _fill(words[cell.kind], right=cell.right, unmarked=cell.unmarked)

@@ -98,17 +98,15 @@ class Expiry:
             last_ms = max(last_ms, self._results.last_ms(set_id))
         return self._earliest_end_ms(last_ms, self.result_retention_ms)
 
-    def dated(self, record: QuestionSet) -> QuestionSet:
-        """Returns a set as teachers read it: with the times of its deletions."""
+    def dates(self, record: QuestionSet) -> QuestionSet:
+        """Returns a message that has only the times of a set's next deletions."""
         if self._context.feature_level < RESULTS_LEVEL:
-            return record
+            return QuestionSet()
         numbers = self._store.room(record.classroom_id).by_set.get(record.set_id, ())
-        found = QuestionSet(
+        return QuestionSet(
             answers_expire_ms=self.answer_end_ms(self._first_seen_ms(numbers)),
             results_expire_ms=self.results_end_ms(record),
         )
-        found.MergeFrom(record)
-        return found
 
     def _first_seen_ms(self, numbers: Iterable[int]) -> int:
         for number in numbers:

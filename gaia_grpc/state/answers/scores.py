@@ -46,16 +46,18 @@ class Scores:
             student_id=student_id,
             reopened=self._assigning.is_reopened(record, student_id),
         )
-        questions, outcomes = self._store.of_set(record), []
+        questions, outcomes, never_marked = self._store.of_set(record), [], 0
         for question in questions:
             stored = () if only_deleted else question.by_student.get(student_id, ())
             tries, outcome = self._results.tally(question, student_id).followed_by(stored)
             if tries:
                 outcomes.append(outcome)
+                never_marked += outcome == answer_pb2.OUTCOME_UNMARKED and not stored
                 question_id = question.content.question_id
                 found.questions.add(question_id=question_id, tries=tries, outcome=outcome)
         if outcomes and not only_deleted and is_whole(record):
             found.score.CopyFrom(_score_of(questions, outcomes))
+            found.score.never_marked = never_marked
         return found
 
     def of_student(self, student_id: str, listed_in: Sequence[str]) -> Iterator[QuestionSet]:

@@ -217,13 +217,21 @@ class SetTable:
 
     # --- queries
 
+    def _as_read(self, record: answer_pb2.QuestionSet) -> answer_pb2.QuestionSet:
+        """Adds the fields that are not stored."""
+        found, students = (
+            self._answers.expiry.dates(record),
+            self._answers.assigning.students(record),
+        )
+        found.reopened_count = sum([self._context.sees(record.classroom_id, at) for at in students])
+        found.MergeFrom(record)
+        return found
+
     def get(self, body: answer_pb2.GetSetRequest, now_ms: int) -> query_pb2.QueryResult:
         del now_ms
         record = self._existing(body.classroom_id, body.set_id)
         questions = [with_counts(self._context, each) for each in self._store.of_set(record)]
-        found = answer_pb2.GetSetResponse(
-            set=self._answers.expiry.dated(record), questions=questions
-        )
+        found = answer_pb2.GetSetResponse(set=self._as_read(record), questions=questions)
         return query_pb2.QueryResult(get_set=found)
 
     def list_page(self, body: answer_pb2.ListSetsRequest, now_ms: int) -> query_pb2.QueryResult:
@@ -232,7 +240,7 @@ class SetTable:
         size = page_tokens.page_size(body.page_size)
         after = page_tokens.decode(body, body.page_token)
         left = [each for each in self._sets(body.classroom_id).values() if each.set_id > after]
-        page = answer_pb2.ListSetsResponse(sets=map(self._answers.expiry.dated, left[:size]))
+        page = answer_pb2.ListSetsResponse(sets=map(self._as_read, left[:size]))
         if len(left) > size:
             page.next_page_token = page_tokens.encode(body, left[size - 1].set_id)
         return query_pb2.QueryResult(list_sets=page)

@@ -15,7 +15,7 @@ from gaia.join.v1 import join_pb2
 from gaia_grpc.client import Client
 from gaia_grpc.client.calls.answer_changes import Changes
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
-from gaia_grpc.files.answer_tables import counted_try, outcome_of
+from gaia_grpc.files.answer_tables import counted_try, outcome_of, outcome_with_deleted
 from gaia_grpc.web.config import WebConfig, parse_base
 from gaia_grpc.web.feeds import Shape
 from gaia_grpc.web.join.codes import scan_path
@@ -73,6 +73,7 @@ class ProjectorFeed(SetWatch):
         self._questions: dict[str, answer_pb2.Question] = {}
         self._answers: defaultdict[str, dict[str, answer_pb2.Answer]] = defaultdict(dict)
         """By question and id."""
+        self._results: dict[str, answer_pb2.Result] = {}
         self._counted: dict[str, dict[str, Any]] = {}
 
     async def _show_students(self, students: Students) -> None:
@@ -103,8 +104,11 @@ class ProjectorFeed(SetWatch):
         """Forgets the counts of the questions that the changes concern."""
         update.apply("sets", self._sets)
         update.apply("questions", self._questions)
+        update.apply("results", self._results)
         if update.is_whole:
             self._answers.clear()
+        if update.message.results or update.removed("results"):
+            self._counted.clear()
         for key, each in update.changed("answers").items():
             self._answers[each.question_id][key] = each
             self._counted.pop(each.question_id, None)
@@ -140,6 +144,16 @@ class ProjectorFeed(SetWatch):
         for each in answers:
             tries[each.student_id].append(each)
         last = list(map(counted_try, tries.values()))
+        deleted = {
+            student_id: each
+            for student_id, result in self._results.items()
+            for each in result.questions
+            if each.question_id == question.question_id
+        }
+        outcomes = [
+            outcome_with_deleted(deleted.get(each), tries.get(each, ()))
+            for each in {*tries, *deleted}
+        ]
         texts = Counter(each.text for each in last)
         right, unit = next(iter(question.references), ""), question.number.unit
         return {
@@ -147,9 +161,10 @@ class ProjectorFeed(SetWatch):
             "kind": answer_pb2.QuestionKind.Name(question.kind),
             "text": question.text,
             "right": right if right.endswith(unit) else f"{right} {unit}",
-            "answered": len(last),
+            "answered": len(outcomes),
+            "deleted": len(deleted),
             "choices": [[each, texts[each]] for each in question.choices],
-            "outcomes": Counter(map(outcome_of, last)),
+            "outcomes": Counter(outcomes),
             "wrong_numbers": _wrong_numbers(question, answers, decimal_comma),
             # In the order of the hand-ins they would tell who was quick.
             "texts": sorted({e.text for e in answers if e.answer_id in self._screen.answer_ids}),

@@ -71,6 +71,7 @@ def test_a_closed_set_opens_for_one_student_without_its_right_answers(room):
     assert room.assign(reopen_student_id="nobody") == "NOT_FOUND"
     room.assign(reopen_student_id=ben, shows_right_answers=True)
     room.snapshot()
+    assert room.stored_set().reopened_count == 1
     assert [(each.student_id, each.reopened) for each in room.results()] == [(ben, True)]
     assert (room.hand_in("1", name="Ben"), room.hand_in("1")) == (4, "SET_CLOSED")
     work = room.work("Ben", with_closed=True)

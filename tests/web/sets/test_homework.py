@@ -40,6 +40,9 @@ async def test_homework_is_done_by_a_link_on_two_devices_and_a_lost_link_is_repl
         await check_access(page)
         await press(page, "Open it until then")
         await expect(page.get_by_role("status")).to_contain_text("Homework until")
+        await press(page, "Close the set")
+        await expect(page.locator("dialog")).to_contain_text("Homework until")
+        await press(page, "Not yet")
         await press(page, "Personal links")
         await page.get_by_text("work only on this computer").wait_for()
         await page.emulate_media(media="print")
@@ -71,6 +74,26 @@ async def test_homework_is_done_by_a_link_on_two_devices_and_a_lost_link_is_repl
             for each in (one, two):
                 assert all("status of 40" in error for error in each.errors)
                 each.errors.clear()
+
+
+async def test_siblings_on_one_device_each_find_their_own_unsent_text(school):
+    room = await make_room(school.client, "siblings", ["Ana", "Ben"], QUESTIONS[3:4])
+    async with open_socket(school.web) as socket:
+        request = {"classroom_id": room.classroom_id, "address": school.web.origin}
+        await socket.send(type="act", id="a", do="issue_links", **request)
+        links = {at["student_id"]: at["url"] for at in (await socket.receive("done"))["links"]}
+    async with visit(school.browser, f"{school.web.origin}/join", **PHONE) as device:
+        page = device.page
+        await page.locator("#code").fill(links[room.ids["Ben"]])
+        await press(page, "Go on")
+        await page.locator("#question").wait_for()
+        for name, found in (("Ben", ""), ("Ana", ""), ("Ben", "By Ben"), ("Ana", "By Ana")):
+            await page.goto(links[room.ids[name]])
+            await page.get_by_role("button", name=f"Not {name}?").wait_for()
+            await expect(page.get_by_role("textbox")).to_have_value(found)
+            await page.get_by_role("textbox").fill(f"By {name}")
+        await press(page, "Other class")
+        await expect(page.locator(".seat small")).to_have_text(["Ana"])
 
 
 async def test_a_link_opens_only_its_students_work_and_is_in_no_log_or_file():

@@ -28,8 +28,8 @@ async def check_page_and_file(page, term):
     assert [each.split(" (")[0] for each in heading[7:]] == [each.title for each in term.sets]
     assert {row[0]: row[7:] for row in rows} == {name: term.in_file(name) for name in NAMES}
     done = [counts for each in term.sets if (counts := term.counts(each.title, ANA))]
-    sums = len(done), sum(at for at, _ in done), 3 * len(done), sum(at for _, at in done)
-    assert rows[0][3:7] == list(map(str, sums))
+    sums = len(done), sum(at for at, _ in done), 3 * len(done)
+    assert rows[0][3:6] == list(map(str, sums))
 
 
 @pytest.mark.parametrize("stays_on", [True, False], ids=["always on", "off between lessons"])
@@ -42,12 +42,12 @@ async def test_every_score_of_a_term_agrees_with_the_hand_ins(stays_on, tmp_path
         first = term.sets[0]
         kept = {each.question_id async for each in client.answers.list(term.id)}
         # An outage counts towards the retention only three lessons later.
-        with_texts = sum(each.question_ids[0] in kept for each in term.sets)
-        assert with_texts == (5 if stays_on else 7)
+        term.with_texts = {each.title for each in term.sets if each.question_ids[0] in kept}
+        assert len(term.with_texts) == (5 if stays_on else 7)
         with pytest.raises(ResourceExhaustedError, match="no attempt left"):
             await term.hand_in(ANA, first, 0, "It floats higher", True)
         kinds = {each for name in NAMES for each in term.on_page(name)}
-        assert {"not done", "0/3", "not marked yet", "1/3 1 to mark"} <= kinds
+        assert {"not done", "0/3", "not marked yet", "1/3 1 to mark", "1/3 1 never marked"} <= kinds
 
         with WebProcess(cluster.addresses) as web:
             link = f"{web.origin}/sets/{term.id}#{web.tokens.teacher}"
@@ -68,6 +68,10 @@ async def test_every_score_of_a_term_agrees_with_the_hand_ins(stays_on, tmp_path
                 await expect(page.locator("td.score").first).to_have_text(score)
                 text = (await download(page, "CSV")).read_text("utf-8-sig")
                 assert list(csv.reader(text.splitlines()))[1][3] == score[0]
+                await press(page, "Projector")
+                await press(page, "Question 1")
+                writers = sum(bool(term.counts(first.title, name)) for name in NAMES)
+                await expect(page.get_by_role("status")).to_contain_text(f"{writers} of 6 answered")
         if stays_on:
             await check_export_deletion_and_restore(cluster, term, tmp_path / "term.gaia", capsys)
 

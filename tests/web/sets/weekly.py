@@ -30,6 +30,8 @@ class WeeklyClass:
     def __init__(self, client):
         self.client, self.draw = client, random.Random(14)
         self.sets = []
+        self.with_texts = set()
+        """Titles of the sets whose answers can still be marked."""
         self.verdicts = defaultdict(dict)
         """By title and name, then by question: True, False, or None for an unmarked answer."""
 
@@ -75,15 +77,17 @@ class WeeklyClass:
         return (verdicts.count(True), verdicts.count(None)) if verdicts else None
 
     def on_page(self, name):
-        def text(counts):
-            if counts is None:
+        def text(title):
+            if (counts := self.counts(title, name)) is None:
                 return "not done"
             right, unmarked = counts
+            if unmarked and title not in self.with_texts:
+                return f"{right}/3 {unmarked} never marked"
             if unmarked and not right:
                 return "not marked yet"
             return f"{right}/3 {unmarked} to mark" if unmarked else f"{right}/3"
 
-        return [text(self.counts(each.title, name)) for each in self.sets]
+        return [text(each.title) for each in self.sets]
 
     def in_file(self, name):
         return [
@@ -129,7 +133,7 @@ async def walk(cluster, term, stays_on):
         for name in NAMES[:-1] if week == HOMEWORK_WEEK else NAMES:
             if name == ANA or term.draw.random() < 0.85:
                 await term.works(name, today)
-        if week == 2:  # a student who comes late hands in only a text, which nobody marks
+        if week == WEEKS - 2:  # a student who comes late hands in only a text, which nobody marks
             await client.sets.remove_answers(term.id, today.set_id, term.ids[FINN])
             term.verdicts.pop((today.title, FINN), None)
             await term.hand_in(FINN, today, 2, "It is cold", None)

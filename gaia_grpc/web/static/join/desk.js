@@ -13,7 +13,7 @@ import { draw } from "./view.js";
  *   form?: string, spellingCounts?: boolean, answers?: Answer[],
  *   earlierAnswers?: number, attemptsLeft?: number, revealed?: boolean,
  *   deleted?: { tries: number, outcome: string }, rightAnswers?: string[] }} Question
- * @typedef {{ right?: number, outOf?: number, unmarked?: number }} Score
+ * @typedef {{ right?: number, outOf?: number, unmarked?: number, neverMarked?: number }} Score
  * @typedef {{ setId: string, title?: string, decimalComma?: boolean, questions?: Question[],
  *   paused?: boolean, pacedQuestionId?: string, dueMs?: string, score?: Score,
  *   answersExpireMs?: string, resultExpiresMs?: string }} WorkSet

@@ -44,7 +44,7 @@ export function ClosedPart({ desk, title }) {
         <span aria-hidden="true">‹ </span>${desk.openSets().length ? words.toOpen : words.back}
       </button>
       <h1 tabindex="-1" dir="auto">${title}</h1>
-      ${set?.score?.outOf && html`<p class="score"><b>${words.score(set.score.right ?? 0, set.score.outOf)}</b>${set.score.unmarked && ` ${words.unmarked(set.score.unmarked)}`}</p>`}
+      ${set?.score?.outOf && html`<p class="score"><b>${words.score(set.score.right ?? 0, set.score.outOf)}</b>${set.score.unmarked && ` ${(set.score.neverMarked === set.score.unmarked ? words.neverMarked : words.unmarked)(set.score.unmarked)}`}</p>`}
       <p class="soft">${set ? words.closed : words.oneMoment}</p>
       ${set?.questions?.some(isUnsent) && html`<p><b>${words.textBelow}</b></p>`}
       <ol aria-live="polite">${set?.questions?.map(item)}</ol>

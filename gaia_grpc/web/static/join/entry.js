@@ -89,6 +89,8 @@ export class Entry {
 
   async submit() {
     if (this.isBusy) return;
+    const [, link] = this.typed.split("#link=");
+    if (link) return this.openLink(link);
     inTab.set("scan", undefined);
     this.change({ isBusy: true, notice: "" });
     await this.lookUp(this.typed, true);

@@ -34,6 +34,7 @@ let desk;
 let entry;
 /** The pass of the seat whose desk is open. */
 let seated = "";
+let isSeatedByLink = false;
 
 function begin() {
   const hash = location.hash.slice(1);
@@ -100,6 +101,7 @@ function sit(seat) {
   keep(seat);
   const own = new Desk(linkTo(seat.pass), notesOf(seat));
   [desk, seated] = [own, seat.pass];
+  isSeatedByLink = Boolean(seat.isLink);
   own.onWork = () => prolong(seat);
   const end = () => {
     if (own.isClosed && !own.isLeaving) return;
@@ -163,7 +165,7 @@ function followOtherTabs() {
   if (document.hidden && desk?.link.isBehind?.()) desk.wake();
   if (!seated || seats().some((seat) => seat.pass === seated)) return draw();
   inTab.set("scan", undefined);
-  enter("");
+  enter(isSeatedByLink ? words.linkSignedOut : "");
 }
 
 void wordsLoaded.then(() => {

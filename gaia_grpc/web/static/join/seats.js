@@ -1,4 +1,5 @@
 // The names that this device holds, or has held. It is one child's: another name ends all of hers.
+// Only the typed text of a personal link stays, since siblings share devices. Nothing but that link opens it.
 
 import { onDevice } from "./device.js";
 import { Drafts } from "./drafts.js";
@@ -12,6 +13,7 @@ import { Drafts } from "./drafts.js";
  * @property {string} classKey Stands for the class, and is not its id.
  * @property {boolean} week Whether it outlasts the lesson.
  * @property {boolean} [isLink] It comes from a personal link.
+ * @property {boolean} [isParked] Only its notes are left, and its pass has only its holder.
  * @property {number} endMs
  * @property {boolean} [isOver] The hold has ended early.
  * @property {boolean} [needsCode] She has gone on to another class's lesson.
@@ -43,7 +45,8 @@ function all() {
 export const seats = () => all().filter((each) => isHeld(each) && !each.needsCode);
 
 /** @param {string} classKey */
-export const seatIn = (classKey) => all().find((each) => each.classKey === classKey);
+export const seatIn = (classKey) =>
+  all().find((each) => each.classKey === classKey && !each.isParked);
 
 /** In two classes a child has two ids, and may be "Anna" and "Anna Be.". @param {Seat} one @param {Seat} other */
 function isOneChild(one, other) {
@@ -55,10 +58,21 @@ function isOneChild(one, other) {
 
 /** Makes the device that of a child who has picked her name. Returns her seat. @param {Seat} picked */
 export function settle(picked) {
-  drop((each) => !isOneChild(each, picked));
-  const earlier = seatIn(picked.classKey);
+  const parked = all().filter(
+    (each) => each.isLink && !isOneChild(each, picked) && hasUnsentText(each),
+  );
+  const own = all().find(
+    (each) => picked.isLink && each.isParked && holderOf(each.pass) === holderOf(picked.pass),
+  );
+  drop(
+    (each) => !each.isParked && !isOneChild(each, picked),
+    parked.filter((each) => !each.isParked).map(park),
+  );
+  const earlier = own ?? seatIn(picked.classKey);
   const seat = { ...picked, notes: notesName(earlier ?? picked) };
-  const others = all().filter((each) => each.classKey !== seat.classKey);
+  const others = all().filter((each) =>
+    each.isParked ? each.pass !== own?.pass : each.classKey !== seat.classKey,
+  );
   // "Mia" may be another child than "Mia Kurz", so her class does not open at a tap.
   /** @param {Seat} each */
   const isSame = (each) => (each.child ?? each.name) === (seat.child ?? seat.name);
@@ -96,10 +110,17 @@ export function forget(seat) {
   drop((each) => isOneChild(each, seat));
 }
 
-/** @param {(seat: Seat) => boolean} goes */
-function drop(goes) {
-  for (const each of all().filter(goes)) leaving.set(holderOf(each.pass), each.pass);
-  save(all().filter((each) => !goes(each)));
+/** @param {Seat} seat @returns {Seat} */
+function park(seat) {
+  const pass = `.${holderOf(seat.pass)}.`;
+  return { ...seat, pass, notes: notesName(seat), endMs: Date.now(), isOver: true, isParked: true };
+}
+
+/** @param {(seat: Seat) => boolean} goes @param {Seat[]} added */
+function drop(goes, added = []) {
+  for (const each of all().filter(goes))
+    if (!each.isParked) leaving.set(holderOf(each.pass), each.pass);
+  save([...all().filter((each) => !goes(each)), ...added]);
 }
 
 /** @param {Seat[]} kept */

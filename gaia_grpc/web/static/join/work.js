@@ -76,7 +76,7 @@ function Steps({ desk, sets, set, question }) {
     ${
       sets.length > 1 &&
       html`<select aria-label=${words.sets} value=${set.setId} onChange=${choose}>
-            ${sets.map((each) => html`<option value=${each.setId}>${each.title}</option>`)}
+            ${sets.map((each) => html`<option value=${each.setId}>${each.dueMs ? `${words.homework}: ` : ""}${each.title}</option>`)}
           </select>`
     }
     ${set.questions?.length !== 1 && html`<nav class="steps" aria-label=${words.questions}>${set.questions?.map(step)}</nav>`}`;

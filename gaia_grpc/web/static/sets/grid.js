@@ -77,7 +77,12 @@ function Grid(props) {
       by_student: byStudent,
       order: orderOf(ids),
       ...dialect,
-      words: { ...words.outcomes, ...words.columns, text_deleted: `(${words.textDeleted})` },
+      words: {
+        ...words.outcomes,
+        ...words.columns,
+        never_marked: words.neverMarked,
+        text_deleted: `(${words.textDeleted})`,
+      },
     });
     const name = [className, set.title, ...(byStudent ? [] : [words.allTries])].join(" - ");
     if (done) saveCsv(name, done.csv);

@@ -6,7 +6,7 @@ import { pageAddress } from "../cell.js";
 import { html } from "../html.js";
 import { midnight } from "../term/figures.js";
 import { byName, timeOf, weekdayDateOf, sets as words } from "../words.js";
-import { isCourse, useAct } from "./data.js";
+import { CLOSED, isCourse, useAct } from "./data.js";
 import { Dialog, Refusal } from "./frame.js";
 
 /** @import { Action, BodyProps, FormEvent, Found, QuestionSet } from "./types.js" */
@@ -32,10 +32,12 @@ function fieldsOf(ms) {
  * @param {QuestionSet} set
  * @returns {string}
  */
-export const stateOf = ({ state, dueMs }) =>
+export const stateOf = ({ state, dueMs, reopenedCount }) =>
   dueMs
     ? words.homeworkUntil(weekdayDateOf(Number(dueMs)), timeOf(Number(dueMs)))
-    : words.states[state];
+    : reopenedCount
+      ? words.closedExcept(reopenedCount)
+      : words.states[state];
 
 /**
  * The students of an LMS's course come through it, and need no link.
@@ -88,6 +90,8 @@ function DueDate({ socket, found, set, classroomId, onClose }) {
         <label><b>${words.dueTime}</b><input type="time" name="time" required defaultValue=${first.time} /></label>
       </div>
       <p>${words.homeworkHelp}${usesLinks(found, classroomId) && ` ${words.homeworkLinks}`}</p>
+      ${set.revealedQuestionIds && html`<p><mark>${words.someEnded(set.revealedQuestionIds.length)}</mark></p>`}
+      ${set.state === CLOSED && set.showsRightAnswers && html`<p><mark>${words.mayHaveSeen}</mark></p>`}
       <${Refusal} refusal=${action.refusal} />
       <p class="do">
         <button class="main" disabled=${action.isBusy}>${words.setHomework}</button>

@@ -6,6 +6,7 @@ import { html } from "../html.js";
 import { board, byName, sets as words } from "../words.js";
 import { CLOSED, OPEN } from "./data.js";
 import { Dialog } from "./frame.js";
+import { stateOf } from "./homework.js";
 import { standingsOf } from "./presence.js";
 
 /** @import { Action, Found, QuestionSet, TriesOf } from "./types.js" */
@@ -80,13 +81,14 @@ export function CloseSet({ found, set, tries, action, describedBy }) {
     ask(false);
     return action.act("set_state", { set_id: set.setId, state: CLOSED });
   };
-  return html`<button aria-describedby=${describedBy} onClick=${isClear ? close : () => ask(true)}>${words.close}</button>
+  return html`<button aria-describedby=${describedBy} onClick=${isClear && !set.dueMs ? close : () => ask(true)}>${words.close}</button>
     ${
       isAsking &&
       html`<${Dialog} title=${words.reallyClose} dismiss=${board.goOn} onClose=${() => ask(false)}>
       <div class="stack" aria-live="polite">
         ${lines}
-        <p>${isClear ? words.nobodyWrites : words.closeHelp}</p>
+        ${set.dueMs && html`<p><b>${stateOf(set)}.</b> ${words.endsHomework}</p>`}
+        ${!(isClear && set.dueMs) && html`<p>${isClear ? words.nobodyWrites : words.closeHelp}</p>`}
       </div>
       <button class="main" onClick=${close}>${words.closeNow}</button>
     <//>`

@@ -94,7 +94,7 @@ function Row({ socket, found, set, tries, action, go }) {
   return html`<li>
     <div>
       <a href=${pageAddress(state === DRAFT ? "edit" : "sets", classroomId, setId)} id=${setId} dir="auto">${title}</a>
-      <p class="soft">${state === OPEN ? html`<mark>${[stateOf(set), ...restraintsOf(set)].join(" · ")}</mark>` : words.states[state]} · ${words.questions(questionIds.length)} · ${dayOf(timeOf(set))}</p>
+      <p class="soft">${state === OPEN ? html`<mark>${[stateOf(set), ...restraintsOf(set)].join(" · ")}</mark>` : set.reopenedCount ? html`<mark>${stateOf(set)}</mark>` : words.states[state]} · ${words.questions(questionIds.length)} · ${dayOf(timeOf(set))}</p>
       ${warning && html`<p class="soft">${warning}</p>`}
     </div>
     <a class="button bare" href=${pageAddress("edit", classroomId, setId)} aria-describedby=${setId}>${words.edit}</a>

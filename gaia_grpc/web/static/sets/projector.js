@@ -205,6 +205,7 @@ function Question({ question, number, all, writing, isRevealed }) {
   return html`<main class="result">
     <p class="step" role="status">${words.question(number)} · ${words.answered(answered, all)}${writing ? ` · ${words.areWriting(writing)}` : ""}</p>
     <h1 dir="auto">${text}</h1>
+    ${isRevealed && kind === CHOICE && Boolean(question.deleted) && html`<p class="soft">${words.barsLack(question.deleted)}</p>`}
     <ol>${bars.map(
       ([
         label,

@@ -105,15 +105,15 @@ const Table = ({ sets, students, first }) => html`<table>
 
 /** @param {{ cell: ScoreCell, href: string }} props */
 function Cell({ cell: [kind, right, outOf, unmarked], href }) {
-  const score = html`<b>${right}</b>/${outOf}`;
-  const content =
-    kind === "score"
-      ? score
-      : kind === "partly_marked"
-        ? html`${score} <mark>${words.toMarkCount(unmarked)}</mark>`
-        : kind === "unmarked"
-          ? html`<mark>${words.cells.unmarked}</mark>`
-          : words.cells[kind];
+  const score = html`<span class="points"><b>${right}</b>/${outOf}</span>`;
+  /** @type {Record<string, unknown>} */
+  const contents = {
+    score,
+    partly_marked: html`${score} <mark>${words.toMarkCount(unmarked)}</mark>`,
+    unmarked: html`<mark>${words.cells.unmarked}</mark>`,
+    never_marked: html`${score} ${words.neverMarkedCount(unmarked)}`,
+  };
+  const content = contents[kind] ?? words.cells[kind];
   return html`<td class=${kind}><a href=${href}>${content}</a></td>`;
 }
 

@@ -37,6 +37,10 @@ export function Student({ id, found, set, classroomId, questions, tries, isAskin
   const again = () =>
     confirm(words.reallyAgain(fullNameOf(id))) &&
     action.act("remove_answers", { set_id: set.setId, student_id: id });
+  const mayKnow = written.length > 0 && (set.showsRightAnswers || set.revealedQuestionIds);
+  const reopen = () =>
+    (!mayKnow || confirm(words.reallyReopen(fullNameOf(id)))) &&
+    action.act("assign_set", { set_id: set.setId, reopen_student_id: id });
   return html`<section class="box stack student" aria-labelledby="student" ref=${panel}>
     <div>
       <h2 id="student" dir="auto">${fullNameOf(id)}</h2>
@@ -54,7 +58,7 @@ export function Student({ id, found, set, classroomId, questions, tries, isAskin
         : html`<p class="soft">${hasLostAnswers(set) ? words.expired : set.resultsExpired ? words.scoresDeleted : words.nothingYet}</p>`
     }
     <p class="do">
-      ${member && set.state === CLOSED && !found.results.get(id)?.reopened && html`<button onClick=${() => action.act("assign_set", { set_id: set.setId, reopen_student_id: id })}>${words.reopenFor(nameOf(id))}</button>`}
+      ${member && set.state === CLOSED && !found.results.get(id)?.reopened && html`<button onClick=${reopen}>${words.reopenFor(nameOf(id))}</button>`}
       ${written.length > 0 && html`<button onClick=${again}>${words.startAgain}</button>`}
       ${member && html`<${FreeName} found=${found} classroomId=${classroomId} member=${member} action=${action} />`}
     </p>

@@ -23,6 +23,7 @@
  * @property {string} [answersExpireMs]
  * @property {string} [resultsExpireMs]
  * @property {string} [dueMs]
+ * @property {number} [reopenedCount]
  * @property {boolean} [showsRightAnswers]
  * @property {boolean} [paused]
  * @property {string} [pacedQuestionId]
@@ -170,6 +171,7 @@
  * @property {string} text
  * @property {string} right
  * @property {number} answered
+ * @property {number} [deleted] Students whose texts were deleted.
  * @property {[string, number][]} choices
  * @property {Record<string, number>} outcomes
  * @property {string[]} texts

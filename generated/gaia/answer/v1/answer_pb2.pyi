@@ -287,6 +287,7 @@ class QuestionSet(_message.Message):
     SHOWS_RIGHT_ANSWERS_FIELD_NUMBER: _builtins.int
     ANSWERS_EXPIRE_MS_FIELD_NUMBER: _builtins.int
     RESULTS_EXPIRE_MS_FIELD_NUMBER: _builtins.int
+    REOPENED_COUNT_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     set_id: _builtins.str
@@ -329,6 +330,8 @@ class QuestionSet(_message.Message):
     """
     results_expire_ms: _builtins.int
     """Earliest time at which its results expire; 0 if it has none. It is set like answers_expire_ms."""
+    reopened_count: _builtins.int
+    """Number of students for whom the closed set is open. It is set like answers_expire_ms."""
     @_builtins.property
     def question_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Its questions, in their order."""
@@ -360,10 +363,11 @@ class QuestionSet(_message.Message):
         shows_right_answers: _builtins.bool = ...,
         answers_expire_ms: _builtins.int = ...,
         results_expire_ms: _builtins.int = ...,
+        reopened_count: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers_expire_ms", b"answers_expire_ms", "answers_expired", b"answers_expired", "classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "due_ms", b"due_ms", "keeps_results", b"keeps_results", "lead_end_ms", b"lead_end_ms", "open_ms", b"open_ms", "paced_question_id", b"paced_question_id", "paused", b"paused", "question_ids", b"question_ids", "results_expire_ms", b"results_expire_ms", "results_expired", b"results_expired", "revealed_question_ids", b"revealed_question_ids", "set_id", b"set_id", "shows_right_answers", b"shows_right_answers", "state", b"state", "title", b"title", "update_ms", b"update_ms", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers_expire_ms", b"answers_expire_ms", "answers_expired", b"answers_expired", "classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "due_ms", b"due_ms", "keeps_results", b"keeps_results", "lead_end_ms", b"lead_end_ms", "open_ms", b"open_ms", "paced_question_id", b"paced_question_id", "paused", b"paused", "question_ids", b"question_ids", "reopened_count", b"reopened_count", "results_expire_ms", b"results_expire_ms", "results_expired", b"results_expired", "revealed_question_ids", b"revealed_question_ids", "set_id", b"set_id", "shows_right_answers", b"shows_right_answers", "state", b"state", "title", b"title", "update_ms", b"update_ms", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -426,22 +430,26 @@ class Score(_message.Message):
     RIGHT_FIELD_NUMBER: _builtins.int
     OUT_OF_FIELD_NUMBER: _builtins.int
     UNMARKED_FIELD_NUMBER: _builtins.int
+    NEVER_MARKED_FIELD_NUMBER: _builtins.int
     right: _builtins.int
     """Those with OUTCOME_CORRECT."""
     out_of: _builtins.int
     """All of them, also those without an answer."""
     unmarked: _builtins.int
     """Those with OUTCOME_UNMARKED."""
+    never_marked: _builtins.int
+    """Those of unmarked whose text was deleted, so that nobody can mark them any more."""
     def __init__(
         self,
         *,
         right: _builtins.int = ...,
         out_of: _builtins.int = ...,
         unmarked: _builtins.int = ...,
+        never_marked: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["out_of", b"out_of", "right", b"right", "unmarked", b"unmarked"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["never_marked", b"never_marked", "out_of", b"out_of", "right", b"right", "unmarked", b"unmarked"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

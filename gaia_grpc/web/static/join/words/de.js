@@ -84,9 +84,13 @@ const words = {
   marked: (where) => `Rückmeldung ansehen: ${where}`,
   backToWrong: (number) => `Frage ${number} noch einmal versuchen`,
 
+  homework: "Hausaufgabe",
+  /** @param {number} count */
+  neverMarked: (count) =>
+    count === 1 ? "Eine Antwort wurde nicht geprüft." : `${count} Antworten wurden nicht geprüft.`,
   me: "Ich",
   linkSignedOut:
-    "Du wurdest auf diesem Gerät abgemeldet. Öffne deinen persönlichen Link noch einmal, um weiterzumachen.",
+    "Du wurdest auf diesem Gerät abgemeldet. Öffne deinen persönlichen Link noch einmal. Wenn er nicht mehr geht, bitte deine Lehrkraft um einen neuen.",
   leavingLink:
     "Wenn du dich abmeldest, vergisst dieses Gerät deine Arbeit. Was abgegeben wurde, bleibt bei der Lehrkraft. Zum Zurückkommen öffnest du deinen persönlichen Link.",
   /** @param {string} moment */
@@ -100,7 +104,7 @@ const words = {
       : `${count} Antworten sind noch nicht geprüft.`,
   rightAnswer: "Richtige Antwort:",
   exampleAnswer: "Eine richtige Antwort:",
-  textDeleted: "Dein Text wurde gelöscht, denn GAIA bewahrt Texte nur eine Zeit lang auf.",
+  textDeleted: "Deine Antwort wurde gelöscht, denn GAIA bewahrt Antworten nur eine Zeit lang auf.",
   /** @param {string} day */
   answersGo: (day) => `Deine Texte werden ab dem ${day} gelöscht.`,
   /** @param {string} day */

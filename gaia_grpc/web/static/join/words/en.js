@@ -86,8 +86,13 @@ const words = {
   /** @param {number} number */
   backToWrong: (number) => `Try question ${number} again`,
 
+  homework: "Homework",
+  /** @param {number} count */
+  neverMarked: (count) =>
+    count === 1 ? "One answer got no mark." : `${count} answers got no mark.`,
   me: "Me",
-  linkSignedOut: "You were signed out on this device. To go on, open your personal link again.",
+  linkSignedOut:
+    "You were signed out on this device. To go on, open your personal link again. If it no longer works, ask your teacher for a new one.",
   leavingLink:
     "If you sign out, this device forgets your work. What was handed in stays with the teacher. To come back, open your personal link.",
   /** @param {string} moment */
@@ -99,7 +104,7 @@ const words = {
     count === 1 ? "One answer is not marked yet." : `${count} answers are not marked yet.`,
   rightAnswer: "Right answer:",
   exampleAnswer: "A right answer:",
-  textDeleted: "Your text was deleted, because GAIA keeps texts only for some time.",
+  textDeleted: "Your answer was deleted, because GAIA keeps answers only for some time.",
   /** @param {string} day */
   answersGo: (day) => `Your texts will be deleted from ${day}.`,
   /** @param {string} day */

@@ -82,9 +82,15 @@ const words = {
   marked: (where) => `Ver la corrección: ${where}`,
   backToWrong: (number) => `Reintentar la pregunta ${number}`,
 
+  homework: "Deberes",
+  /** @param {number} count */
+  neverMarked: (count) =>
+    count === 1
+      ? "Una respuesta quedó sin corregir."
+      : `${count} respuestas quedaron sin corregir.`,
   me: "Yo",
   linkSignedOut:
-    "Se ha cerrado tu sesión en este dispositivo. Para seguir, abre otra vez tu enlace personal.",
+    "Se ha cerrado tu sesión en este dispositivo. Para seguir, abre otra vez tu enlace personal. Si ya no funciona, pide uno nuevo a tu profe.",
   leavingLink:
     "Si sales, este dispositivo olvida tu trabajo. Lo entregado se queda con tu profe. Para volver, abre tu enlace personal.",
   /** @param {string} moment */
@@ -96,7 +102,7 @@ const words = {
     count === 1 ? "Queda una respuesta por corregir." : `Quedan ${count} respuestas por corregir.`,
   rightAnswer: "Respuesta correcta:",
   exampleAnswer: "Una respuesta correcta:",
-  textDeleted: "Tu texto se ha borrado, porque GAIA solo guarda los textos un tiempo.",
+  textDeleted: "Tu respuesta se ha borrado, porque GAIA solo guarda las respuestas un tiempo.",
   /** @param {string} day */
   answersGo: (day) => `Tus textos se borrarán a partir del ${day}.`,
   /** @param {string} day */
