@@ -10,6 +10,7 @@ from gaia.answer.v1.answer_pb2 import SET_STATE_CLOSED, SET_STATE_OPEN
 from playwright.async_api import expect
 
 from gaia_grpc.testing import Cluster, WebProcess
+from tests.e2e.support import eventually
 from tests.web.browser import check_access, visit
 from tests.web.join.room import Device
 from tests.web.sets.ice import NAMES, QUESTIONS, SETTINGS, make_room
@@ -215,3 +216,29 @@ async def test_text_of_a_student_without_answers_is_hidden_until_the_teacher_con
         assert await client.joining.confirm(room.classroom_id, members) == 1
         await expect(page.get_by_role("textbox")).to_have_value("A private thought")
         tablet.errors[:] = [each for each in tablet.errors if "status of 400" not in each]
+
+
+async def test_a_longer_stay_survives_the_late_write_of_her_older_tab(school):
+    room = await make_room(school.client, "tabs", ["Ana"], QUESTIONS[3:4])
+    code = (await school.client.joining.open(room.classroom_id)).code
+    read = "JSON.parse(localStorage['gaia.join.seats'])"
+    async with visit(school.browser, f"{school.web.origin}/join#{code}") as device:
+        page, other = device.page, await device.context.new_page()
+
+        async def has_the_week():
+            return (await other.evaluate(read))[0]["week"]
+
+        for button in ("Ana", "I am Ana"):
+            await press(page, button)
+        await page.locator("#question").wait_for()
+        [old] = await page.evaluate(read)
+        code = (await school.client.joining.open(room.classroom_id, week=True)).code
+        await page.goto(f"{school.web.origin}/join#{code}")
+        await other.goto(f"{school.web.origin}/static/icon.svg")
+        await eventually(has_the_week, "the device has the longer stay")
+        write = "(seat) => localStorage['gaia.join.seats'] = JSON.stringify([seat])"
+        await other.evaluate(write, old | {"isOver": True})
+        await eventually(has_the_week, "the device has the longer stay")
+        await page.reload()
+        await page.locator("#question").wait_for()
+        device.errors[:] = [each for each in device.errors if "status of 400" not in each]

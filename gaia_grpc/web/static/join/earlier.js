@@ -82,7 +82,7 @@ export function ClosedList({ desk }) {
       ${sets.map(
         (each) => html`<button key=${each.setId} onClick=${() => desk.read(each.setId)}>
           <bdi>${each.title}</bdi> ${desk.news.isInClosed(each) && html`<mark>${words.isNew}</mark>`}
-          ${each.score?.outOf && html`<span class="points">${each.score.right ?? 0}/${each.score.outOf}</span>`}
+          ${each.score?.outOf && html` <span class="points">${each.score.right ?? 0}/${each.score.outOf}</span>`}
         </button>`,
       )}
     </details>`;

@@ -22,7 +22,18 @@ import { inMemory, inTab, onDevice } from "./device.js";
 import { Entry, EntryScreen } from "./entry.js";
 import { exampleLink } from "./example.js";
 import { Unsent } from "./question.js";
-import { forget, holderOf, keep, leaving, notesOf, prolong, retire, seats, tidy } from "./seats.js";
+import {
+  forget,
+  holderOf,
+  keep,
+  leaving,
+  notesOf,
+  prolong,
+  repair,
+  retire,
+  seats,
+  tidy,
+} from "./seats.js";
 import { draw, html, show, words, wordsLoaded } from "./view.js";
 import { WorkScreen } from "./work.js";
 
@@ -32,9 +43,8 @@ import { WorkScreen } from "./work.js";
 let desk;
 /** @type {Entry | undefined} */
 let entry;
-/** The pass of the seat whose desk is open. */
-let seated = "";
-let isSeatedByLink = false;
+/** @type {Seat | undefined} The seat whose desk is open. */
+let seated;
 
 function begin() {
   const hash = location.hash.slice(1);
@@ -63,7 +73,7 @@ function cleanAddress() {
 function clear() {
   entry?.close();
   void desk?.close();
-  [entry, desk, seated] = [undefined, undefined, ""];
+  [entry, desk, seated] = [undefined, undefined, undefined];
 }
 
 /**
@@ -100,8 +110,7 @@ function sit(seat) {
   clear();
   keep(seat);
   const own = new Desk(linkTo(seat.pass), notesOf(seat));
-  [desk, seated] = [own, seat.pass];
-  isSeatedByLink = Boolean(seat.isLink);
+  [desk, seated] = [own, seat];
   own.onWork = () => prolong(seat);
   const end = () => {
     if (own.isClosed && !own.isLeaving) return;
@@ -163,9 +172,10 @@ function showExample(ticket) {
 /** Each scan opens a tab, and a later one may have signed this one's student out. */
 function followOtherTabs() {
   if (document.hidden && desk?.link.isBehind?.()) desk.wake();
-  if (!seated || seats().some((seat) => seat.pass === seated)) return draw();
+  if (seated) repair(seated);
+  if (!seated || seats().some((seat) => seat.pass === seated?.pass)) return draw();
   inTab.set("scan", undefined);
-  enter(isSeatedByLink ? words.linkSignedOut : "");
+  enter(seated.isLink ? words.linkSignedOut : "");
 }
 
 void wordsLoaded.then(() => {

@@ -104,6 +104,17 @@ export function retire(seat) {
   save(all().map((each) => (each.pass === seat.pass ? { ...each, isOver: true } : each)));
 }
 
+/**
+ * A longer stay ends the hold of her older tab. That tab may note the end before it hears of the new
+ * seat, and so overwrite it. The tab that has the new seat then stores it again.
+ * @param {Seat} seat
+ */
+export function repair(seat) {
+  const old = seatIn(seat.classKey);
+  if (old?.isOver && old.pass !== seat.pass && isOneChild(old, seat) && old.endMs < seat.endMs)
+    save([seat, ...all().filter((each) => each.pass !== old.pass)]);
+}
+
 /** Removes a child who has signed out, in all her classes. @param {Seat} seat */
 export function forget(seat) {
   save(all().filter((each) => each.pass !== seat.pass));

@@ -78,7 +78,7 @@ class Chromium:
 
     async def read_closed_set(self, last: list[Try], has_news: bool):
         entry, cards = self.page.locator(".earlier button"), self.page.locator(".closed .card")
-        await expect(entry).to_have_text("Ice" + " New" * has_news)
+        await expect(entry).to_have_text(re.compile(f"^Ice{' New' * has_news} +[0-3]/3$"))
         await entry.click()
         await expect(cards.filter(has_text="Your answer")).to_have_text(list(map(card_of, last)))
 
