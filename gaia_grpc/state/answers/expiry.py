@@ -155,7 +155,7 @@ class Expiry:
             _, last_ms, classroom_id, set_id = self._sorted[place]
             if not self._is_over(last_ms, self.result_retention_ms):
                 return
-            student_ids = sorted(self._results.students(set_id))
+            student_ids = list(self._results.students(set_id))
             for student_id in student_ids:
                 self._results.remove(set_id, student_id)
             most_rows -= len(student_ids)

@@ -36,7 +36,7 @@ class InSets:
     """One student's answers to the sets of one classroom."""
 
     student_id: str = ""
-    """All her results share this string, which would be a third of their memory."""
+    """All her results share this string, which would otherwise be most of their memory."""
     numbers: array[int] = field(default_factory=lambda: array("q"))
     """Ascending. The deleted answers to a set have left the number of the first one."""
     counts: Counter[str] = field(default_factory=Counter)

@@ -747,7 +747,7 @@ class ResultsRecord(_message.Message):
     @_builtins.property
     def rows(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
         """One row for each student. It has the number of her first answer in 8 bytes, big-endian, and then
-        for each column a byte with the tries and a byte with the Outcome. Later columns may be missing.
+        for each column a byte with the tries and a byte with the Outcome.
         """
 
     def __init__(
