@@ -68,6 +68,14 @@ def test_a_result_follows_marks_and_a_corrected_key(room):
     assert score(room.results()[0]) == (2, 3, 1)
 
 
+def test_an_earlier_try_that_the_teacher_marks_right_counts(room):
+    room.hand_in("It is light", 2)
+    first = room.ask(list_answers=room.room).list_answers.answers[3].answer_id
+    room.do(mark_answers={**room.room, "answer_ids": [first], "verdict": "VERDICT_CORRECT"})
+    room.wait(TEXTS_MS)
+    assert tallies(room.results()[0])[2] == (2, RIGHT)
+
+
 def test_the_results_of_a_set_expire_together_after_its_last_hand_in(room):
     start_ms = room.now_ms
     room.wait(50 * DAY_MS)
