@@ -297,6 +297,51 @@ def test_stubs_three_retries_wait_twice_as_long_each_and_the_fourth_failure_is_f
     assert (last.state, last.last_error) == (task_pb2.TASK_STATE_FAILED, "the model is busy")
 
 
+@pytest.mark.task_queue
+def test_stubs_a_schedule_creates_one_task_for_each_due_time(peers):
+    first, second, _ = peers.values()
+    schedule = task_pb2.Schedule(
+        name="tick",
+        task={"task_type": "tick"},
+        interval={"seconds": 1},
+        allow_overlap=True,
+        missed_runs=task_pb2.MISSED_RUNS_ALL,
+    )
+    request = task_pb2.PutScheduleRequest(schedule=schedule, request_id="put")
+    due = call(first.tasks.PutSchedule, request).schedule.status.next_times[:2]
+    session = register(second, "ticking")
+    for number, time in enumerate(due):
+        [task] = claim(second, session, "tick", number, wait={"seconds": 20})
+        assert task.idempotency_key == f"tick@{time.ToJsonString()}"
+        complete(second, task)
+    call(second.tasks.DeleteSchedule, task_pb2.DeleteScheduleRequest(name="tick", request_id="end"))
+
+
+@pytest.mark.task_queue
+def test_stubs_a_reader_continues_an_output_at_another_peer_and_gets_the_result(peers):
+    first, second, third = peers.values()
+    enqueue(first, "tutor", 0)
+    [task] = claim(first, register(first, "tutoring"), "tutor", 0)
+    held = {"task_id": task.task_id, "claim_token": task.claim_token}
+
+    def write(offset, data):
+        body = {**held, "session_id": task.claimed_by, "offset": offset, "data": data}
+        call(first.tasks.WriteOutput, task_pb2.WriteOutputRequest(**body))
+
+    write(0, b"Ice ")
+    stream = second.tasks.WatchOutput(task_pb2.WatchOutputRequest(**held), timeout=PATIENCE_S)
+    assert next(stream).data == b"Ice "
+    for _ in range(2):
+        write(4, b"floats")
+    assert next(stream).data == b"floats"
+    stream.cancel()
+    write(10, b" on water")
+    complete(first, task)
+    rest = task_pb2.WatchOutputRequest(**held, offset=10)
+    [last] = third.tasks.WatchOutput(rest, timeout=PATIENCE_S)
+    assert (last.data, last.last, last.task.result) == (b" on water", True, b"graded 0")
+
+
 @pytest.mark.metrics
 def test_stubs_a_stream_takes_a_full_buffer_and_then_its_rest(peers):
     first, second, _ = peers.values()

@@ -142,6 +142,23 @@ groups:
           summary: A provider has refused the AI workers of {{ $labels.job }} for over a minute.
           description: "`gaia limits list` shows the reason. The tasks wait, and lose no retry."
 
+      - alert: GaiaTaskTypePaused
+        expr: max by (job, type) (gaia_task_type_paused) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: Tasks of the type {{ $labels.type }} have been paused for an hour.
+          description: "`gaia tasks policy` shows the reason, and `gaia tasks resume TYPE` ends the pause."
+
+      - alert: GaiaScheduleStopped
+        expr: max by (job, schedule) (gaia_schedule_stopped) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The schedule {{ $labels.schedule }} of {{ $labels.job }} creates no tasks.
+          description: "`gaia schedules` shows the reason."
+
       - alert: GaiaTableNearlyFull
         expr: max by (job, setting) (gaia_table_used_bytes / gaia_table_max_bytes) >= 0.8
         labels:

@@ -15,3 +15,5 @@ MOST_BUDGETS: Final = 10_000
 MOST_CAP_MICROS: Final = 1_000_000_000 * MICROS
 SHORTEST_PERIOD_MS: Final = 1_000
 LONGEST_PERIOD_MS: Final = 3_660 * 86_400_000
+MAX_OUTPUT_PIECE_BYTES: Final = 256 << 10
+"""Output in one message to a reader."""

@@ -1,4 +1,4 @@
-"""Watches of tasks and sessions, each with a cursor into this peer's state.
+"""Watches of tasks, their output and sessions, each with a cursor into this peer's state.
 
 No queue is kept: the next messages come from a query, so a slow reader delays only itself.
 """
@@ -13,11 +13,12 @@ from gaia.command.v1 import query_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.common.usage_bounds import MAX_OUTPUT_PIECE_BYTES
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.access.caller import signed
 from gaia_grpc.services.ingress import Ingress, read
 from gaia_grpc.services.progress import Progress
-from gaia_grpc.state.base.topics import SESSIONS, TASKS
+from gaia_grpc.state.base.topics import SESSIONS, TASKS, task_output
 from gaia_grpc.state.base.topics import task as task_topic
 
 LEAST_PAUSE_S = 0.020
@@ -63,6 +64,29 @@ def watch_sessions(
     kind = session_pb2.WATCH_KIND_PROGRESS
     watch = _Watch(ingress, request, "watch_sessions", SESSIONS, query)
     return watch.messages(lambda **fields: session_pb2.WatchSessionsResponse(kind=kind, **fields))
+
+
+async def watch_output(
+    ingress: Ingress, request: task_pb2.WatchOutputRequest
+) -> AsyncGenerator[task_pb2.WatchOutputResponse]:
+    """Yields a task's output, and ends after the finished task."""
+    progress = Progress(ingress.log, task_output(request.task_id), request.interval_ms)
+    timeout_s = ingress.consensus.default_timeout_ms / 1000
+    # The reader may come from a peer that was ahead, and would take an older attempt for a new one.
+    consistency, is_first = ReadConsistency.LINEARIZABLE, True
+    while True:
+        query = signed(query_pb2.Query(watch_output=request))
+        piece = (await read(ingress.log, query, consistency, timeout_s)).watch_output
+        size_bytes = len(piece.data)
+        has_news = is_first or size_bytes > 0 or piece.restarted or piece.last
+        request.claim_token, request.offset = piece.claim_token, piece.offset + size_bytes
+        consistency, is_first = ReadConsistency.LOCAL, False
+        if progress.is_due(has_news=has_news) or has_news:
+            yield piece
+        if piece.last:
+            return
+        if size_bytes < MAX_OUTPUT_PIECE_BYTES:
+            await progress.wait()
 
 
 class _Watch:

@@ -113,7 +113,7 @@ class StateMachine:
         self._alerts = tables.alerts
         self._pieces = tables.pieces
         self._rules = tables.rules
-        self._claims = tables.claims
+        self._tasks, self._claims = tables.tasks, tables.tasks.claims
         self._scope = tables.scope
         self._catching_up = tables.catching_up
         self._memory = tables.memory
@@ -203,16 +203,19 @@ class StateMachine:
 
     @property
     def deletion_index(self) -> int:
-        """Index of the last deletion of a student, or of late text; 0 if there was none.
+        """Index of the last deletion of a student or of tasks, or of late text; 0 without any.
 
-        The log up to this index may still hold data of deleted students.
+        The log up to this index may still hold deleted data.
         """
         return max(self._student_data.last_index, self.late_text_index)
 
     @property
     def late_text_index(self) -> int:
-        """Index of the last command that may have brought text about a deleted student, or 0."""
-        return self._student_data.late_index
+        """Index of the last command after which each peer cleans its disk unasked, or 0.
+
+        It may have brought text about a deleted student, or it has deleted tasks.
+        """
+        return max(self._student_data.late_index, self._tasks.deletion_index)
 
     def lost_peers(self) -> tuple[str, ...]:
         """Returns the members that have an open "peer lost" alert, sorted."""

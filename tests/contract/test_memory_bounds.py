@@ -41,7 +41,9 @@ COUNTED = {
     "state.lessons.usual:MAX_LEVELS": "usual",
     "state.metrics.events:MAX_EVENTS": "events",
     "state.metrics.sources:MAX_SOURCES": "source",
+    "state.spanning.schedules:MAX_SCHEDULES": "schedule",
     "state.tasks.assignment:MAX_KEPT_GRANTS": "granted_waits",
+    "state.tasks.pauses:MAX_PAUSES": "type_pause",
     "state.tasks.policies:MOST_POLICIES": "task_policy",
     "state.windows.timelines:MAX_TIMELINES": "timeline history_timeline",
 }

@@ -173,10 +173,27 @@ async def test_the_page_has_pauses_tokens_and_money() -> None:
     assert value(found, "gaia_budget_cap", account="oak") == 2
 
 
+async def put_schedule(peer: ServedPeer) -> None:
+    schedule = task_pb2.Schedule(name="job", task={"task_type": "a"}, cron="@daily")
+    await peer.tasks.PutSchedule(task_pb2.PutScheduleRequest(schedule=schedule))
+
+
+async def test_the_page_has_paused_types_and_schedules() -> None:
+    async with serve_peer() as peer, paged(peer) as served:
+        await peer.tasks.PauseTaskType(task_pb2.PauseTaskTypeRequest(task_type="bad", reason="x"))
+        await put_schedule(peer)
+        await peer.tasks.TriggerSchedule(task_pb2.TriggerScheduleRequest(name="job"))
+        found = await samples(served)
+    assert [value(found, "gaia_task_type_paused", type=each) for each in ("bad", "*")] == [1, 0]
+    names = ("gaia_schedule_runs_total", "gaia_schedule_skipped_total", "gaia_schedule_stopped")
+    assert [value(found, name, schedule="job") for name in names] == [1, 0, 0]
+
+
 async def test_the_rules_and_the_dashboard_ask_only_for_what_there_is() -> None:
     async with serve_peer() as peer, paged(peer) as served:
         await peer.register()
         await put_limit_and_budget(peer)
+        await put_schedule(peer)
         status = replace(peer.node.status(), resources=Resources(1_000, 2_000, 3_000))
         peer.node.status = lambda at_index=0: status
         names = {name for name, _ in await samples(served)}

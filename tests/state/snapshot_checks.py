@@ -23,6 +23,7 @@ QUERIES: tuple[dict[str, Any], ...] = (
     {"get_queue_stats": {"by_type": True}},
     {"count_records": {}},
     {"list_task_policies": {}},
+    {"list_schedules": {}},
     {"list_limits": {}},
     {"list_budgets": {}},
     {"get_settings": {}},

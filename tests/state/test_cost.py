@@ -26,6 +26,7 @@ MINUTE_MS, DAY_MS = 60_000, 86_400_000
 KINDS = ("error", "correct", "accuracy", "backspace", "pause", "hint", "help", "keypress")
 VALUES = (0, 0.01, 0.5, 1, 31)
 WRONG = answer_pb2.VERDICT_WRONG
+SCHEDULE = {"task": {"task_type": "a"}, "cron": "@daily"}
 
 OF_THE_WHOLE_STATE = {
     "update_settings": "sets the timers of all open alerts again",
@@ -90,6 +91,8 @@ class World(School):
             self.do(put_task_policy={"task_type": self.name()})
             self.do(put_limit={"name": self.name(), "max_running": 1})
             self.do(put_budget={"account": self.name(), "cap_micros": 1})
+            self.schedule()
+            self.made("pause_task_type", "task_type")
             self.complete(self.claimed())
             self.claimed()
             self.do(**self.numbered(below=0))
@@ -103,6 +106,13 @@ class World(School):
         named = {field: self.name()}
         self.do(**{kind: {**named, **body}})
         return named
+
+    def schedule(self):
+        return self.made("put_schedule", "name", **SCHEDULE)
+
+    def due_schedule(self):
+        named = self.schedule()
+        return {**named, "revision": self.machine.applied_index, "due_ms": [self.now_ms]}
 
     def principal(self):
         return self.made("put_principal", "principal_id", role=APP, all_classrooms=True)[
@@ -271,6 +281,16 @@ BODIES = {
     "requeue_task": lambda w: {"task_id": w.fail(w.claimed(), permanent=True).task_id},
     "put_task_policy": lambda w: {"task_type": w.name()},
     "delete_task_policy": lambda w: w.made("put_task_policy", "task_type"),
+    "pause_task_type": lambda w: {"task_type": w.name()},
+    "resume_task_type": lambda w: w.made("pause_task_type", "task_type"),
+    # Other filters examine up to 1,000 tasks in a step.
+    "bulk_update_tasks": lambda w: {"action": 1, "filter": {"task_id": w.enqueue()}},
+    "write_output": lambda w: w.held(w.claimed(), data=b"text"),
+    "put_schedule": lambda w: {"name": w.name(), **SCHEDULE},
+    "set_schedule_paused": lambda w: {**w.schedule(), "paused": True},
+    "trigger_schedule": World.schedule,
+    "delete_schedule": World.schedule,
+    "run_schedule": World.due_schedule,
     "put_limit": lambda w: {"name": w.name(), "max_running": 1},
     "delete_limit": lambda w: w.made("put_limit", "name", max_running=1),
     "put_budget": lambda w: {"account": w.name(), "cap_micros": 1},

@@ -56,9 +56,12 @@ BY_A_RULE = {
     "LmsRecord": "expire_ms",
     "OmissionRecord": "times_ms",
     "PastWindowRecord": "end_ms",
+    "ScheduleRecord": "next_ms",
+    "ScheduleStatus": "next_times",  # never stored
     "SeriesRecord": "times_ms",
     "SessionRecord": "paused_ms",
     "TaskRecord": "available_ms deadline_ms",
+    "TaskTypePause": "end_time",
 }
 
 

@@ -9,6 +9,7 @@ from typing import Any, Final
 
 from gaia.task.v1 import task_pb2
 from google.protobuf.message import Message
+from google.protobuf.text_format import MessageToString
 
 from gaia_grpc.common.ids import MAX_CHARACTERS
 
@@ -31,6 +32,14 @@ def target_of(request: Any) -> str:
     The request may be unchecked and from anybody, so the text is cut.
     """
     fields = request.DESCRIPTOR.fields_by_name if isinstance(request, Message) else {}
+    if isinstance(request, task_pb2.BulkUpdateTasksRequest):
+        selection = task_pb2.BulkUpdateTasksRequest(
+            action=request.action, filter=request.filter, dry_run=request.dry_run
+        )
+        return f"tasks:{MessageToString(selection, as_one_line=True)}"[:MAX_TARGET_CHARACTERS]
+    if fields and "Schedule" in request.DESCRIPTOR.name:
+        named = getattr(request, "schedule", request)
+        return f"schedule:{getattr(named, 'name', '')[: 2 * MAX_CHARACTERS + 1]}"
     for name in TARGETS:
         value = getattr(request, name) if name in fields else ""
         if value:

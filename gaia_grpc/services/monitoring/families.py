@@ -1,7 +1,7 @@
 """Names, units and labels of everything that a peer tells Prometheus.
 
 No label names a student, a teacher, a session or a task. The only texts of users are the `type` of
-a task, a `limit` and an `account`, each with a bounded number of values.
+a task, a `limit`, an `account` and a `schedule`, each with a bounded number of values.
 
 Numbers of the replicated state are the same at every peer, so a query takes their `max`, not their
 sum. Numbers of calls, streams and student metrics belong to the peer that had them.
@@ -48,6 +48,7 @@ def families(reading: Reading) -> Iterator[Metric]:
         yield from _of_queue(reading.queue)
         yield from _of_limits(reading.limits)
         yield from _of_budgets(reading.budgets)
+        yield from _of_schedules(reading.schedules)
     if reading.records is not None:
         yield from _of_records(reading.records)
     yield _gauge(
@@ -116,6 +117,9 @@ def _of_queue(stats: task_pb2.GetQueueStatsResponse) -> Iterator[Metric]:
         for state, count in left.items():
             tasks.add_metric([OTHER_TYPES, state], count)
     yield tasks
+    paused = _labelled("gaia_task_type_paused", "1 while a type of tasks is paused", "type")
+    counts = {each.task_type: 1 for each in stats.pauses[:MOST_TYPES]}
+    yield _by_label(paused, {**counts, OTHER_TYPES: len(stats.pauses) - len(counts)})
     yield _gauge("gaia_claims_waiting", "Callers that wait for a task", stats.waiting_claims)
     for name, text, count in (
         ("gaia_tasks_enqueued", "Tasks ever added", stats.enqueued_total),
@@ -162,6 +166,15 @@ def _of_budgets(budgets: Sequence[task_pb2.Budget]) -> Iterator[Metric]:
         spent.add_metric([budget.account], budget.status.spent_micros / MICROS)
         reserved.add_metric([budget.account], budget.status.reserved_micros / MICROS)
     yield from (cap, spent, reserved)
+
+
+def _of_schedules(schedules: Sequence[task_pb2.Schedule]) -> Iterator[Metric]:
+    runs = CounterMetricFamily("gaia_schedule_runs", "Tasks created", labels=["schedule"])
+    skipped = CounterMetricFamily("gaia_schedule_skipped", "Runs skipped", labels=["schedule"])
+    stopped = _labelled("gaia_schedule_stopped", "1 if its creator or school is gone", "schedule")
+    yield _by_label(runs, {each.name: each.status.runs_total for each in schedules})
+    yield _by_label(skipped, {each.name: each.status.skipped_total for each in schedules})
+    yield _by_label(stopped, {each.name: bool(each.status.stop_reason) for each in schedules})
 
 
 def _of_records(records: query_pb2.CountRecordsResult) -> Iterator[Metric]:

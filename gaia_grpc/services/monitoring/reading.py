@@ -17,7 +17,7 @@ from gaia_grpc.services.port.calls import Calls
 
 TIMEOUT_S = 1.0
 MOST_LABELS = 200
-"""So many limits, and so many budgets, get series of their own: the first by name."""
+"""So many limits, budgets and schedules each get series of their own: the first by name."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,6 +36,7 @@ class Reading:
     records: query_pb2.CountRecordsResult | None = None
     limits: Sequence[task_pb2.Limit] = ()
     budgets: Sequence[task_pb2.Budget] = ()
+    schedules: Sequence[task_pb2.Schedule] = ()
 
 
 class Reader:
@@ -67,9 +68,11 @@ class Reader:
             limits = (await self._ask(first)).list_limits.limits
             first = query_pb2.Query(list_budgets=task_pb2.ListBudgetsRequest(page_size=MOST_LABELS))
             budgets = (await self._ask(first)).list_budgets.budgets
+            page = task_pb2.ListSchedulesRequest(page_size=MOST_LABELS)
+            schedules = (await self._ask(query_pb2.Query(list_schedules=page))).list_schedules
         except GaiaError:
             return Reading(*own)
-        return Reading(*own, queue, counted, limits, budgets)
+        return Reading(*own, queue, counted, limits, budgets, schedules.schedules)
 
     async def _ask(self, query: query_pb2.Query) -> query_pb2.QueryResult:
         return await read(self._log, query, ReadConsistency.LOCAL, TIMEOUT_S)

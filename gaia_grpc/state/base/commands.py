@@ -45,7 +45,8 @@ FEATURE_LEVEL = 26
    25  devices that go on in the next lesson, closed sets to read, pause and pace, places
    26  bounds in bytes, dead letters that last, tasks that are suspected of killing their workers,
        runs of batches that are stored as one, outages that count towards a probation,
-       students who are told of a corrected key, results that outlive their answers, and homework
+       students who are told of a corrected key, results that outlive their answers, homework;
+       paused types, bulk actions, schedules and output
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -131,6 +132,10 @@ RESULTS_LEVEL: Final = 26
 """A deleted answer to a set leaves a result, and old answers make room for new ones."""
 OVERTIME_LEVEL: Final = 26
 """A hold does not end while its student works, and may hide unsent text."""
+TASK_CONTROL_LEVEL: Final = 26
+"""Types of tasks can be paused, and tasks changed in bulk or created by schedules."""
+OUTPUT_LEVEL: Final = 26
+"""An attempt can write output."""
 
 
 def tag_of(name: str) -> bytes:

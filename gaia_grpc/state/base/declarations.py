@@ -39,6 +39,7 @@ class Check(Enum):
     READS_SESSION = "the session is no other principal's", ROLE_WORKER
     SESSION_NAME = "no other principal's failed session has the name", ROLE_WORKER
     TASK = "the task is the caller's, or becomes so", ROLE_WORKER
+    SCHEDULE = "the handler refuses another principal's schedule", ROLE_WORKER
     LOCK = "the lock is the caller's, or becomes so", ROLE_WORKER
     WAIT = "the peer names the wait that the same call has begun", ROLE_WORKER
 
@@ -150,6 +151,15 @@ COMMANDS: Final[Mapping[str, Command]] = {
     "accept_claim_waits": Command(4, Check.PEER),
     "put_task_policy": Command(3, Check.OPERATOR),
     "delete_task_policy": Command(3, Check.OPERATOR),
+    "pause_task_type": Command(26, Check.OPERATOR),
+    "resume_task_type": Command(26, Check.OPERATOR, costly=True),
+    "bulk_update_tasks": Command(26, Check.OPERATOR, costly=True),
+    "write_output": Command(26, Check.SESSION, Scope.ENDING),
+    "put_schedule": Command(26, Check.SCHEDULE),
+    "set_schedule_paused": Command(26, Check.SCHEDULE),
+    "trigger_schedule": Command(26, Check.SCHEDULE),
+    "delete_schedule": Command(26, Check.SCHEDULE),
+    "run_schedule": Command(26, Check.PEER, costly=True),
     "put_limit": Command(18, Check.OPERATOR),
     "delete_limit": Command(18, Check.OPERATOR),
     "put_budget": Command(18, Check.OPERATOR),
@@ -235,6 +245,10 @@ QUERIES: Final[Mapping[str, Query]] = {
     "get_queue_stats": Query(1, Check.SHARED),
     "explain_assignment": Query(1, Check.SHARED),
     "list_task_policies": Query(1, Check.SHARED, chunk=(100, "policies")),
+    "count_tasks": Query(26, Check.OPERATOR),
+    "watch_output": Query(26, Check.SHARED),
+    "list_schedules": Query(1, Check.SHARED, chunk=(20, "schedules")),
+    "due_schedules": Query(1, Check.PEER),
     "list_limits": Query(1, Check.SHARED, chunk=(100, "limits")),
     "list_budgets": Query(1, Check.SHARED, chunk=(100, "budgets")),
     "get_lock": Query(1, Check.SHARED),

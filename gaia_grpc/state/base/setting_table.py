@@ -33,6 +33,8 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
     ("task.max_mib", "int", "2048", "16", "1000000",
      "Most memory of tasks in MiB. The oldest finished tasks go first; then new tasks are refused."
      " A new cluster derives it from the memory of its peers."),
+    ("task.max_output_kib", "int", "1024", "1", "8192",
+     "Most output of one attempt in KiB. It counts towards task.max_mib."),
     ("task.max_pending", "int", "1000000", "1", "10000000",
      "Most tasks that are not finished."),
     ("task.max_history", "int", "64", "1", "64",
@@ -358,6 +360,7 @@ SINCE_LEVELS: dict[str, int] = {
     "request.max_mib": 26,
     "task.dead_retention": 26,
     "task.max_mib": 26,
+    "task.max_output_kib": 26,
 }
 """The first feature level at which a cluster has a setting; level 1 for all others.
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 SESSIONS = "sessions"
 TASKS = "tasks"
+DUE_SCHEDULES = "due-schedules"
 ALERTS = "alerts"
 """All alert events."""
 SETTINGS = "settings"
@@ -33,6 +34,11 @@ def teacher_alerts(teacher_id: str) -> str:
 def task(task_id: str) -> str:
     """Returns the topic of changes in one task."""
     return f"task/{task_id}"
+
+
+def task_output(task_id: str) -> str:
+    """Returns the topic of a task's new output, its next attempt and its end."""
+    return f"output/{task_id}"
 
 
 def claim_wait(waiter_id: int) -> str:

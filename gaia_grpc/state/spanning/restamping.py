@@ -13,10 +13,12 @@ from typing import Any, Final
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import snapshot_pb2
+from gaia.task.v1 import task_pb2
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from gaia_grpc.common.shift import Shift
 from gaia_grpc.state.access.record import moved_end_ms
+from gaia_grpc.state.base.work import AT_ONCE_MS
 from gaia_grpc.state.history import codec as history_codec
 from gaia_grpc.state.history.snapshot import decode_history, encode_history
 from gaia_grpc.state.history.store import KeyHistory
@@ -57,11 +59,13 @@ LOG_TIMES: Final[Mapping[str, str]] = {
     "QuestionRecord": "update_ms",
     "QuestionSet": "update_ms open_ms lead_end_ms",
     "ResultsRecord": "last_ms",
+    "ScheduleStatus": "checked_time",
     "SchoolRecord": "update_ms",
     "SessionRecord": "last_heartbeat_ms register_ms",
     "TaskEventRecord": "time_ms",
     "TaskPolicy": "update_time",
     "TaskRecord": "create_ms update_ms",
+    "TaskTypePause": "start_time",
     "TeacherMarkRecord": "mark_ms",
     "TimelineRecord": "touched_ms",
     "UsualRecord": "touched_ms",
@@ -152,6 +156,21 @@ def _task(record: snapshot_pb2.TaskRecord, shift: Shift) -> None:
         record.deadline_ms += shift.move(record.update_ms) - record.update_ms
 
 
+def _pause(pause: task_pb2.TaskTypePause, shift: Shift) -> None:
+    """It keeps its length."""
+    if pause.HasField("end_time"):
+        start_ms = pause.start_time.ToMilliseconds()
+        end_ms = pause.end_time.ToMilliseconds() + shift.move(start_ms) - start_ms
+        pause.end_time.FromMilliseconds(end_ms)
+
+
+def _schedule(record: snapshot_pb2.ScheduleRecord, shift: Shift) -> None:
+    """A moved due time would fit no calendar, so the leader computes it again."""
+    del shift
+    if not record.schedule.status.paused:
+        record.next_ms, record.is_due = AT_ONCE_MS, False
+
+
 def _credential(record: Any, shift: Shift) -> None:
     record.expire_ms = moved_end_ms(record, shift)
 
@@ -218,8 +237,10 @@ RULES: Final[Mapping[str, Callable[[Any, Shift], None]]] = {
     "InvitationRecord": _invitation,
     "LessonRecord": _lesson,
     "LmsRecord": _invitation,
+    "ScheduleRecord": _schedule,
     "SessionRecord": _session,
     "TaskRecord": _task,
+    "TaskTypePause": _pause,
 }
 LIVE_RULES: Final[Mapping[str, Callable[[Any, Shift], None]]] = {
     "OmissionRecord": _column,

@@ -11,6 +11,9 @@
     waits.py             the order of waiting claims
     endings.py           after a claim: retry, COMPLETED, FAILED; deadlines
     policies.py          retries, delays and timeouts of each task type
+    pauses.py            task types that are paused
+    bulk.py              cancels, requeues and deletes tasks by a filter
+    output.py            the output that an attempt writes and callers read
     dependencies.py      tasks that wait for others
     store.py             all tasks, and every move between their states; counts.py counts them
     record.py            one task; optional_fields.py for fields that few tasks have

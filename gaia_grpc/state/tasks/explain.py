@@ -43,6 +43,7 @@ IN_LINE = task_pb2.ASSIGNMENT_OBSTACLE_IN_LINE
 RESERVED = task_pb2.ASSIGNMENT_OBSTACLE_MONEY_RESERVED
 HOLDS_SUSPECT = task_pb2.ASSIGNMENT_OBSTACLE_HOLDS_SUSPECT
 OTHER_TYPES = task_pb2.ASSIGNMENT_OBSTACLE_OTHER_TYPES
+TYPE_PAUSED = task_pb2.ASSIGNMENT_OBSTACLE_TYPE_PAUSED
 
 NEEDS: Mapping[int, str] = {
     UNHEALTHY: "a heartbeat in time",
@@ -50,6 +51,7 @@ NEEDS: Mapping[int, str] = {
     NO_AFFINITY: "include_unmatched in its claim",
     LIMIT: "room in its limit",
     PAUSED: "the provider to answer again",
+    TYPE_PAUSED: "the type to be resumed",
     RESERVED: "money that running tasks of the account have reserved",
     HOLDS_SUSPECT: "to end its other task whose worker was lost twice; it runs one at a time",
 }
@@ -111,7 +113,9 @@ class TaskExplainer:
             found.append(NO_CAPACITY)
         if (limit := session.limit) is not None and not limit.is_open:
             found.append(LIMIT if limit.outage is None else PAUSED)
-        if self._waits_for_others(session, task):
+        if task.state == PENDING and task.task_type in self._store.paused:
+            found.append(TYPE_PAUSED)
+        elif self._waits_for_others(session, task):
             found.append(OTHER_TYPES)
         elif affinity_score(session.specialty, task.affinity) == NONE:
             found.append(NO_AFFINITY)
@@ -199,6 +203,10 @@ class TaskExplainer:
     def _describe(self, task: Task, now_ms: int, sessions: tuple[int, int], epoch: int) -> str:
         """Describes the task's state and needs; `sessions` is (would get it now, total)."""
         text = self._describe_state(task, now_ms, sessions, epoch)
+        pause = self._store.paused.get(task.task_type)
+        if pause is not None and task.state in OPEN_STATES:
+            end = f" until {pause.end_time.ToJsonString()}" if pause.HasField("end_time") else ""
+            text = f"{text}; its type is paused{end} ({pause.reason})"
         deadline_ms = self._store.extras.deadline_of(task.number)
         if deadline_ms is not None and task.state in OPEN_STATES:
             left_s = self._store.seconds_until(deadline_ms, now_ms)

@@ -9,7 +9,7 @@ change that order:
   refused or new results are dropped.
 
 A worker's report is never refused. So results may exceed the bound by `OVERDRAFT_SHARE`, and so may
-the errors and checkpoints of open tasks. Beyond that the grace ends, and errors are cut.
+the errors, checkpoints and output of open tasks. Beyond that the grace ends, and errors are cut.
 """
 
 from __future__ import annotations
@@ -63,6 +63,7 @@ def task_bytes(task: Task, dependencies: int) -> int:
         new_task_bytes(len(task.payload), task.key[1] if task.key else None, dependencies)
         + len(task.result)
         + len(task.checkpoint)
+        + len(task.output or b"")
         + text_bytes(task.last_error)
         + sum(map(event_bytes, task.history or ()))
     )
@@ -141,10 +142,10 @@ class TaskMemory:
         if not self._drop_down_to(bound - size_bytes, grace=True):
             raise self._full("it is full, and finished tasks make room within seconds")
 
-    def admit_checkpoint(self, growth_bytes: int) -> None:
-        """Raises `Refused` if a checkpoint has no room."""
+    def admit_growth(self, growth_bytes: int, what: str) -> None:
+        """Raises `Refused` if a checkpoint or output has no room."""
         if growth_bytes > 0 and self.is_overdrawn(growth_bytes):
-            raise self._full("unfinished tasks fill it, so the checkpoint was not stored")
+            raise self._full(f"unfinished tasks fill it, so the {what} was not stored")
 
     def trim(self) -> None:
         """Drops finished tasks after a task has finished or grown."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 
 BLOCK_BITS = 10
@@ -45,3 +45,9 @@ class NumberRuns:
         ):
             start = self._blocks[place] << BLOCK_BITS
             yield from range(max(start, number + 1), start + (1 << BLOCK_BITS))
+
+    def candidates_before(self, number: int) -> Iterator[int]:
+        """Yields lower numbers, descending: all that exist, and some that don't."""
+        for place in reversed(range(bisect_right(self._blocks, (number - 1) >> BLOCK_BITS))):
+            start = self._blocks[place] << BLOCK_BITS
+            yield from reversed(range(start, min(start + (1 << BLOCK_BITS), number)))

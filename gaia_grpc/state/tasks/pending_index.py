@@ -2,13 +2,17 @@
 
 Each pending task is in four heaps: by (affinity, type), by affinity, by type, and one for all. So a
 claim compares at most three tops for each type that it names, however many tasks wait. A task
-that only claims of its type may get is in the two heaps with its type. Of a line only the head is
-in the heaps (lines.py). Tasks with an account or a line have heaps of their own, by account.
+that only claims of its type may get is in two heaps, under `BY_NAME` and its type. Of a line only
+the head is in the heaps (lines.py). Tasks with an account or a line have heaps of their own, by
+account.
+
+A pause moves no task. While a paused task is on top, a claim for any type compares the tops of all
+other types instead.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 
 from gaia_grpc.state.sessions.score import GENERAL
 from gaia_grpc.state.tasks.account_heaps import AccountHeaps
@@ -24,6 +28,8 @@ TURN_MASK = (1 << TURN_BITS) - 1
 RANK_SHIFT = NUMBER_BITS + TURN_BITS
 SECOND_BITS = 10
 """1,024 ms count as a second where only the age matters."""
+BY_NAME = "\n"
+"""No type begins with it."""
 
 
 def order_key(task: Task) -> int:
@@ -40,7 +46,10 @@ def order_key(task: Task) -> int:
 class PendingIndex:
     """The heaps. `tasks` belongs to the store."""
 
-    __slots__ = ("_by_account", "_heads", "_heaps", "_places_of", "_since", "_suspects", "_tasks")
+    __slots__ = (
+        "_by_account", "_by_name", "_heads", "_heaps", "_places_of", "_since", "_suspects",
+        "_tasks",
+    )  # fmt: skip
 
     def __init__(self, tasks: Mapping[int, Task], *, suspects: bool = False) -> None:
         """It is for either the `suspects` or all other tasks."""
@@ -53,6 +62,8 @@ class PendingIndex:
         """Where each account has tasks."""
         self._heads: dict[int, Task] = {}
         """The heads of lines, by their turn."""
+        self._by_name = 0
+        """The number of tasks under `BY_NAME`."""
         self._since: dict[int, int] = {}
         """The number of tasks by the second since which they are pending."""
 
@@ -73,6 +84,7 @@ class PendingIndex:
     def add(self, task: Task) -> None:
         """Adds a task that is PENDING now."""
         key, share = order_key(task), task.share
+        self._by_name += share is not None and share.by_name_only
         if share is not None and (share.account or share.fair_key):
             if share.turn:
                 self._heads[share.turn] = task
@@ -91,6 +103,7 @@ class PendingIndex:
     def remove(self, task: Task) -> None:
         """Removes a task. Its state must have changed already."""
         key, share, is_live = order_key(task), task.share, self._is_live
+        self._by_name -= share is not None and share.by_name_only
         if share is not None and (share.account or share.fair_key):
             if share.turn:
                 del self._heads[share.turn]
@@ -129,7 +142,8 @@ class PendingIndex:
 
     def next_of_type(self, task_type: str) -> Task | None:
         """Returns the task of a type that is claimed next if its affinity does not matter."""
-        key = self._first(("", task_type), None)
+        keys = [self._first(("", name), None) for name in (task_type, BY_NAME + task_type)]
+        key = min([each for each in keys if each is not None], default=None)
         return None if key is None else self._task_of(key)
 
     def best(
@@ -139,18 +153,38 @@ class PendingIndex:
         *,
         include_unmatched: bool,
         passes: Callable[[str], bool] | None = None,
+        paused: Collection[str] = (),
     ) -> Task | None:
         """Returns the task that a session with this specialty gets next, or None.
 
-        It gets none of an account that it `passes`.
+        It gets none of an account that it `passes`, and none of a `paused` type.
         """
         affinities = [specialty, GENERAL]
         if specialty == GENERAL:
             affinities = [GENERAL, ""]
         elif include_unmatched:
             affinities = [specialty, GENERAL, ""]
+        if task_types:
+            names = [name for name in task_types if name not in paused] if paused else task_types
+            if self._by_name:
+                names = [*names, *[BY_NAME + name for name in names]]
+            return self._best_of(names, affinities, passes)
+        task = self._best_of(("",), affinities, passes)
+        if task is None or task.task_type not in paused:
+            return task
+        names = [
+            name
+            for affinity, name in (*self._heaps, *self._by_account)
+            if name and not affinity and name not in paused and not name.startswith(BY_NAME)
+        ]
+        return self._best_of(names, affinities, passes)
+
+    def _best_of(
+        self, names: Sequence[str], affinities: Sequence[str], passes: Callable[[str], bool] | None
+    ) -> Task | None:
+        """The order of `names` does not matter."""
         best: tuple[int, int, int] | None = None
-        for task_type in task_types or ("",):
+        for task_type in names:
             # The top of a wider heap may belong to a narrower one and get too low a rank here. Then
             # it is also the top of the narrower heap, which was checked before with the right rank.
             for rank, affinity in enumerate(affinities):
@@ -186,5 +220,5 @@ class PendingIndex:
 def _places(task: Task) -> tuple[tuple[str, str], ...]:
     affinity, task_type = task.affinity, task.task_type
     if task.share is not None and task.share.by_name_only:
-        return ((affinity, task_type), ("", task_type))
+        return ((affinity, BY_NAME + task_type), ("", BY_NAME + task_type))
     return ((affinity, task_type), (affinity, ""), ("", task_type), ("", ""))

@@ -15,6 +15,7 @@ from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.settings import BY_NAME
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
 from gaia_grpc.state.base.timestamps import timestamp
+from gaia_grpc.state.tasks.pauses import TypePauses
 from gaia_grpc.state.tasks.record import Task
 
 MOST_POLICIES: Final = 1_000
@@ -79,10 +80,15 @@ class TaskPolicies:
         self._context = context
         self._policies: dict[str, Policy] = {}
         self._frozen = Frozen(self._policies, _encode)
-        self.parts: Sequence[Part] = (records_section("task_policy", self._frozen, self._load),)
+        self.pauses = TypePauses(context)
+        self.parts: Sequence[Part] = (
+            records_section("task_policy", self._frozen, self._load),
+            *self.pauses.parts,
+        )
         self.commands: Mapping[str, CommandHandler] = {
             "put_task_policy": self.put,
             "delete_task_policy": self.delete,
+            **self.pauses.commands,
         }
         self.queries: Mapping[str, QueryHandler] = {"list_task_policies": self.list_page}
 
@@ -132,7 +138,7 @@ class TaskPolicies:
         policy.update_time.CopyFrom(timestamp(self._context.now_ms))
         self._frozen.changing(policy.task_type)
         self._policies[policy.task_type] = Policy(policy)
-        return command_pb2.CommandResult(task_policy=policy)
+        return command_pb2.CommandResult(task_policy=self._shown(policy.task_type))
 
     def delete(self, body: command_pb2.DeleteTaskPolicy) -> command_pb2.CommandResult:
         """Removes the policy of a type: the settings apply again."""
@@ -150,13 +156,16 @@ class TaskPolicies:
         del now_ms
         size = page_tokens.page_size(body.page_size)
         last = page_tokens.decode(body, body.page_token)
-        names = sorted(name for name in self._policies if name > last)
-        answer = task_pb2.ListTaskPoliciesResponse(
-            policies=[self._policies[name].message for name in names[:size]]
-        )
+        names = sorted({name for name in (*self._policies, *self.pauses.by_type) if name > last})
+        answer = task_pb2.ListTaskPoliciesResponse(policies=map(self._shown, names[:size]))
         if len(names) > size:
             answer.next_page_token = page_tokens.encode(body, names[size - 1])
         return query_pb2.QueryResult(list_task_policies=answer)
+
+    def _shown(self, task_type: str) -> task_pb2.TaskPolicy:
+        message = task_pb2.TaskPolicy(task_type=task_type, pause=self.pauses.by_type.get(task_type))
+        message.MergeFrom(self.of(task_type).message)
+        return message
 
     def _load(self, record: bytes) -> None:
         message = task_pb2.TaskPolicy.FromString(record)

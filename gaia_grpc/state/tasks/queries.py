@@ -90,6 +90,7 @@ class TaskQueries:
             setattr(answer, name, total)
         if body.by_type:
             answer.types.extend(map(self._type_stats, store.counts.types()[:MOST_TYPES]))
+            answer.pauses.extend(store.paused[name] for name in sorted(store.paused))
         return query_pb2.QueryResult(get_queue_stats=answer)
 
     def _type_stats(self, task_type: str) -> task_pb2.TaskTypeStats:

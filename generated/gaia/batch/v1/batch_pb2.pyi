@@ -52,8 +52,8 @@ class BatchedCall(_message.Message):
     REQUEST_FIELD_NUMBER: _builtins.int
     TIMEOUT_MS_FIELD_NUMBER: _builtins.int
     method: _builtins.str
-    """Its full name: /gaia.task.v1.TaskService/ and EnqueueTask, ClaimTasks, CompleteTask, ExtendClaim
-    or FailTask, /gaia.session.v1.SessionService/Heartbeat, or
+    """Its full name: /gaia.task.v1.TaskService/ and EnqueueTask, ClaimTasks, CompleteTask, ExtendClaim,
+    FailTask or WriteOutput, /gaia.session.v1.SessionService/Heartbeat, or
     /gaia.metrics.v1.MetricsService/PublishMetrics. A claim should not set `wait`.
     """
     request: _builtins.bytes

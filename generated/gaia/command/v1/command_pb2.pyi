@@ -191,6 +191,15 @@ class Command(_message.Message):
     PUT_BUDGET_FIELD_NUMBER: _builtins.int
     DELETE_BUDGET_FIELD_NUMBER: _builtins.int
     CORRECT_BUDGET_FIELD_NUMBER: _builtins.int
+    PAUSE_TASK_TYPE_FIELD_NUMBER: _builtins.int
+    RESUME_TASK_TYPE_FIELD_NUMBER: _builtins.int
+    BULK_UPDATE_TASKS_FIELD_NUMBER: _builtins.int
+    PUT_SCHEDULE_FIELD_NUMBER: _builtins.int
+    SET_SCHEDULE_PAUSED_FIELD_NUMBER: _builtins.int
+    TRIGGER_SCHEDULE_FIELD_NUMBER: _builtins.int
+    DELETE_SCHEDULE_FIELD_NUMBER: _builtins.int
+    RUN_SCHEDULE_FIELD_NUMBER: _builtins.int
+    WRITE_OUTPUT_FIELD_NUMBER: _builtins.int
     elapsed_ms: _builtins.int
     """Log time in milliseconds, which all timers and windows use. It begins at the wall time at which
     the cluster was created. The leader's monotonic clock advances it, by at most 500 ms at once.
@@ -553,6 +562,42 @@ class Command(_message.Message):
     def correct_budget(self) -> Global___CorrectBudget:
         """Sets what an account has spent."""
 
+    @_builtins.property
+    def pause_task_type(self) -> _task_pb2.PauseTaskTypeRequest:
+        """Pauses a type of tasks."""
+
+    @_builtins.property
+    def resume_task_type(self) -> _task_pb2.ResumeTaskTypeRequest:
+        """Ends that pause."""
+
+    @_builtins.property
+    def bulk_update_tasks(self) -> _task_pb2.BulkUpdateTasksRequest:
+        """Performs one step of a bulk action."""
+
+    @_builtins.property
+    def put_schedule(self) -> _task_pb2.Schedule:
+        """Creates or replaces a schedule."""
+
+    @_builtins.property
+    def set_schedule_paused(self) -> _task_pb2.SetSchedulePausedRequest:
+        """Pauses or resumes a schedule."""
+
+    @_builtins.property
+    def trigger_schedule(self) -> _task_pb2.TriggerScheduleRequest:
+        """Creates a schedule's task now."""
+
+    @_builtins.property
+    def delete_schedule(self) -> _task_pb2.DeleteScheduleRequest:
+        """Removes a schedule."""
+
+    @_builtins.property
+    def run_schedule(self) -> Global___RunSchedule:
+        """Creates the tasks of a schedule that is due."""
+
+    @_builtins.property
+    def write_output(self) -> _task_pb2.WriteOutputRequest:
+        """Appends to a task's output."""
+
     def __init__(
         self,
         *,
@@ -651,12 +696,21 @@ class Command(_message.Message):
         put_budget: _task_pb2.Budget | None = ...,
         delete_budget: Global___DeleteBudget | None = ...,
         correct_budget: Global___CorrectBudget | None = ...,
+        pause_task_type: _task_pb2.PauseTaskTypeRequest | None = ...,
+        resume_task_type: _task_pb2.ResumeTaskTypeRequest | None = ...,
+        bulk_update_tasks: _task_pb2.BulkUpdateTasksRequest | None = ...,
+        put_schedule: _task_pb2.Schedule | None = ...,
+        set_schedule_paused: _task_pb2.SetSchedulePausedRequest | None = ...,
+        trigger_schedule: _task_pb2.TriggerScheduleRequest | None = ...,
+        delete_schedule: _task_pb2.DeleteScheduleRequest | None = ...,
+        run_schedule: Global___RunSchedule | None = ...,
+        write_output: _task_pb2.WriteOutputRequest | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "assign_set", b"assign_set", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_names", b"confirm_names", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_lms", b"delete_lms", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "import_results", b"import_results", "invite_lms", b"invite_lms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "issue_links", b"issue_links", "lead_set", b"lead_set", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_lms", b"register_lms", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "report_places", b"report_places", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "update_settings", b"update_settings"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "assign_set", b"assign_set", "body", b"body", "bulk_update_tasks", b"bulk_update_tasks", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_names", b"confirm_names", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_lms", b"delete_lms", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_schedule", b"delete_schedule", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "import_results", b"import_results", "invite_lms", b"invite_lms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "issue_links", b"issue_links", "lead_set", b"lead_set", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "pause_task_type", b"pause_task_type", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_schedule", b"put_schedule", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_lms", b"register_lms", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "report_places", b"report_places", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "resume_task_type", b"resume_task_type", "revoke_credential", b"revoke_credential", "run_schedule", b"run_schedule", "set_schedule_paused", b"set_schedule_paused", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "trigger_schedule", b"trigger_schedule", "update_settings", b"update_settings", "write_output", b"write_output"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "assign_set", b"assign_set", "body", b"body", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_names", b"confirm_names", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "credential", b"credential", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_lms", b"delete_lms", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "import_results", b"import_results", "ingress_assigned", b"ingress_assigned", "invite_lms", b"invite_lms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "issue_links", b"issue_links", "lead_set", b"lead_set", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_lms", b"register_lms", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "report_places", b"report_places", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "revoke_credential", b"revoke_credential", "school_id", b"school_id", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "trace_parent", b"trace_parent", "update_settings", b"update_settings", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "assign_set", b"assign_set", "body", b"body", "bulk_update_tasks", b"bulk_update_tasks", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_names", b"confirm_names", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "credential", b"credential", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_lms", b"delete_lms", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_schedule", b"delete_schedule", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "import_results", b"import_results", "ingress_assigned", b"ingress_assigned", "invite_lms", b"invite_lms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "issue_links", b"issue_links", "lead_set", b"lead_set", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "pause_task_type", b"pause_task_type", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_schedule", b"put_schedule", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_lms", b"register_lms", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "report_places", b"report_places", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "resume_task_type", b"resume_task_type", "revoke_credential", b"revoke_credential", "run_schedule", b"run_schedule", "school_id", b"school_id", "set_schedule_paused", b"set_schedule_paused", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "trace_parent", b"trace_parent", "trigger_schedule", b"trigger_schedule", "update_settings", b"update_settings", "wall_ms", b"wall_ms", "write_output", b"write_output"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "confirm_skips", "take_back_skips", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_seats", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "sign_in", "sign_out", "invite_lms", "register_lms", "delete_lms", "put_school", "close_school", "put_question", "delete_question", "submit_answer", "report_marks", "mark_answers", "remove_answers", "put_set", "delete_set", "open_join", "close_join", "free_names", "take_name", "leave_name", "put_own_class", "delete_own_class", "confirm_names", "lead_set", "report_places", "assign_set", "import_results", "issue_links", "end_lesson", "put_limit", "delete_limit", "put_budget", "delete_budget", "correct_budget"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "confirm_skips", "take_back_skips", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_seats", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "sign_in", "sign_out", "invite_lms", "register_lms", "delete_lms", "put_school", "close_school", "put_question", "delete_question", "submit_answer", "report_marks", "mark_answers", "remove_answers", "put_set", "delete_set", "open_join", "close_join", "free_names", "take_name", "leave_name", "put_own_class", "delete_own_class", "confirm_names", "lead_set", "report_places", "assign_set", "import_results", "issue_links", "end_lesson", "put_limit", "delete_limit", "put_budget", "delete_budget", "correct_budget", "pause_task_type", "resume_task_type", "bulk_update_tasks", "put_schedule", "set_schedule_paused", "trigger_schedule", "delete_schedule", "run_schedule", "write_output"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -1583,6 +1637,50 @@ class DeleteTaskPolicy(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___DeleteTaskPolicy: _TypeAlias = DeleteTaskPolicy  # noqa: Y015
+
+@_typing.final
+class RunSchedule(_message.Message):
+    """RunSchedule holds the times that the leader has computed, so that apply needs no time zone data."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    DUE_MS_FIELD_NUMBER: _builtins.int
+    MISSED_FIELD_NUMBER: _builtins.int
+    CHECKED_MS_FIELD_NUMBER: _builtins.int
+    NEXT_MS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    """Full name of the schedule."""
+    revision: _builtins.int
+    """Revision from which the times were computed. With another one the command does nothing."""
+    missed: _builtins.int
+    """Number of earlier due times that get none."""
+    checked_ms: _builtins.int
+    """The command covers all due times up to this one."""
+    next_ms: _builtins.int
+    """The first due time after that; 0 if there is none."""
+    @_builtins.property
+    def due_ms(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Due times that get a task, ascending."""
+
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        revision: _builtins.int = ...,
+        due_ms: _abc.Iterable[_builtins.int] | None = ...,
+        missed: _builtins.int = ...,
+        checked_ms: _builtins.int = ...,
+        next_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checked_ms", b"checked_ms", "due_ms", b"due_ms", "missed", b"missed", "name", b"name", "next_ms", b"next_ms", "revision", b"revision"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RunSchedule: _TypeAlias = RunSchedule  # noqa: Y015
 
 @_typing.final
 class DeleteLimit(_message.Message):
@@ -2774,6 +2872,9 @@ class CommandResult(_message.Message):
     OWN_CLASS_ID_FIELD_NUMBER: _builtins.int
     REPORTER_WAS_UNKNOWN_FIELD_NUMBER: _builtins.int
     LESSON_END_FIELD_NUMBER: _builtins.int
+    TYPE_PAUSE_FIELD_NUMBER: _builtins.int
+    BULK_UPDATE_FIELD_NUMBER: _builtins.int
+    SCHEDULE_FIELD_NUMBER: _builtins.int
     REPEATED_FROM_INDEX_FIELD_NUMBER: _builtins.int
     SHARED_FIELD_NUMBER: _builtins.int
     AUDITED_STUDENT_IDS_FIELD_NUMBER: _builtins.int
@@ -2904,6 +3005,18 @@ class CommandResult(_message.Message):
         """Whether a lesson was ended."""
 
     @_builtins.property
+    def type_pause(self) -> _task_pb2.TaskTypePause:
+        """The pause concerned."""
+
+    @_builtins.property
+    def bulk_update(self) -> _task_pb2.BulkUpdateTasksResponse:
+        """Of one step of a bulk action."""
+
+    @_builtins.property
+    def schedule(self) -> _task_pb2.Schedule:
+        """The schedule concerned, without its payload."""
+
+    @_builtins.property
     def shared(self) -> _classroom_pb2.SharedIds:
         """Members of the stored classroom whom another school has too."""
 
@@ -2948,15 +3061,18 @@ class CommandResult(_message.Message):
         own_class_id: _builtins.str = ...,
         reporter_was_unknown: _builtins.bool = ...,
         lesson_end: _lesson_pb2.EndLessonResponse | None = ...,
+        type_pause: _task_pb2.TaskTypePause | None = ...,
+        bulk_update: _task_pb2.BulkUpdateTasksResponse | None = ...,
+        schedule: _task_pb2.Schedule | None = ...,
         repeated_from_index: _builtins.int = ...,
         shared: _classroom_pb2.SharedIds | None = ...,
         audited_student_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "budget", b"budget", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "hold", b"hold", "intervention", b"intervention", "join_code", b"join_code", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "own_class_id", b"own_class_id", "principal", b"principal", "publish", b"publish", "question_set", b"question_set", "refusal", b"refusal", "reporter_was_unknown", b"reporter_was_unknown", "school", b"school", "session", b"session", "settings", b"settings", "shared", b"shared", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "body", b"body", "budget", b"budget", "bulk_update", b"bulk_update", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "hold", b"hold", "intervention", b"intervention", "join_code", b"join_code", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "own_class_id", b"own_class_id", "principal", b"principal", "publish", b"publish", "question_set", b"question_set", "refusal", b"refusal", "reporter_was_unknown", b"reporter_was_unknown", "schedule", b"schedule", "school", b"school", "session", b"session", "settings", b"settings", "shared", b"shared", "task_policy", b"task_policy", "tasks", b"tasks", "type_pause", b"type_pause"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "audited_student_ids", b"audited_student_ids", "body", b"body", "budget", b"budget", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "hold", b"hold", "intervention", b"intervention", "join_code", b"join_code", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "own_class_id", b"own_class_id", "principal", b"principal", "publish", b"publish", "question_set", b"question_set", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "reporter_was_unknown", b"reporter_was_unknown", "school", b"school", "session", b"session", "settings", b"settings", "shared", b"shared", "task_policy", b"task_policy", "tasks", b"tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_waits", b"accepted_waits", "alert", b"alert", "audited_student_ids", b"audited_student_ids", "body", b"body", "budget", b"budget", "bulk_update", b"bulk_update", "bundle", b"bundle", "changed_count", b"changed_count", "claim", b"claim", "classroom", b"classroom", "classroom_data", b"classroom_data", "completions", b"completions", "credential", b"credential", "deleted", b"deleted", "done", b"done", "hand_in", b"hand_in", "heartbeats", b"heartbeats", "hold", b"hold", "intervention", b"intervention", "join_code", b"join_code", "lesson_end", b"lesson_end", "limit", b"limit", "lock", b"lock", "merged", b"merged", "own_class_id", b"own_class_id", "principal", b"principal", "publish", b"publish", "question_set", b"question_set", "refusal", b"refusal", "repeated_from_index", b"repeated_from_index", "reporter_was_unknown", b"reporter_was_unknown", "schedule", b"schedule", "school", b"school", "session", b"session", "settings", b"settings", "shared", b"shared", "task_policy", b"task_policy", "tasks", b"tasks", "type_pause", b"type_pause"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school", "classroom_data", "merged", "limit", "budget", "hand_in", "changed_count", "question_set", "join_code", "hold", "own_class_id", "reporter_was_unknown", "lesson_end"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "done", "settings", "session", "heartbeats", "tasks", "claim", "completions", "publish", "alert", "intervention", "lock", "classroom", "deleted", "task_policy", "accepted_waits", "principal", "credential", "bundle", "school", "classroom_data", "merged", "limit", "budget", "hand_in", "changed_count", "question_set", "join_code", "hold", "own_class_id", "reporter_was_unknown", "lesson_end", "type_pause", "bulk_update", "schedule"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 

@@ -95,6 +95,10 @@ class Query(_message.Message):
     EXPORT_STUDENT_DATA_FIELD_NUMBER: _builtins.int
     LIST_LIMITS_FIELD_NUMBER: _builtins.int
     LIST_BUDGETS_FIELD_NUMBER: _builtins.int
+    COUNT_TASKS_FIELD_NUMBER: _builtins.int
+    LIST_SCHEDULES_FIELD_NUMBER: _builtins.int
+    DUE_SCHEDULES_FIELD_NUMBER: _builtins.int
+    WATCH_OUTPUT_FIELD_NUMBER: _builtins.int
     credential: _builtins.int
     """Number of the caller's credential; 0 if a peer asks for itself."""
     school_id: _builtins.str
@@ -311,6 +315,22 @@ class Query(_message.Message):
     def list_budgets(self) -> _task_pb2.ListBudgetsRequest:
         """Budgets."""
 
+    @_builtins.property
+    def count_tasks(self) -> _task_pb2.BulkUpdateTasksRequest:
+        """Counts the tasks of one step of a bulk action."""
+
+    @_builtins.property
+    def list_schedules(self) -> _task_pb2.ListSchedulesRequest:
+        """A page of schedules."""
+
+    @_builtins.property
+    def due_schedules(self) -> Global___DueSchedulesQuery:
+        """Schedules that wait for a RunSchedule."""
+
+    @_builtins.property
+    def watch_output(self) -> _task_pb2.WatchOutputRequest:
+        """The next piece of a task's output."""
+
     def __init__(
         self,
         *,
@@ -369,12 +389,16 @@ class Query(_message.Message):
         export_student_data: _classroom_pb2.ExportStudentDataRequest | None = ...,
         list_limits: _task_pb2.ListLimitsRequest | None = ...,
         list_budgets: _task_pb2.ListBudgetsRequest | None = ...,
+        count_tasks: _task_pb2.BulkUpdateTasksRequest | None = ...,
+        list_schedules: _task_pb2.ListSchedulesRequest | None = ...,
+        due_schedules: Global___DueSchedulesQuery | None = ...,
+        watch_output: _task_pb2.WatchOutputRequest | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "score_sessions", b"score_sessions", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "credential", b"credential", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "credential", b"credential", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "answer_changes", "window_changes", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_results", "list_links", "look_up_link", "list_lessons", "export_student_data", "list_limits", "list_budgets"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "answer_changes", "window_changes", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_results", "list_links", "look_up_link", "list_lessons", "export_student_data", "list_limits", "list_budgets", "count_tasks", "list_schedules", "due_schedules", "watch_output"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -1215,6 +1239,10 @@ class QueryResult(_message.Message):
     EXPORT_STUDENT_DATA_FIELD_NUMBER: _builtins.int
     LIST_LIMITS_FIELD_NUMBER: _builtins.int
     LIST_BUDGETS_FIELD_NUMBER: _builtins.int
+    COUNT_TASKS_FIELD_NUMBER: _builtins.int
+    LIST_SCHEDULES_FIELD_NUMBER: _builtins.int
+    DUE_SCHEDULES_FIELD_NUMBER: _builtins.int
+    WATCH_OUTPUT_FIELD_NUMBER: _builtins.int
     AUDITED_STUDENT_IDS_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def refusal(self) -> _command_pb2.Refusal:
@@ -1433,6 +1461,22 @@ class QueryResult(_message.Message):
         """Budgets."""
 
     @_builtins.property
+    def count_tasks(self) -> Global___TaskCount:
+        """Of count_tasks."""
+
+    @_builtins.property
+    def list_schedules(self) -> _task_pb2.ListSchedulesResponse:
+        """Of list_schedules."""
+
+    @_builtins.property
+    def due_schedules(self) -> Global___DueSchedules:
+        """Of due_schedules."""
+
+    @_builtins.property
+    def watch_output(self) -> _task_pb2.WatchOutputResponse:
+        """Of watch_output."""
+
+    @_builtins.property
     def audited_student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Students whose data is in the answer without their ids, for the audit log. No caller gets them."""
 
@@ -1493,14 +1537,99 @@ class QueryResult(_message.Message):
         export_student_data: _classroom_pb2.ExportStudentDataResponse | None = ...,
         list_limits: _task_pb2.ListLimitsResponse | None = ...,
         list_budgets: _task_pb2.ListBudgetsResponse | None = ...,
+        count_tasks: Global___TaskCount | None = ...,
+        list_schedules: _task_pb2.ListSchedulesResponse | None = ...,
+        due_schedules: Global___DueSchedules | None = ...,
+        watch_output: _task_pb2.WatchOutputResponse | None = ...,
         audited_student_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "audited_student_ids", b"audited_student_ids", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "detector_inputs", b"detector_inputs", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "audited_student_ids", b"audited_student_ids", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "answer_changes", "window_changes", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_results", "list_links", "look_up_link", "list_lessons", "export_student_data", "list_limits", "list_budgets"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "answer_changes", "window_changes", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_results", "list_links", "look_up_link", "list_lessons", "export_student_data", "list_limits", "list_budgets", "count_tasks", "list_schedules", "due_schedules", "watch_output"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
 Global___QueryResult: _TypeAlias = QueryResult  # noqa: Y015
+
+@_typing.final
+class TaskCount(_message.Message):
+    """TaskCount counts some of the tasks of a bulk action."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    COUNT_FIELD_NUMBER: _builtins.int
+    PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    count: _builtins.int
+    """Matching tasks among those examined."""
+    page_token: _builtins.str
+    """Token that leads to the same tasks again."""
+    next_page_token: _builtins.str
+    """Token for the remaining tasks; empty if there are none."""
+    def __init__(
+        self,
+        *,
+        count: _builtins.int = ...,
+        page_token: _builtins.str = ...,
+        next_page_token: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "next_page_token", b"next_page_token", "page_token", b"page_token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TaskCount: _TypeAlias = TaskCount  # noqa: Y015
+
+@_typing.final
+class DueSchedulesQuery(_message.Message):
+    """DueSchedulesQuery asks for schedules whose next time has come."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DueSchedulesQuery: _TypeAlias = DueSchedulesQuery  # noqa: Y015
+
+@_typing.final
+class DueSchedules(_message.Message):
+    """DueSchedules holds some of them, without their templates."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SCHEDULES_FIELD_NUMBER: _builtins.int
+    REVISIONS_FIELD_NUMBER: _builtins.int
+    NOW_MS_FIELD_NUMBER: _builtins.int
+    now_ms: _builtins.int
+    """Log time of the last applied command."""
+    @_builtins.property
+    def schedules(self) -> _containers.RepeatedCompositeFieldContainer[_task_pb2.Schedule]:
+        """The schedules."""
+
+    @_builtins.property
+    def revisions(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The revision of each."""
+
+    def __init__(
+        self,
+        *,
+        schedules: _abc.Iterable[_task_pb2.Schedule] | None = ...,
+        revisions: _abc.Iterable[_builtins.int] | None = ...,
+        now_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["now_ms", b"now_ms", "revisions", b"revisions", "schedules", b"schedules"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DueSchedules: _TypeAlias = DueSchedules  # noqa: Y015

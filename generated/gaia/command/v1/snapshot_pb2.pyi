@@ -132,6 +132,8 @@ class SnapshotRecord(_message.Message):
     RESULTS_FIELD_NUMBER: _builtins.int
     REOPENED_FIELD_NUMBER: _builtins.int
     LINKS_FIELD_NUMBER: _builtins.int
+    TYPE_PAUSE_FIELD_NUMBER: _builtins.int
+    SCHEDULE_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def header(self) -> Global___SnapshotHeader:
         """First record."""
@@ -408,6 +410,14 @@ class SnapshotRecord(_message.Message):
     def links(self) -> _join_record_pb2.LinksRecord:
         """Personal links, by classroom."""
 
+    @_builtins.property
+    def type_pause(self) -> _task_pb2.TaskTypePause:
+        """A paused type of tasks."""
+
+    @_builtins.property
+    def schedule(self) -> Global___ScheduleRecord:
+        """A schedule."""
+
     def __init__(
         self,
         *,
@@ -478,12 +488,14 @@ class SnapshotRecord(_message.Message):
         results: _answer_record_pb2.ResultsRecord | None = ...,
         reopened: _answer_record_pb2.ReopenedRecord | None = ...,
         links: _join_record_pb2.LinksRecord | None = ...,
+        type_pause: _task_pb2.TaskTypePause | None = ...,
+        schedule: Global___ScheduleRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "schedule", b"schedule", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "type_pause", b"type_pause", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "schedule", b"schedule", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "type_pause", b"type_pause", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "lms", "groups", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks", "question_set", "join", "names", "own_ids", "left_students", "devices", "reporter", "place", "results", "reopened", "links"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "lms", "groups", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks", "question_set", "join", "names", "own_ids", "left_students", "devices", "reporter", "place", "results", "reopened", "links", "type_pause", "schedule"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -979,6 +991,7 @@ class TaskCounters(_message.Message):
     PURGED_TOTAL_FIELD_NUMBER: _builtins.int
     LAST_TURN_FIELD_NUMBER: _builtins.int
     USAGE_TOTAL_FIELD_NUMBER: _builtins.int
+    DELETION_INDEX_FIELD_NUMBER: _builtins.int
     last_number: _builtins.int
     """Number of the newest task."""
     last_token: _builtins.int
@@ -1001,6 +1014,8 @@ class TaskCounters(_message.Message):
     """Finished tasks ever dropped."""
     last_turn: _builtins.int
     """Newest turn in a line."""
+    deletion_index: _builtins.int
+    """Index of the last command that deleted tasks."""
     @_builtins.property
     def usage_total(self) -> _common_pb2.Usage:
         """Usage of all attempts that ever ended; absent if 0."""
@@ -1020,10 +1035,11 @@ class TaskCounters(_message.Message):
         purged_total: _builtins.int = ...,
         last_turn: _builtins.int = ...,
         usage_total: _common_pb2.Usage | None = ...,
+        deletion_index: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["usage_total", b"usage_total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claims_total", b"claims_total", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "enqueued_total", b"enqueued_total", "failed_attempts_total", b"failed_attempts_total", "finished_due_ms", b"finished_due_ms", "last_number", b"last_number", "last_token", b"last_token", "last_turn", b"last_turn", "policy_due_ms", b"policy_due_ms", "purged_total", b"purged_total", "usage_total", b"usage_total"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claims_total", b"claims_total", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "deletion_index", b"deletion_index", "enqueued_total", b"enqueued_total", "failed_attempts_total", b"failed_attempts_total", "finished_due_ms", b"finished_due_ms", "last_number", b"last_number", "last_token", b"last_token", "last_turn", b"last_turn", "policy_due_ms", b"policy_due_ms", "purged_total", b"purged_total", "usage_total", b"usage_total"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1133,6 +1149,7 @@ class TaskRecord(_message.Message):
     OWNER_FIELD_NUMBER: _builtins.int
     SHARE_FIELD_NUMBER: _builtins.int
     LOST_SESSIONS_FIELD_NUMBER: _builtins.int
+    OUTPUT_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     task_type: _builtins.str
@@ -1193,6 +1210,8 @@ class TaskRecord(_message.Message):
     """Number of the principal that owns it; 0 if there is none."""
     lost_sessions: _builtins.int
     """Attempts in a row whose session failed, from feature level 26 on."""
+    output: _builtins.bytes
+    """Output of the current or last attempt."""
     @_builtins.property
     def history(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEventRecord]:
         """Events, oldest first, without the one for its creation."""
@@ -1246,10 +1265,11 @@ class TaskRecord(_message.Message):
         owner: _builtins.int = ...,
         share: Global___TaskShareRecord | None = ...,
         lost_sessions: _builtins.int = ...,
+        output: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["share", b"share"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "available_ms", b"available_ms", "checkpoint", b"checkpoint", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "failed_by", b"failed_by", "has_key", b"has_key", "history", b"history", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "number", b"number", "owner", b"owner", "payload", b"payload", "priority", b"priority", "progress_micro", b"progress_micro", "result", b"result", "retry_count", b"retry_count", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "update_ms", b"update_ms", "waiting_for", b"waiting_for"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "available_ms", b"available_ms", "checkpoint", b"checkpoint", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "failed_by", b"failed_by", "has_key", b"has_key", "history", b"history", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "number", b"number", "output", b"output", "owner", b"owner", "payload", b"payload", "priority", b"priority", "progress_micro", b"progress_micro", "result", b"result", "retry_count", b"retry_count", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "update_ms", b"update_ms", "waiting_for", b"waiting_for"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1958,3 +1978,43 @@ class Deletions(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Deletions: _TypeAlias = Deletions  # noqa: Y015
+
+@_typing.final
+class ScheduleRecord(_message.Message):
+    """ScheduleRecord is one schedule."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SCHEDULE_FIELD_NUMBER: _builtins.int
+    OWNER_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    NEXT_MS_FIELD_NUMBER: _builtins.int
+    IS_DUE_FIELD_NUMBER: _builtins.int
+    owner: _builtins.int
+    """Number of the principal that put it last; 0 if there is none."""
+    revision: _builtins.int
+    """Index of the entry that changed it last."""
+    next_ms: _builtins.int
+    """Log time of its timer; 0 if it has none."""
+    is_due: _builtins.bool
+    """The timer has fired, and the schedule waits for a RunSchedule."""
+    @_builtins.property
+    def schedule(self) -> _task_pb2.Schedule:
+        """The schedule under its full name, without stop_reason and next_times."""
+
+    def __init__(
+        self,
+        *,
+        schedule: _task_pb2.Schedule | None = ...,
+        owner: _builtins.int = ...,
+        revision: _builtins.int = ...,
+        next_ms: _builtins.int = ...,
+        is_due: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["schedule", b"schedule"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["is_due", b"is_due", "next_ms", b"next_ms", "owner", b"owner", "revision", b"revision", "schedule", b"schedule"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ScheduleRecord: _TypeAlias = ScheduleRecord  # noqa: Y015

@@ -266,6 +266,16 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """NOT_FOUND: the personal link is wrong, was replaced, or has expired."""
     ERROR_REASON_BAD_DUE_TIME: _ErrorReason.ValueType  # 127
     """INVALID_ARGUMENT: the due time of homework is in the past, or more than 60 days ahead."""
+    ERROR_REASON_TOO_MANY_PAUSES: _ErrorReason.ValueType  # 132
+    """RESOURCE_EXHAUSTED: 1,000 types of tasks are paused."""
+    ERROR_REASON_TOO_MANY_SCHEDULES: _ErrorReason.ValueType  # 133
+    """RESOURCE_EXHAUSTED: there are 1,000 schedules."""
+    ERROR_REASON_SCHEDULE_STOPPED: _ErrorReason.ValueType  # 134
+    """FAILED_PRECONDITION: the schedule's creator has no valid token, or its school has left."""
+    ERROR_REASON_OUTPUT_OFFSET: _ErrorReason.ValueType  # 135
+    """OUT_OF_RANGE: the write leaves a gap in the output, or differs from what is stored there."""
+    ERROR_REASON_OUTPUT_TOO_LARGE: _ErrorReason.ValueType  # 136
+    """OUT_OF_RANGE: the output would exceed task.max_output_kib."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the trailer `gaia-reason`, and in the
@@ -490,6 +500,16 @@ ERROR_REASON_NO_SUCH_LINK: ErrorReason.ValueType  # 126
 """NOT_FOUND: the personal link is wrong, was replaced, or has expired."""
 ERROR_REASON_BAD_DUE_TIME: ErrorReason.ValueType  # 127
 """INVALID_ARGUMENT: the due time of homework is in the past, or more than 60 days ahead."""
+ERROR_REASON_TOO_MANY_PAUSES: ErrorReason.ValueType  # 132
+"""RESOURCE_EXHAUSTED: 1,000 types of tasks are paused."""
+ERROR_REASON_TOO_MANY_SCHEDULES: ErrorReason.ValueType  # 133
+"""RESOURCE_EXHAUSTED: there are 1,000 schedules."""
+ERROR_REASON_SCHEDULE_STOPPED: ErrorReason.ValueType  # 134
+"""FAILED_PRECONDITION: the schedule's creator has no valid token, or its school has left."""
+ERROR_REASON_OUTPUT_OFFSET: ErrorReason.ValueType  # 135
+"""OUT_OF_RANGE: the write leaves a gap in the output, or differs from what is stored there."""
+ERROR_REASON_OUTPUT_TOO_LARGE: ErrorReason.ValueType  # 136
+"""OUT_OF_RANGE: the output would exceed task.max_output_kib."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 
 @_typing.final

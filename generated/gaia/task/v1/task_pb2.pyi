@@ -212,6 +212,8 @@ class _AssignmentObstacleEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_As
     """Running tasks of the account have reserved the money that its estimate needs."""
     ASSIGNMENT_OBSTACLE_HOLDS_SUSPECT: _AssignmentObstacle.ValueType  # 11
     """The task is a suspect, because its worker was lost twice in a row, and the session holds another."""
+    ASSIGNMENT_OBSTACLE_TYPE_PAUSED: _AssignmentObstacle.ValueType  # 12
+    """The task's type is paused."""
 
 class AssignmentObstacle(_AssignmentObstacle, metaclass=_AssignmentObstacleEnumTypeWrapper):
     """AssignmentObstacle is one reason why a session would not get a task now."""
@@ -240,6 +242,8 @@ ASSIGNMENT_OBSTACLE_MONEY_RESERVED: AssignmentObstacle.ValueType  # 10
 """Running tasks of the account have reserved the money that its estimate needs."""
 ASSIGNMENT_OBSTACLE_HOLDS_SUSPECT: AssignmentObstacle.ValueType  # 11
 """The task is a suspect, because its worker was lost twice in a row, and the session holds another."""
+ASSIGNMENT_OBSTACLE_TYPE_PAUSED: AssignmentObstacle.ValueType  # 12
+"""The task's type is paused."""
 Global___AssignmentObstacle: _TypeAlias = AssignmentObstacle  # noqa: Y015
 
 class _LimitState:
@@ -273,6 +277,62 @@ LIMIT_STATE_PAUSED: LimitState.ValueType  # 3
 LIMIT_STATE_PROBING: LimitState.ValueType  # 4
 """The pause is over: one task runs at a time, until one is completed."""
 Global___LimitState: _TypeAlias = LimitState  # noqa: Y015
+
+class _BulkAction:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _BulkActionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_BulkAction.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    BULK_ACTION_UNSPECIFIED: _BulkAction.ValueType  # 0
+    """Not set; invalid."""
+    BULK_ACTION_CANCEL: _BulkAction.ValueType  # 1
+    """Cancels unfinished tasks."""
+    BULK_ACTION_REQUEUE: _BulkAction.ValueType  # 2
+    """Requeues tasks that were FAILED or CANCELLED at the first call."""
+    BULK_ACTION_DELETE: _BulkAction.ValueType  # 3
+    """Deletes tasks that were finished at the first call. The peers then erase them from their disks."""
+
+class BulkAction(_BulkAction, metaclass=_BulkActionEnumTypeWrapper):
+    """BulkAction is what happens to the selected tasks."""
+
+BULK_ACTION_UNSPECIFIED: BulkAction.ValueType  # 0
+"""Not set; invalid."""
+BULK_ACTION_CANCEL: BulkAction.ValueType  # 1
+"""Cancels unfinished tasks."""
+BULK_ACTION_REQUEUE: BulkAction.ValueType  # 2
+"""Requeues tasks that were FAILED or CANCELLED at the first call."""
+BULK_ACTION_DELETE: BulkAction.ValueType  # 3
+"""Deletes tasks that were finished at the first call. The peers then erase them from their disks."""
+Global___BulkAction: _TypeAlias = BulkAction  # noqa: Y015
+
+class _MissedRuns:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _MissedRunsEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_MissedRuns.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    MISSED_RUNS_UNSPECIFIED: _MissedRuns.ValueType  # 0
+    """The same as LATEST."""
+    MISSED_RUNS_LATEST: _MissedRuns.ValueType  # 1
+    """Only the latest."""
+    MISSED_RUNS_ALL: _MissedRuns.ValueType  # 2
+    """The latest 1,000, all at once."""
+    MISSED_RUNS_NONE: _MissedRuns.ValueType  # 3
+    """None that is more than a minute late."""
+
+class MissedRuns(_MissedRuns, metaclass=_MissedRunsEnumTypeWrapper):
+    """MissedRuns says which due times of an outage create a task. The others count as skipped."""
+
+MISSED_RUNS_UNSPECIFIED: MissedRuns.ValueType  # 0
+"""The same as LATEST."""
+MISSED_RUNS_LATEST: MissedRuns.ValueType  # 1
+"""Only the latest."""
+MISSED_RUNS_ALL: MissedRuns.ValueType  # 2
+"""The latest 1,000, all at once."""
+MISSED_RUNS_NONE: MissedRuns.ValueType  # 3
+"""None that is more than a minute late."""
+Global___MissedRuns: _TypeAlias = MissedRuns  # noqa: Y015
 
 @_typing.final
 class Task(_message.Message):
@@ -1587,6 +1647,7 @@ class GetQueueStatsResponse(_message.Message):
     PURGED_TOTAL_FIELD_NUMBER: _builtins.int
     TYPES_FIELD_NUMBER: _builtins.int
     USAGE_TOTAL_FIELD_NUMBER: _builtins.int
+    PAUSES_FIELD_NUMBER: _builtins.int
     pending: _builtins.int
     """Tasks that wait for a claim."""
     scheduled: _builtins.int
@@ -1623,6 +1684,10 @@ class GetQueueStatsResponse(_message.Message):
     def usage_total(self) -> _common_pb2.Usage:
         """Usage of all attempts that ever ended; unset if 0."""
 
+    @_builtins.property
+    def pauses(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskTypePause]:
+        """The paused types, sorted, if the request has by_type."""
+
     def __init__(
         self,
         *,
@@ -1642,10 +1707,11 @@ class GetQueueStatsResponse(_message.Message):
         purged_total: _builtins.int = ...,
         types: _abc.Iterable[Global___TaskTypeStats] | None = ...,
         usage_total: _common_pb2.Usage | None = ...,
+        pauses: _abc.Iterable[Global___TaskTypePause] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["usage_total", b"usage_total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["blocked", b"blocked", "cancelled", b"cancelled", "claimed", b"claimed", "claims_total", b"claims_total", "completed", b"completed", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "enqueued_total", b"enqueued_total", "failed", b"failed", "failed_attempts_total", b"failed_attempts_total", "pending", b"pending", "purged_total", b"purged_total", "scheduled", b"scheduled", "types", b"types", "usage_total", b"usage_total", "waiting_claims", b"waiting_claims"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["blocked", b"blocked", "cancelled", b"cancelled", "claimed", b"claimed", "claims_total", b"claims_total", "completed", b"completed", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "enqueued_total", b"enqueued_total", "failed", b"failed", "failed_attempts_total", b"failed_attempts_total", "pauses", b"pauses", "pending", b"pending", "purged_total", b"purged_total", "scheduled", b"scheduled", "types", b"types", "usage_total", b"usage_total", "waiting_claims", b"waiting_claims"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1946,6 +2012,7 @@ class TaskPolicy(_message.Message):
     FINAL_ERROR_TYPES_FIELD_NUMBER: _builtins.int
     RETENTION_FIELD_NUMBER: _builtins.int
     UPDATE_TIME_FIELD_NUMBER: _builtins.int
+    PAUSE_FIELD_NUMBER: _builtins.int
     task_type: _builtins.str
     """The type."""
     max_retries: _builtins.int
@@ -1978,6 +2045,10 @@ class TaskPolicy(_message.Message):
     def update_time(self) -> _timestamp_pb2.Timestamp:
         """Log time of the last change."""
 
+    @_builtins.property
+    def pause(self) -> Global___TaskTypePause:
+        """Set while the type is paused. Only PauseTaskType and ResumeTaskType change it."""
+
     def __init__(
         self,
         *,
@@ -1990,10 +2061,11 @@ class TaskPolicy(_message.Message):
         final_error_types: _abc.Iterable[_builtins.str] | None = ...,
         retention: _duration_pb2.Duration | None = ...,
         update_time: _timestamp_pb2.Timestamp | None = ...,
+        pause: Global___TaskTypePause | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "_retry_jitter", b"_retry_jitter", "claim_timeout", b"claim_timeout", "max_retries", b"max_retries", "retention", b"retention", "retry_base", b"retry_base", "retry_jitter", b"retry_jitter", "retry_max_delay", b"retry_max_delay", "update_time", b"update_time"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "_retry_jitter", b"_retry_jitter", "claim_timeout", b"claim_timeout", "max_retries", b"max_retries", "pause", b"pause", "retention", b"retention", "retry_base", b"retry_base", "retry_jitter", b"retry_jitter", "retry_max_delay", b"retry_max_delay", "update_time", b"update_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "_retry_jitter", b"_retry_jitter", "claim_timeout", b"claim_timeout", "final_error_types", b"final_error_types", "max_retries", b"max_retries", "retention", b"retention", "retry_base", b"retry_base", "retry_jitter", b"retry_jitter", "retry_max_delay", b"retry_max_delay", "task_type", b"task_type", "update_time", b"update_time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "_retry_jitter", b"_retry_jitter", "claim_timeout", b"claim_timeout", "final_error_types", b"final_error_types", "max_retries", b"max_retries", "pause", b"pause", "retention", b"retention", "retry_base", b"retry_base", "retry_jitter", b"retry_jitter", "retry_max_delay", b"retry_max_delay", "task_type", b"task_type", "update_time", b"update_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__max_retries: _TypeAlias = _typing.Literal["max_retries"]  # noqa: Y015
     _WhichOneofArgType__max_retries: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries"]  # noqa: Y015
@@ -2018,7 +2090,7 @@ class PutTaskPolicyRequest(_message.Message):
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
     @_builtins.property
     def policy(self) -> Global___TaskPolicy:
-        """The policy; update_time is ignored."""
+        """The policy; update_time and pause are ignored."""
 
     def __init__(
         self,
@@ -2785,3 +2857,857 @@ class ListBudgetsResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___ListBudgetsResponse: _TypeAlias = ListBudgetsResponse  # noqa: Y015
+
+@_typing.final
+class TaskTypePause(_message.Message):
+    """TaskTypePause says why no task of a type is claimed, and until when."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_TYPE_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    START_TIME_FIELD_NUMBER: _builtins.int
+    END_TIME_FIELD_NUMBER: _builtins.int
+    task_type: _builtins.str
+    """The type."""
+    reason: _builtins.str
+    """Reason, for people."""
+    @_builtins.property
+    def start_time(self) -> _timestamp_pb2.Timestamp:
+        """Log time of the call that set it."""
+
+    @_builtins.property
+    def end_time(self) -> _timestamp_pb2.Timestamp:
+        """Log time at which it ends; unset if only ResumeTaskType ends it."""
+
+    def __init__(
+        self,
+        *,
+        task_type: _builtins.str = ...,
+        reason: _builtins.str = ...,
+        start_time: _timestamp_pb2.Timestamp | None = ...,
+        end_time: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["end_time", b"end_time", "start_time", b"start_time"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["end_time", b"end_time", "reason", b"reason", "start_time", b"start_time", "task_type", b"task_type"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TaskTypePause: _TypeAlias = TaskTypePause  # noqa: Y015
+
+@_typing.final
+class PauseTaskTypeRequest(_message.Message):
+    """PauseTaskTypeRequest pauses a type."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_TYPE_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    DURATION_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    task_type: _builtins.str
+    """The type."""
+    reason: _builtins.str
+    """Reason, for people; required."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def duration(self) -> _duration_pb2.Duration:
+        """Length of the pause; unset lasts until ResumeTaskType."""
+
+    def __init__(
+        self,
+        *,
+        task_type: _builtins.str = ...,
+        reason: _builtins.str = ...,
+        duration: _duration_pb2.Duration | None = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["duration", b"duration"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["duration", b"duration", "reason", b"reason", "request_id", b"request_id", "task_type", b"task_type"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PauseTaskTypeRequest: _TypeAlias = PauseTaskTypeRequest  # noqa: Y015
+
+@_typing.final
+class PauseTaskTypeResponse(_message.Message):
+    """PauseTaskTypeResponse returns the pause."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PAUSE_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def pause(self) -> Global___TaskTypePause:
+        """The pause."""
+
+    def __init__(
+        self,
+        *,
+        pause: Global___TaskTypePause | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["pause", b"pause"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "pause", b"pause", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PauseTaskTypeResponse: _TypeAlias = PauseTaskTypeResponse  # noqa: Y015
+
+@_typing.final
+class ResumeTaskTypeRequest(_message.Message):
+    """ResumeTaskTypeRequest names a type."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_TYPE_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    task_type: _builtins.str
+    """The type."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        task_type: _builtins.str = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["request_id", b"request_id", "task_type", b"task_type"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ResumeTaskTypeRequest: _TypeAlias = ResumeTaskTypeRequest  # noqa: Y015
+
+@_typing.final
+class ResumeTaskTypeResponse(_message.Message):
+    """ResumeTaskTypeResponse returns the pause that has ended."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PAUSE_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def pause(self) -> Global___TaskTypePause:
+        """The pause."""
+
+    def __init__(
+        self,
+        *,
+        pause: Global___TaskTypePause | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["pause", b"pause"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "pause", b"pause", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ResumeTaskTypeResponse: _TypeAlias = ResumeTaskTypeResponse  # noqa: Y015
+
+@_typing.final
+class TaskFilter(_message.Message):
+    """TaskFilter selects the tasks that match all fields that are set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_TYPE_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    ERROR_TYPE_FIELD_NUMBER: _builtins.int
+    OLDER_THAN_FIELD_NUMBER: _builtins.int
+    NEWER_THAN_FIELD_NUMBER: _builtins.int
+    ACCOUNT_FIELD_NUMBER: _builtins.int
+    FAIR_KEY_FIELD_NUMBER: _builtins.int
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    task_type: _builtins.str
+    """Type of the task."""
+    state: Global___TaskState.ValueType
+    """Its state."""
+    error_type: _builtins.str
+    """Its last_error_type."""
+    account: _builtins.str
+    """Its account. A call that names a school covers only tasks with that school as their account."""
+    fair_key: _builtins.str
+    """Its fair key."""
+    task_id: _builtins.str
+    """Its id."""
+    @_builtins.property
+    def older_than(self) -> _duration_pb2.Duration:
+        """Least time between its creation and the first call."""
+
+    @_builtins.property
+    def newer_than(self) -> _duration_pb2.Duration:
+        """Most time between its creation and the first call."""
+
+    def __init__(
+        self,
+        *,
+        task_type: _builtins.str = ...,
+        state: Global___TaskState.ValueType = ...,
+        error_type: _builtins.str = ...,
+        older_than: _duration_pb2.Duration | None = ...,
+        newer_than: _duration_pb2.Duration | None = ...,
+        account: _builtins.str = ...,
+        fair_key: _builtins.str = ...,
+        task_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["newer_than", b"newer_than", "older_than", b"older_than"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "error_type", b"error_type", "fair_key", b"fair_key", "newer_than", b"newer_than", "older_than", b"older_than", "state", b"state", "task_id", b"task_id", "task_type", b"task_type"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TaskFilter: _TypeAlias = TaskFilter  # noqa: Y015
+
+@_typing.final
+class BulkUpdateTasksRequest(_message.Message):
+    """BulkUpdateTasksRequest asks for one step of a bulk action."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ACTION_FIELD_NUMBER: _builtins.int
+    FILTER_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    DRY_RUN_FIELD_NUMBER: _builtins.int
+    PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    action: Global___BulkAction.ValueType
+    """The action; required."""
+    reason: _builtins.str
+    """Reason of a cancellation, for people."""
+    dry_run: _builtins.bool
+    """Changes nothing, and counts all matching tasks. With the next_page_token of the response, the
+    action covers no task that was created after the count.
+    """
+    page_token: _builtins.str
+    """next_page_token of the previous call; empty for the first."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def filter(self) -> Global___TaskFilter:
+        """The tasks; it must not be empty."""
+
+    def __init__(
+        self,
+        *,
+        action: Global___BulkAction.ValueType = ...,
+        filter: Global___TaskFilter | None = ...,
+        reason: _builtins.str = ...,
+        dry_run: _builtins.bool = ...,
+        page_token: _builtins.str = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["filter", b"filter"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["action", b"action", "dry_run", b"dry_run", "filter", b"filter", "page_token", b"page_token", "reason", b"reason", "request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___BulkUpdateTasksRequest: _TypeAlias = BulkUpdateTasksRequest  # noqa: Y015
+
+@_typing.final
+class BulkUpdateTasksResponse(_message.Message):
+    """BulkUpdateTasksResponse counts the tasks of one call."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    COUNT_FIELD_NUMBER: _builtins.int
+    SKIPPED_FIELD_NUMBER: _builtins.int
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    count: _builtins.int
+    """Tasks that were changed; in a dry run, tasks that match."""
+    skipped: _builtins.int
+    """Matching tasks that can't be requeued, because a dependency has failed or is gone."""
+    next_page_token: _builtins.str
+    """Token for the next call; empty after the last."""
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        count: _builtins.int = ...,
+        skipped: _builtins.int = ...,
+        next_page_token: _builtins.str = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "count", b"count", "next_page_token", b"next_page_token", "skipped", b"skipped", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___BulkUpdateTasksResponse: _TypeAlias = BulkUpdateTasksResponse  # noqa: Y015
+
+@_typing.final
+class Schedule(_message.Message):
+    """Schedule creates a task at each due time. The task's idempotency_key is the schedule's name and
+    the due time, like `report@2027-01-04T01:00:00Z`.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    TASK_FIELD_NUMBER: _builtins.int
+    INTERVAL_FIELD_NUMBER: _builtins.int
+    CRON_FIELD_NUMBER: _builtins.int
+    TIME_ZONE_FIELD_NUMBER: _builtins.int
+    ALLOW_OVERLAP_FIELD_NUMBER: _builtins.int
+    MISSED_RUNS_FIELD_NUMBER: _builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    """Name. If a call for a school creates the schedule, its full name is `SCHOOL/NAME`."""
+    cron: _builtins.str
+    """Cron expression: minute, hour, day of month, month and day of week, like `30 2 * * MON-FRI`."""
+    time_zone: _builtins.str
+    """Time zone of cron, like `Europe/Berlin`; empty is UTC."""
+    allow_overlap: _builtins.bool
+    """Creates a task even if the last one is unfinished. Otherwise that run is skipped."""
+    missed_runs: Global___MissedRuns.ValueType
+    """Which runs are made up after an outage."""
+    @_builtins.property
+    def task(self) -> Global___NewTask:
+        """Template of its tasks, without idempotency_key and depends_on. Readers don't get the payload."""
+
+    @_builtins.property
+    def interval(self) -> _duration_pb2.Duration:
+        """The due times are the multiples of this interval since 1970. Set either this or cron."""
+
+    @_builtins.property
+    def status(self) -> Global___ScheduleStatus:
+        """Current state; set by the cluster."""
+
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        task: Global___NewTask | None = ...,
+        interval: _duration_pb2.Duration | None = ...,
+        cron: _builtins.str = ...,
+        time_zone: _builtins.str = ...,
+        allow_overlap: _builtins.bool = ...,
+        missed_runs: Global___MissedRuns.ValueType = ...,
+        status: Global___ScheduleStatus | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["interval", b"interval", "status", b"status", "task", b"task"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["allow_overlap", b"allow_overlap", "cron", b"cron", "interval", b"interval", "missed_runs", b"missed_runs", "name", b"name", "status", b"status", "task", b"task", "time_zone", b"time_zone"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Schedule: _TypeAlias = Schedule  # noqa: Y015
+
+@_typing.final
+class ScheduleStatus(_message.Message):
+    """ScheduleStatus is the current state of a schedule."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PAUSED_FIELD_NUMBER: _builtins.int
+    STOP_REASON_FIELD_NUMBER: _builtins.int
+    NEXT_TIMES_FIELD_NUMBER: _builtins.int
+    CHECKED_TIME_FIELD_NUMBER: _builtins.int
+    LAST_TASK_ID_FIELD_NUMBER: _builtins.int
+    RUNS_TOTAL_FIELD_NUMBER: _builtins.int
+    SKIPPED_TOTAL_FIELD_NUMBER: _builtins.int
+    LAST_SKIP_REASON_FIELD_NUMBER: _builtins.int
+    CREATED_BY_FIELD_NUMBER: _builtins.int
+    paused: _builtins.bool
+    """Whether it is paused."""
+    stop_reason: _builtins.str
+    """Why it creates no tasks, such as the end of its creator's rights; usually empty."""
+    last_task_id: _builtins.str
+    """Its newest task, if it has created one."""
+    runs_total: _builtins.int
+    """Tasks that it has created."""
+    skipped_total: _builtins.int
+    """Due times that created no task, without those during a pause."""
+    last_skip_reason: _builtins.str
+    """Why a run was last skipped or delayed."""
+    created_by: _builtins.str
+    """Principal that put it last; empty in an open cluster."""
+    @_builtins.property
+    def next_times(self) -> _containers.RepeatedCompositeFieldContainer[_timestamp_pb2.Timestamp]:
+        """The next three due times; empty while it is paused or stopped."""
+
+    @_builtins.property
+    def checked_time(self) -> _timestamp_pb2.Timestamp:
+        """All due times up to this log time have been handled."""
+
+    def __init__(
+        self,
+        *,
+        paused: _builtins.bool = ...,
+        stop_reason: _builtins.str = ...,
+        next_times: _abc.Iterable[_timestamp_pb2.Timestamp] | None = ...,
+        checked_time: _timestamp_pb2.Timestamp | None = ...,
+        last_task_id: _builtins.str = ...,
+        runs_total: _builtins.int = ...,
+        skipped_total: _builtins.int = ...,
+        last_skip_reason: _builtins.str = ...,
+        created_by: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["checked_time", b"checked_time"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checked_time", b"checked_time", "created_by", b"created_by", "last_skip_reason", b"last_skip_reason", "last_task_id", b"last_task_id", "next_times", b"next_times", "paused", b"paused", "runs_total", b"runs_total", "skipped_total", b"skipped_total", "stop_reason", b"stop_reason"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ScheduleStatus: _TypeAlias = ScheduleStatus  # noqa: Y015
+
+@_typing.final
+class PutScheduleRequest(_message.Message):
+    """PutScheduleRequest gives a whole schedule."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SCHEDULE_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    @_builtins.property
+    def schedule(self) -> Global___Schedule:
+        """The schedule; status is ignored."""
+
+    def __init__(
+        self,
+        *,
+        schedule: Global___Schedule | None = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["schedule", b"schedule"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["request_id", b"request_id", "schedule", b"schedule"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PutScheduleRequest: _TypeAlias = PutScheduleRequest  # noqa: Y015
+
+@_typing.final
+class PutScheduleResponse(_message.Message):
+    """PutScheduleResponse returns the schedule."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SCHEDULE_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def schedule(self) -> Global___Schedule:
+        """The schedule."""
+
+    def __init__(
+        self,
+        *,
+        schedule: Global___Schedule | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["schedule", b"schedule"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "schedule", b"schedule", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PutScheduleResponse: _TypeAlias = PutScheduleResponse  # noqa: Y015
+
+@_typing.final
+class SetSchedulePausedRequest(_message.Message):
+    """SetSchedulePausedRequest pauses or resumes a schedule."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    PAUSED_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    """The schedule."""
+    paused: _builtins.bool
+    """True pauses it, and false resumes it."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        paused: _builtins.bool = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "paused", b"paused", "request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SetSchedulePausedRequest: _TypeAlias = SetSchedulePausedRequest  # noqa: Y015
+
+@_typing.final
+class SetSchedulePausedResponse(_message.Message):
+    """SetSchedulePausedResponse returns the schedule."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SCHEDULE_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def schedule(self) -> Global___Schedule:
+        """The schedule."""
+
+    def __init__(
+        self,
+        *,
+        schedule: Global___Schedule | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["schedule", b"schedule"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "schedule", b"schedule", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SetSchedulePausedResponse: _TypeAlias = SetSchedulePausedResponse  # noqa: Y015
+
+@_typing.final
+class TriggerScheduleRequest(_message.Message):
+    """TriggerScheduleRequest names a schedule."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    """The schedule."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TriggerScheduleRequest: _TypeAlias = TriggerScheduleRequest  # noqa: Y015
+
+@_typing.final
+class TriggerScheduleResponse(_message.Message):
+    """TriggerScheduleResponse returns the new task."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    @_builtins.property
+    def task(self) -> Global___Task:
+        """The task, without payload and history."""
+
+    def __init__(
+        self,
+        *,
+        task: Global___Task | None = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["task", b"task"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "task", b"task", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TriggerScheduleResponse: _TypeAlias = TriggerScheduleResponse  # noqa: Y015
+
+@_typing.final
+class DeleteScheduleRequest(_message.Message):
+    """DeleteScheduleRequest names a schedule."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    """The schedule."""
+    request_id: _builtins.str
+    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        request_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "request_id", b"request_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteScheduleRequest: _TypeAlias = DeleteScheduleRequest  # noqa: Y015
+
+@_typing.final
+class DeleteScheduleResponse(_message.Message):
+    """DeleteScheduleResponse confirms the deletion."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DeleteScheduleResponse: _TypeAlias = DeleteScheduleResponse  # noqa: Y015
+
+@_typing.final
+class ListSchedulesRequest(_message.Message):
+    """ListSchedulesRequest asks for schedules. A call that names a school gets only that school's."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PAGE_SIZE_FIELD_NUMBER: _builtins.int
+    PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    CONSISTENCY_FIELD_NUMBER: _builtins.int
+    page_size: _builtins.int
+    """Most schedules to return, 1 to 1,000; 0 is 100."""
+    page_token: _builtins.str
+    """next_page_token of the page before; empty for the first page."""
+    consistency: _common_pb2.Consistency.ValueType
+    """Freshness of the response; linearizable by default."""
+    def __init__(
+        self,
+        *,
+        page_size: _builtins.int = ...,
+        page_token: _builtins.str = ...,
+        consistency: _common_pb2.Consistency.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["consistency", b"consistency", "page_size", b"page_size", "page_token", b"page_token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListSchedulesRequest: _TypeAlias = ListSchedulesRequest  # noqa: Y015
+
+@_typing.final
+class ListSchedulesResponse(_message.Message):
+    """ListSchedulesResponse is one page."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SCHEDULES_FIELD_NUMBER: _builtins.int
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    next_page_token: _builtins.str
+    """Token of the next page; empty on the last."""
+    @_builtins.property
+    def schedules(self) -> _containers.RepeatedCompositeFieldContainer[Global___Schedule]:
+        """Schedules in the order of their names. Only this response has the payloads."""
+
+    def __init__(
+        self,
+        *,
+        schedules: _abc.Iterable[Global___Schedule] | None = ...,
+        next_page_token: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["next_page_token", b"next_page_token", "schedules", b"schedules"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListSchedulesResponse: _TypeAlias = ListSchedulesResponse  # noqa: Y015
+
+@_typing.final
+class WriteOutputRequest(_message.Message):
+    """WriteOutputRequest appends to a task's output."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    CLAIM_TOKEN_FIELD_NUMBER: _builtins.int
+    SESSION_ID_FIELD_NUMBER: _builtins.int
+    OFFSET_FIELD_NUMBER: _builtins.int
+    DATA_FIELD_NUMBER: _builtins.int
+    task_id: _builtins.str
+    """The task."""
+    claim_token: _builtins.int
+    """Token of the claim."""
+    session_id: _builtins.str
+    """Session that holds it."""
+    offset: _builtins.int
+    """Number of bytes that this attempt has written before data."""
+    data: _builtins.bytes
+    """The bytes to append."""
+    def __init__(
+        self,
+        *,
+        task_id: _builtins.str = ...,
+        claim_token: _builtins.int = ...,
+        session_id: _builtins.str = ...,
+        offset: _builtins.int = ...,
+        data: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "data", b"data", "offset", b"offset", "session_id", b"session_id", "task_id", b"task_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WriteOutputRequest: _TypeAlias = WriteOutputRequest  # noqa: Y015
+
+@_typing.final
+class WriteOutputResponse(_message.Message):
+    """WriteOutputResponse confirms a write."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WriteOutputResponse: _TypeAlias = WriteOutputResponse  # noqa: Y015
+
+@_typing.final
+class WatchOutputRequest(_message.Message):
+    """WatchOutputRequest says where to start reading."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    OFFSET_FIELD_NUMBER: _builtins.int
+    CLAIM_TOKEN_FIELD_NUMBER: _builtins.int
+    ONLY_EXISTING_FIELD_NUMBER: _builtins.int
+    INTERVAL_MS_FIELD_NUMBER: _builtins.int
+    task_id: _builtins.str
+    """The task."""
+    offset: _builtins.int
+    """Number of bytes to skip."""
+    claim_token: _builtins.int
+    """The attempt that offset refers to; 0 is the current one."""
+    only_existing: _builtins.bool
+    """Ends the stream after the output that exists now, even if the task is unfinished."""
+    interval_ms: _builtins.int
+    """Longest time without a message, in milliseconds, 100 to 60,000; 0 is 5,000."""
+    def __init__(
+        self,
+        *,
+        task_id: _builtins.str = ...,
+        offset: _builtins.int = ...,
+        claim_token: _builtins.int = ...,
+        only_existing: _builtins.bool = ...,
+        interval_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "interval_ms", b"interval_ms", "offset", b"offset", "only_existing", b"only_existing", "task_id", b"task_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WatchOutputRequest: _TypeAlias = WatchOutputRequest  # noqa: Y015
+
+@_typing.final
+class WatchOutputResponse(_message.Message):
+    """WatchOutputResponse is one piece of output. Without news, data is empty."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CLAIM_TOKEN_FIELD_NUMBER: _builtins.int
+    OFFSET_FIELD_NUMBER: _builtins.int
+    DATA_FIELD_NUMBER: _builtins.int
+    RESTARTED_FIELD_NUMBER: _builtins.int
+    LAST_FIELD_NUMBER: _builtins.int
+    TASK_FIELD_NUMBER: _builtins.int
+    claim_token: _builtins.int
+    """The attempt that wrote it; 0 before the first."""
+    offset: _builtins.int
+    """Position of data in the output of that attempt."""
+    data: _builtins.bytes
+    """At most 256 KiB. A piece may join or split writes, even within a character."""
+    restarted: _builtins.bool
+    """A new attempt has begun: discard all earlier output."""
+    last: _builtins.bool
+    """The stream ends after this message."""
+    @_builtins.property
+    def task(self) -> Global___Task:
+        """In the last message, the task with its result, without payload and history."""
+
+    def __init__(
+        self,
+        *,
+        claim_token: _builtins.int = ...,
+        offset: _builtins.int = ...,
+        data: _builtins.bytes = ...,
+        restarted: _builtins.bool = ...,
+        last: _builtins.bool = ...,
+        task: Global___Task | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["task", b"task"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "data", b"data", "last", b"last", "offset", b"offset", "restarted", b"restarted", "task", b"task"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WatchOutputResponse: _TypeAlias = WatchOutputResponse  # noqa: Y015

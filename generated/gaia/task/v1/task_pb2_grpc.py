@@ -167,6 +167,56 @@ class TaskServiceStub(object):
                 request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.ListBudgetsRequest.SerializeToString,
                 response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.ListBudgetsResponse.FromString,
                 _registered_method=True)
+        self.PauseTaskType = channel.unary_unary(
+                '/gaia.task.v1.TaskService/PauseTaskType',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.PauseTaskTypeRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.PauseTaskTypeResponse.FromString,
+                _registered_method=True)
+        self.ResumeTaskType = channel.unary_unary(
+                '/gaia.task.v1.TaskService/ResumeTaskType',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.ResumeTaskTypeRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.ResumeTaskTypeResponse.FromString,
+                _registered_method=True)
+        self.BulkUpdateTasks = channel.unary_unary(
+                '/gaia.task.v1.TaskService/BulkUpdateTasks',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.BulkUpdateTasksRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.BulkUpdateTasksResponse.FromString,
+                _registered_method=True)
+        self.PutSchedule = channel.unary_unary(
+                '/gaia.task.v1.TaskService/PutSchedule',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.PutScheduleRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.PutScheduleResponse.FromString,
+                _registered_method=True)
+        self.SetSchedulePaused = channel.unary_unary(
+                '/gaia.task.v1.TaskService/SetSchedulePaused',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.SetSchedulePausedRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.SetSchedulePausedResponse.FromString,
+                _registered_method=True)
+        self.TriggerSchedule = channel.unary_unary(
+                '/gaia.task.v1.TaskService/TriggerSchedule',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.TriggerScheduleRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.TriggerScheduleResponse.FromString,
+                _registered_method=True)
+        self.DeleteSchedule = channel.unary_unary(
+                '/gaia.task.v1.TaskService/DeleteSchedule',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.DeleteScheduleRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.DeleteScheduleResponse.FromString,
+                _registered_method=True)
+        self.ListSchedules = channel.unary_unary(
+                '/gaia.task.v1.TaskService/ListSchedules',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.ListSchedulesRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.ListSchedulesResponse.FromString,
+                _registered_method=True)
+        self.WriteOutput = channel.unary_unary(
+                '/gaia.task.v1.TaskService/WriteOutput',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.WriteOutputRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.WriteOutputResponse.FromString,
+                _registered_method=True)
+        self.WatchOutput = channel.unary_stream(
+                '/gaia.task.v1.TaskService/WatchOutput',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.WatchOutputRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.WatchOutputResponse.FromString,
+                _registered_method=True)
 
 
 class TaskServiceServicer(object):
@@ -370,6 +420,81 @@ class TaskServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def PauseTaskType(self, request, context):
+        """PauseTaskType stops new claims of one type. Running tasks finish, and new ones wait. A second
+        call replaces the reason and the end.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ResumeTaskType(self, request, context):
+        """ResumeTaskType ends the pause of a type. If there is none, it fails with NOT_FOUND.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def BulkUpdateTasks(self, request, context):
+        """BulkUpdateTasks cancels, requeues or deletes the tasks that match a filter and existed at the
+        first call. Each call changes at most 50 tasks: repeat it until next_page_token is empty.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def PutSchedule(self, request, context):
+        """PutSchedule creates or replaces a schedule. It runs with the caller's rights, for as long as
+        the caller has a valid token. An existing schedule keeps its status.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def SetSchedulePaused(self, request, context):
+        """SetSchedulePaused pauses or resumes a schedule. Due times during a pause create no task.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def TriggerSchedule(self, request, context):
+        """TriggerSchedule creates a task now, even if the schedule is paused or its last task is open.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def DeleteSchedule(self, request, context):
+        """DeleteSchedule removes a schedule. Its tasks stay.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListSchedules(self, request, context):
+        """ListSchedules reads schedules in the order of their names, a page at a time.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def WriteOutput(self, request, context):
+        """WriteOutput appends to the output of a claimed task. Beyond task.max_output_kib it fails with
+        OUT_OF_RANGE and the reason OUTPUT_TOO_LARGE. Each attempt starts with an empty output.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def WatchOutput(self, request, context):
+        """WatchOutput sends a task's output as it is written, and then the finished task. After a failure,
+        continue at any peer with the last message's claim_token, and its offset plus its data's length.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_TaskServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -497,6 +622,56 @@ def add_TaskServiceServicer_to_server(servicer, server):
                     servicer.ListBudgets,
                     request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.ListBudgetsRequest.FromString,
                     response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.ListBudgetsResponse.SerializeToString,
+            ),
+            'PauseTaskType': grpc.unary_unary_rpc_method_handler(
+                    servicer.PauseTaskType,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.PauseTaskTypeRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.PauseTaskTypeResponse.SerializeToString,
+            ),
+            'ResumeTaskType': grpc.unary_unary_rpc_method_handler(
+                    servicer.ResumeTaskType,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.ResumeTaskTypeRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.ResumeTaskTypeResponse.SerializeToString,
+            ),
+            'BulkUpdateTasks': grpc.unary_unary_rpc_method_handler(
+                    servicer.BulkUpdateTasks,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.BulkUpdateTasksRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.BulkUpdateTasksResponse.SerializeToString,
+            ),
+            'PutSchedule': grpc.unary_unary_rpc_method_handler(
+                    servicer.PutSchedule,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.PutScheduleRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.PutScheduleResponse.SerializeToString,
+            ),
+            'SetSchedulePaused': grpc.unary_unary_rpc_method_handler(
+                    servicer.SetSchedulePaused,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.SetSchedulePausedRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.SetSchedulePausedResponse.SerializeToString,
+            ),
+            'TriggerSchedule': grpc.unary_unary_rpc_method_handler(
+                    servicer.TriggerSchedule,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.TriggerScheduleRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.TriggerScheduleResponse.SerializeToString,
+            ),
+            'DeleteSchedule': grpc.unary_unary_rpc_method_handler(
+                    servicer.DeleteSchedule,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.DeleteScheduleRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.DeleteScheduleResponse.SerializeToString,
+            ),
+            'ListSchedules': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListSchedules,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.ListSchedulesRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.ListSchedulesResponse.SerializeToString,
+            ),
+            'WriteOutput': grpc.unary_unary_rpc_method_handler(
+                    servicer.WriteOutput,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.WriteOutputRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.WriteOutputResponse.SerializeToString,
+            ),
+            'WatchOutput': grpc.unary_stream_rpc_method_handler(
+                    servicer.WatchOutput,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.WatchOutputRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.WatchOutputResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -1182,6 +1357,276 @@ class TaskService(object):
             '/gaia.task.v1.TaskService/ListBudgets',
             gaia_dot_task_dot_v1_dot_task__pb2.ListBudgetsRequest.SerializeToString,
             gaia_dot_task_dot_v1_dot_task__pb2.ListBudgetsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def PauseTaskType(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/PauseTaskType',
+            gaia_dot_task_dot_v1_dot_task__pb2.PauseTaskTypeRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.PauseTaskTypeResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ResumeTaskType(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/ResumeTaskType',
+            gaia_dot_task_dot_v1_dot_task__pb2.ResumeTaskTypeRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.ResumeTaskTypeResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def BulkUpdateTasks(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/BulkUpdateTasks',
+            gaia_dot_task_dot_v1_dot_task__pb2.BulkUpdateTasksRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.BulkUpdateTasksResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def PutSchedule(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/PutSchedule',
+            gaia_dot_task_dot_v1_dot_task__pb2.PutScheduleRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.PutScheduleResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def SetSchedulePaused(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/SetSchedulePaused',
+            gaia_dot_task_dot_v1_dot_task__pb2.SetSchedulePausedRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.SetSchedulePausedResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def TriggerSchedule(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/TriggerSchedule',
+            gaia_dot_task_dot_v1_dot_task__pb2.TriggerScheduleRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.TriggerScheduleResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def DeleteSchedule(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/DeleteSchedule',
+            gaia_dot_task_dot_v1_dot_task__pb2.DeleteScheduleRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.DeleteScheduleResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ListSchedules(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/ListSchedules',
+            gaia_dot_task_dot_v1_dot_task__pb2.ListSchedulesRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.ListSchedulesResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def WriteOutput(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/WriteOutput',
+            gaia_dot_task_dot_v1_dot_task__pb2.WriteOutputRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.WriteOutputResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def WatchOutput(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_stream(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/WatchOutput',
+            gaia_dot_task_dot_v1_dot_task__pb2.WatchOutputRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.WatchOutputResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -117,6 +117,36 @@ class TaskServiceStub:
     """DeleteBudget removes a budget, so that its account has no cap."""
     ListBudgets: _grpc.UnaryUnaryMultiCallable[_task_pb2.ListBudgetsRequest, _task_pb2.ListBudgetsResponse]
     """ListBudgets reads budgets in the order of their accounts, a page at a time."""
+    PauseTaskType: _grpc.UnaryUnaryMultiCallable[_task_pb2.PauseTaskTypeRequest, _task_pb2.PauseTaskTypeResponse]
+    """PauseTaskType stops new claims of one type. Running tasks finish, and new ones wait. A second
+    call replaces the reason and the end.
+    """
+    ResumeTaskType: _grpc.UnaryUnaryMultiCallable[_task_pb2.ResumeTaskTypeRequest, _task_pb2.ResumeTaskTypeResponse]
+    """ResumeTaskType ends the pause of a type. If there is none, it fails with NOT_FOUND."""
+    BulkUpdateTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.BulkUpdateTasksRequest, _task_pb2.BulkUpdateTasksResponse]
+    """BulkUpdateTasks cancels, requeues or deletes the tasks that match a filter and existed at the
+    first call. Each call changes at most 50 tasks: repeat it until next_page_token is empty.
+    """
+    PutSchedule: _grpc.UnaryUnaryMultiCallable[_task_pb2.PutScheduleRequest, _task_pb2.PutScheduleResponse]
+    """PutSchedule creates or replaces a schedule. It runs with the caller's rights, for as long as
+    the caller has a valid token. An existing schedule keeps its status.
+    """
+    SetSchedulePaused: _grpc.UnaryUnaryMultiCallable[_task_pb2.SetSchedulePausedRequest, _task_pb2.SetSchedulePausedResponse]
+    """SetSchedulePaused pauses or resumes a schedule. Due times during a pause create no task."""
+    TriggerSchedule: _grpc.UnaryUnaryMultiCallable[_task_pb2.TriggerScheduleRequest, _task_pb2.TriggerScheduleResponse]
+    """TriggerSchedule creates a task now, even if the schedule is paused or its last task is open."""
+    DeleteSchedule: _grpc.UnaryUnaryMultiCallable[_task_pb2.DeleteScheduleRequest, _task_pb2.DeleteScheduleResponse]
+    """DeleteSchedule removes a schedule. Its tasks stay."""
+    ListSchedules: _grpc.UnaryUnaryMultiCallable[_task_pb2.ListSchedulesRequest, _task_pb2.ListSchedulesResponse]
+    """ListSchedules reads schedules in the order of their names, a page at a time."""
+    WriteOutput: _grpc.UnaryUnaryMultiCallable[_task_pb2.WriteOutputRequest, _task_pb2.WriteOutputResponse]
+    """WriteOutput appends to the output of a claimed task. Beyond task.max_output_kib it fails with
+    OUT_OF_RANGE and the reason OUTPUT_TOO_LARGE. Each attempt starts with an empty output.
+    """
+    WatchOutput: _grpc.UnaryStreamMultiCallable[_task_pb2.WatchOutputRequest, _task_pb2.WatchOutputResponse]
+    """WatchOutput sends a task's output as it is written, and then the finished task. After a failure,
+    continue at any peer with the last message's claim_token, and its offset plus its data's length.
+    """
 
 @_typing.type_check_only
 class TaskServiceAsyncStub(TaskServiceStub):
@@ -207,6 +237,36 @@ class TaskServiceAsyncStub(TaskServiceStub):
     """DeleteBudget removes a budget, so that its account has no cap."""
     ListBudgets: _aio.UnaryUnaryMultiCallable[_task_pb2.ListBudgetsRequest, _task_pb2.ListBudgetsResponse]  # type: ignore[assignment]
     """ListBudgets reads budgets in the order of their accounts, a page at a time."""
+    PauseTaskType: _aio.UnaryUnaryMultiCallable[_task_pb2.PauseTaskTypeRequest, _task_pb2.PauseTaskTypeResponse]  # type: ignore[assignment]
+    """PauseTaskType stops new claims of one type. Running tasks finish, and new ones wait. A second
+    call replaces the reason and the end.
+    """
+    ResumeTaskType: _aio.UnaryUnaryMultiCallable[_task_pb2.ResumeTaskTypeRequest, _task_pb2.ResumeTaskTypeResponse]  # type: ignore[assignment]
+    """ResumeTaskType ends the pause of a type. If there is none, it fails with NOT_FOUND."""
+    BulkUpdateTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.BulkUpdateTasksRequest, _task_pb2.BulkUpdateTasksResponse]  # type: ignore[assignment]
+    """BulkUpdateTasks cancels, requeues or deletes the tasks that match a filter and existed at the
+    first call. Each call changes at most 50 tasks: repeat it until next_page_token is empty.
+    """
+    PutSchedule: _aio.UnaryUnaryMultiCallable[_task_pb2.PutScheduleRequest, _task_pb2.PutScheduleResponse]  # type: ignore[assignment]
+    """PutSchedule creates or replaces a schedule. It runs with the caller's rights, for as long as
+    the caller has a valid token. An existing schedule keeps its status.
+    """
+    SetSchedulePaused: _aio.UnaryUnaryMultiCallable[_task_pb2.SetSchedulePausedRequest, _task_pb2.SetSchedulePausedResponse]  # type: ignore[assignment]
+    """SetSchedulePaused pauses or resumes a schedule. Due times during a pause create no task."""
+    TriggerSchedule: _aio.UnaryUnaryMultiCallable[_task_pb2.TriggerScheduleRequest, _task_pb2.TriggerScheduleResponse]  # type: ignore[assignment]
+    """TriggerSchedule creates a task now, even if the schedule is paused or its last task is open."""
+    DeleteSchedule: _aio.UnaryUnaryMultiCallable[_task_pb2.DeleteScheduleRequest, _task_pb2.DeleteScheduleResponse]  # type: ignore[assignment]
+    """DeleteSchedule removes a schedule. Its tasks stay."""
+    ListSchedules: _aio.UnaryUnaryMultiCallable[_task_pb2.ListSchedulesRequest, _task_pb2.ListSchedulesResponse]  # type: ignore[assignment]
+    """ListSchedules reads schedules in the order of their names, a page at a time."""
+    WriteOutput: _aio.UnaryUnaryMultiCallable[_task_pb2.WriteOutputRequest, _task_pb2.WriteOutputResponse]  # type: ignore[assignment]
+    """WriteOutput appends to the output of a claimed task. Beyond task.max_output_kib it fails with
+    OUT_OF_RANGE and the reason OUTPUT_TOO_LARGE. Each attempt starts with an empty output.
+    """
+    WatchOutput: _aio.UnaryStreamMultiCallable[_task_pb2.WatchOutputRequest, _task_pb2.WatchOutputResponse]  # type: ignore[assignment]
+    """WatchOutput sends a task's output as it is written, and then the finished task. After a failure,
+    continue at any peer with the last message's claim_token, and its offset plus its data's length.
+    """
 
 class TaskServiceServicer:
     """TaskService is the task queue. At any log index at most one attempt owns a task. Each attempt has
@@ -419,5 +479,85 @@ class TaskServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_task_pb2.ListBudgetsResponse, _abc.Awaitable[_task_pb2.ListBudgetsResponse]]:
         """ListBudgets reads budgets in the order of their accounts, a page at a time."""
+
+    def PauseTaskType(
+        self,
+        request: _task_pb2.PauseTaskTypeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.PauseTaskTypeResponse, _abc.Awaitable[_task_pb2.PauseTaskTypeResponse]]:
+        """PauseTaskType stops new claims of one type. Running tasks finish, and new ones wait. A second
+        call replaces the reason and the end.
+        """
+
+    def ResumeTaskType(
+        self,
+        request: _task_pb2.ResumeTaskTypeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.ResumeTaskTypeResponse, _abc.Awaitable[_task_pb2.ResumeTaskTypeResponse]]:
+        """ResumeTaskType ends the pause of a type. If there is none, it fails with NOT_FOUND."""
+
+    def BulkUpdateTasks(
+        self,
+        request: _task_pb2.BulkUpdateTasksRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.BulkUpdateTasksResponse, _abc.Awaitable[_task_pb2.BulkUpdateTasksResponse]]:
+        """BulkUpdateTasks cancels, requeues or deletes the tasks that match a filter and existed at the
+        first call. Each call changes at most 50 tasks: repeat it until next_page_token is empty.
+        """
+
+    def PutSchedule(
+        self,
+        request: _task_pb2.PutScheduleRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.PutScheduleResponse, _abc.Awaitable[_task_pb2.PutScheduleResponse]]:
+        """PutSchedule creates or replaces a schedule. It runs with the caller's rights, for as long as
+        the caller has a valid token. An existing schedule keeps its status.
+        """
+
+    def SetSchedulePaused(
+        self,
+        request: _task_pb2.SetSchedulePausedRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.SetSchedulePausedResponse, _abc.Awaitable[_task_pb2.SetSchedulePausedResponse]]:
+        """SetSchedulePaused pauses or resumes a schedule. Due times during a pause create no task."""
+
+    def TriggerSchedule(
+        self,
+        request: _task_pb2.TriggerScheduleRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.TriggerScheduleResponse, _abc.Awaitable[_task_pb2.TriggerScheduleResponse]]:
+        """TriggerSchedule creates a task now, even if the schedule is paused or its last task is open."""
+
+    def DeleteSchedule(
+        self,
+        request: _task_pb2.DeleteScheduleRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.DeleteScheduleResponse, _abc.Awaitable[_task_pb2.DeleteScheduleResponse]]:
+        """DeleteSchedule removes a schedule. Its tasks stay."""
+
+    def ListSchedules(
+        self,
+        request: _task_pb2.ListSchedulesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.ListSchedulesResponse, _abc.Awaitable[_task_pb2.ListSchedulesResponse]]:
+        """ListSchedules reads schedules in the order of their names, a page at a time."""
+
+    def WriteOutput(
+        self,
+        request: _task_pb2.WriteOutputRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.WriteOutputResponse, _abc.Awaitable[_task_pb2.WriteOutputResponse]]:
+        """WriteOutput appends to the output of a claimed task. Beyond task.max_output_kib it fails with
+        OUT_OF_RANGE and the reason OUTPUT_TOO_LARGE. Each attempt starts with an empty output.
+        """
+
+    def WatchOutput(
+        self,
+        request: _task_pb2.WatchOutputRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_task_pb2.WatchOutputResponse], _abc.AsyncIterator[_task_pb2.WatchOutputResponse]]:
+        """WatchOutput sends a task's output as it is written, and then the finished task. After a failure,
+        continue at any peer with the last message's claim_token, and its offset plus its data's length.
+        """
 
 def add_TaskServiceServicer_to_server(servicer: TaskServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -1,0 +1,179 @@
+"""Cancels, requeues and deletes tasks by a filter, a bounded number in each log entry.
+
+The state keeps nothing about a bulk action. Its page token holds the range of task numbers that is
+left, and the log time at which it began. So it can continue at any peer, and a repeated step does
+not requeue a task that has failed again since.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from itertools import islice, takewhile
+from typing import Final
+
+from gaia.command.v1 import command_pb2, query_pb2
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.state.base import page_tokens, refusal
+from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.tasks.dependencies import TaskDependencies
+from gaia_grpc.state.tasks.endings import TaskEndings
+from gaia_grpc.state.tasks.record import (
+    CANCELLED,
+    FAILED,
+    FINISHED_STATES,
+    OPEN_STATES,
+    Share,
+    State,
+    Task,
+    state_name,
+    task_number_of,
+)
+from gaia_grpc.state.tasks.store import TaskStore
+
+MAX_CHANGED: Final = 50
+"""Few enough that a write which arrives meanwhile hardly waits; `make bench ONLY=bulk`."""
+MAX_EXAMINED: Final = 1_000
+CANCEL: Final = task_pb2.BULK_ACTION_CANCEL
+REQUEUE: Final = task_pb2.BULK_ACTION_REQUEUE
+STATES: Final[Mapping[int, tuple[State, ...]]] = {
+    CANCEL: OPEN_STATES,
+    REQUEUE: (FAILED, CANCELLED),
+    task_pb2.BULK_ACTION_DELETE: FINISHED_STATES,
+}
+_NO_SHARE: Final = Share()
+_RANGE: Final = re.compile("([0-9]{1,20}) ([0-9]{1,20}) ([0-9]{1,20})")
+
+
+@dataclass(slots=True)
+class _Range:
+    """The task numbers that are left, both ends included."""
+
+    first: int
+    last: int
+    began_ms: int
+
+
+class BulkActions:
+    def __init__(
+        self,
+        context: Context,
+        store: TaskStore,
+        endings: TaskEndings,
+        dependencies: TaskDependencies,
+        check_room: Callable[[int], None],
+    ) -> None:
+        self._context = context
+        self._store = store
+        self._endings = endings
+        self._dependencies = dependencies
+        self._check_room = check_room
+
+    def update(self, body: task_pb2.BulkUpdateTasksRequest) -> command_pb2.CommandResult:
+        """Performs one step. A full queue ends it early, and refuses the next one."""
+        left = self._range(body, self._context.now_ms)
+        step = task_pb2.BulkUpdateTasksResponse()
+        for task in self._matching(body, left):
+            if step.count + step.skipped == MAX_CHANGED or not self._context.work.has_room():
+                break
+            if body.action == CANCEL:
+                self._endings.cancel(task, body.reason)
+            elif body.action == REQUEUE:
+                try:
+                    self._check_room(1)
+                except refusal.Refused:
+                    if step.count:
+                        break
+                    raise
+                if not self._dependencies.requeue_all([task]):
+                    step.skipped += 1
+                    continue
+            else:
+                self._store.delete(task)
+            step.count += 1
+        step.next_page_token = _token(body, left)
+        return command_pb2.CommandResult(bulk_update=step)
+
+    def count(self, body: task_pb2.BulkUpdateTasksRequest, now_ms: int) -> query_pb2.QueryResult:
+        left = self._range(body, now_ms)
+        found = query_pb2.TaskCount(page_token=_token(body, left, always=True))
+        found.count = len(list(self._matching(body, left)))
+        found.next_page_token = _token(body, left)
+        return query_pb2.QueryResult(count_tasks=found)
+
+    def _range(self, body: task_pb2.BulkUpdateTasksRequest, now_ms: int) -> _Range:
+        """Checks the request, and returns what is left of its tasks."""
+        states = STATES.get(body.action)
+        if states is None:
+            raise refusal.invalid("action", "action is required")
+        if not body.filter.ListFields():
+            raise refusal.invalid("filter", "the filter is empty, and would match every task")
+        if body.filter.state and body.filter.state not in states:
+            names = ", ".join(map(state_name, states))
+            raise refusal.invalid("filter.state", f"this action applies only to the states {names}")
+        if body.page_token:
+            numbers = _RANGE.fullmatch(page_tokens.decode(_selection(body), body.page_token))
+            if numbers is None:
+                raise refusal.invalid("page_token", "the page_token is not one of this action")
+            return _Range(*map(int, numbers.groups()))
+        if body.filter.task_id:
+            number = task_number_of(body.filter.task_id)
+            return _Range(number, min(number, self._store.last_number), now_ms)
+        return _Range(1, self._store.last_number, now_ms)
+
+    def _matching(self, body: task_pb2.BulkUpdateTasksRequest, left: _Range) -> Iterator[Task]:
+        """Yields the tasks of one step. Each leaves the range when the next one is asked for.
+
+        A cancellation begins with the newest. Otherwise a task would fail with its dependency
+        before its own turn, and become a dead letter.
+        """
+        store, newest_first = self._store, body.action == CANCEL
+        tasks = store.before(left.last + 1) if newest_first else store.after(left.first - 1)
+        # A list, since the action may drop tasks. That is also why each is looked up again.
+        in_range = takewhile(lambda task: left.first <= task.number <= left.last, tasks)
+        examined = list(islice(in_range, MAX_EXAMINED))
+        matches = self._test(body, left.began_ms)
+        for task in examined:
+            if matches(task) and store.numbered(task.number) is task:
+                yield task
+            if newest_first:
+                left.last = task.number - 1
+            else:
+                left.first = task.number + 1
+        if len(examined) < MAX_EXAMINED:
+            left.first = left.last + 1
+
+    def _test(self, body: task_pb2.BulkUpdateTasksRequest, began_ms: int) -> Callable[[Task], bool]:
+        wanted, sight = body.filter, self._context.sight
+        states = (wanted.state,) if wanted.state else STATES[body.action]
+        task_type, error_type, fair_key = wanted.task_type, wanted.error_type, wanted.fair_key
+        accounts = [each for each in (wanted.account, sight.school_id if sight else "") if each]
+        newest_ms = began_ms - wanted.older_than.ToMilliseconds()
+        newer_than_ms = wanted.newer_than.ToMilliseconds()
+        oldest_ms = began_ms - newer_than_ms if newer_than_ms else 0
+
+        def matches(task: Task) -> bool:
+            if task.state not in states or task_type not in ("", task.task_type):
+                return False
+            share, extra = task.share or _NO_SHARE, self._store.extras.get(task.number)
+            return (
+                oldest_ms <= task.create_ms <= newest_ms
+                and (task.state in OPEN_STATES or task.update_ms <= began_ms)
+                and error_type in ("", extra.error_type if extra else "")
+                and fair_key in ("", share.fair_key)
+                and all(each == share.account for each in accounts)
+            )
+
+        return matches
+
+
+def _selection(body: task_pb2.BulkUpdateTasksRequest) -> task_pb2.BulkUpdateTasksRequest:
+    return task_pb2.BulkUpdateTasksRequest(action=body.action, filter=body.filter)
+
+
+def _token(body: task_pb2.BulkUpdateTasksRequest, left: _Range, *, always: bool = False) -> str:
+    if left.first > left.last and not always:
+        return ""
+    return page_tokens.encode(_selection(body), f"{left.first} {left.last} {left.began_ms}")

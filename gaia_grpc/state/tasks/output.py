@@ -1,0 +1,62 @@
+"""The output of an attempt: bytes that only grow, so that an offset identifies each of them.
+
+A write names its offset, which makes a retry harmless. A reader's position is a claim token and an
+offset, which mean the same at every peer.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from gaia.command.v1 import command_pb2, query_pb2
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.common.usage_bounds import MAX_OUTPUT_PIECE_BYTES
+from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.base.refusal import refused
+from gaia_grpc.state.tasks.record import FINISHED_STATES, Task
+from gaia_grpc.state.tasks.store import TaskStore
+
+
+class TaskOutput:
+    def __init__(
+        self, context: Context, store: TaskStore, claimed: Callable[[str, int, str], Task]
+    ) -> None:
+        """`claimed` returns the task of a current claim, or raises `Refused`."""
+        self._context = context
+        self._store = store
+        self._claimed = claimed
+
+    def write(self, body: task_pb2.WriteOutputRequest) -> command_pb2.CommandResult:
+        """Appends the bytes that the output does not have yet."""
+        task = self._claimed(body.task_id, body.claim_token, body.session_id)
+        output, offset, data = task.output or b"", body.offset, body.data
+        if not 0 <= offset <= len(output) or not data.startswith(output[offset:][: len(data)]):
+            message = f"the write at {offset} does not continue the output of {len(output)} bytes"
+            details = {"size_bytes": str(len(output))}
+            raise refused(refusal.OUT_OF_RANGE, "OUTPUT_OFFSET", message, details=details)
+        if new := data[len(output) - offset :]:
+            max_kib = self._context.settings.integer("task.max_output_kib")
+            if len(output) + len(new) > max_kib << 10:
+                message = f"an attempt may write {max_kib} KiB of output (task.max_output_kib)"
+                raise refused(refusal.OUT_OF_RANGE, "OUTPUT_TOO_LARGE", message)
+            self._store.memory.admit_growth(len(new), "output")
+            self._store.append_output(task, new)
+        return command_pb2.CommandResult(done=command_pb2.Done())
+
+    def read(self, body: task_pb2.WatchOutputRequest, now_ms: int) -> query_pb2.QueryResult:
+        """Returns the next piece for a reader, which may be empty."""
+        del now_ms
+        task = self._store.existing(body.task_id)
+        result, output = query_pb2.QueryResult(), task.output or b""
+        piece = result.watch_output
+        piece.claim_token = task.claim_token
+        piece.restarted = body.claim_token not in (0, task.claim_token)
+        piece.offset = offset = 0 if piece.restarted else body.offset
+        piece.data = bytes(output[offset : offset + MAX_OUTPUT_PIECE_BYTES])
+        is_over = body.only_existing or task.state in FINISHED_STATES
+        if is_over and len(output) <= offset + MAX_OUTPUT_PIECE_BYTES:
+            piece.last = True
+            piece.task.CopyFrom(self._store.message(task, result=True))
+        return result
