@@ -8,12 +8,14 @@ import inspect
 import logging
 import threading
 from collections.abc import Awaitable, Callable, Iterable
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client._output_writer import TOO_LARGE
 from gaia_grpc.client.calls._text import clean_name, clean_text, counted
 from gaia_grpc.client.calls._usage import Usage
 from gaia_grpc.client.client import Client
@@ -204,7 +206,7 @@ class Attempt:
             await self.claim.verify()
         if self.claim.lost.is_set():
             return
-        work = asyncio.create_task(self._run_handler(self._handler))
+        work = asyncio.create_task(self._run_with_output(self._handler))
         self._work = self.claim.victim = work
         self._counters.busy += 1
         try:
@@ -252,6 +254,22 @@ class Attempt:
             self.claim.abandon(str(self._overrun))
             work.cancel()
             await self._fail(self._overrun)
+
+    async def _run_with_output(self, handler: TaskHandler) -> object:
+        """Stores the handler's last output while the claim is still being renewed."""
+        try:
+            result = await self._run_handler(handler)
+            if self.claim.output is not None:
+                await self.claim.output.flush()
+            return result
+        except Exception:
+            if self.claim.output is not None:
+                with suppress(GaiaError):  # the handler's own error says more
+                    await self.claim.output.flush()
+            raise
+        finally:
+            if self.claim.output is not None:
+                self.claim.output.close()
 
     async def _run_handler(self, handler: TaskHandler) -> object:
         kind = Job if handler.is_async else BlockingJob
@@ -321,6 +339,9 @@ class Attempt:
     async def _fail(self, error: BaseException, *, permanent: bool = False) -> None:
         text = error_text(error)
         permanent = permanent or isinstance(error, Fail | UndecodableError)
+        permanent = permanent or (
+            isinstance(error, GaiaError) and error.instance_reason == TOO_LARGE
+        )
         after_s = error.after if isinstance(error, Retry) else None
         is_planned = isinstance(error, Fail | Retry)
         is_news = not is_planned and error_type_of(error) != self.task.last_error_type

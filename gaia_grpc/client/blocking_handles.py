@@ -11,9 +11,11 @@ from gaia.lock.v1 import lock_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client._output_reader import OutputChunk, OutputStream
 from gaia_grpc.client.alerts import AlertListener
 from gaia_grpc.client.buffer import MetricsBuffer
 from gaia_grpc.client.calls._arguments import Seconds
+from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.counters import MetricsCounters
 from gaia_grpc.client.locks import HeldLock
 from gaia_grpc.client.portal import Closing, Facade, Items, Portal, blocking, direct, plain, wrapped
@@ -140,6 +142,28 @@ def watching(
 ) -> Callable[Concatenate[Facade[Any], P], BlockingWatch[Change]]:
     """Returns the same watch as an iterator that blocks until each message; close it."""
     return wrapped(method, BlockingWatch[Change])
+
+
+class BlockingOutput(Items[OutputChunk]):
+    """See `OutputStream`."""
+
+    def __init__(self, portal: Portal, inner: OutputStream) -> None:
+        """Made by `client.tasks.output(...)`."""
+        super().__init__(portal, inner)
+        self._output = inner
+
+    def next(self, timeout: Seconds | None = None) -> OutputChunk | None:
+        """See `OutputStream.next`."""
+        return self._portal.run(self._output.next(timeout))
+
+    def result(self, *, codec: Codec[Any] = BYTES) -> Any:
+        """See `OutputStream.result`."""
+        return self._portal.run(self._output.result(codec=codec))
+
+    @property
+    def task(self) -> task_pb2.Task | None:
+        """The task with its result; None until the last chunk has been read."""
+        return self._output.task
 
 
 class BlockingLock(Facade[HeldLock]):

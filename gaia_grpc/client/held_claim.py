@@ -19,6 +19,7 @@ from typing import Any
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client._output_writer import OutputWriter
 from gaia_grpc.client.calls._usage import Usage
 from gaia_grpc.client.client import Client
 from gaia_grpc.errors import (
@@ -33,6 +34,7 @@ from gaia_grpc.errors import (
 DEFAULT_CLAIM_S = 600.0
 SHORTEST_CLAIM_S = 0.03
 SHORTEST_CALL_S = 5.0
+OUTPUT_TIMEOUT_S = 60.0
 PROGRESS_EVERY_S = 1.0
 """Shortest time between reports of progress. Each costs a log entry, and only people read it."""
 DEADLINE_PAUSE_S = 0.25
@@ -67,6 +69,8 @@ class HeldClaim:
         """Cancelled when the claim is lost: the handler, or the report of its outcome."""
         self.usage: Usage | None = None
         """The sum of all that the handler has reported; None before the first report."""
+        self.output: OutputWriter | None = None
+        """None until the handler writes."""
         self._client = client
         self._draw = draw
         self._on_lost = on_lost
@@ -117,6 +121,21 @@ class HeldClaim:
         """Adds to the usage of the attempt. Any thread may call it."""
         with _ADDING:
             self.usage = usage if self.usage is None else self.usage + usage
+
+    def write(self, data: bytes) -> None:
+        """Adds to the output of the attempt. Any thread may call it."""
+        self.raise_if_lost()
+        with _ADDING:
+            self.output = self.output or OutputWriter(self.loop, self._send_output)
+        self.output.write(data)
+
+    async def _send_output(self, offset: int, data: bytes) -> None:
+        self.raise_if_lost()
+        try:
+            await self._client.tasks.write(self.task, data, offset=offset, timeout=OUTPUT_TIMEOUT_S)
+        except (StaleClaimError, NotFoundError) as error:
+            self.lose(error.message)
+            raise
 
     async def extend(self, checkpoint: bytes = b"", *, timeout: float) -> None:
         """Renews the claim. Only one call runs at a time, so that the latest checkpoint wins.

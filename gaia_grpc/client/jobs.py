@@ -179,6 +179,22 @@ class JobView:
         """Reports the progress, 0 to 1. The cluster gets it within about a second."""
         self._claim.set_progress(fraction)
 
+    def write(self, chunk: str | bytes) -> None:
+        """Appends to the output that callers read with `tasks.output`. Text is sent as UTF-8.
+
+        It does not wait. Small chunks are batched for at most 60 ms, and all are stored before the
+        attempt ends.
+
+        Raises:
+            StaleClaimError: the claim is lost.
+            DomainError: the cluster has refused earlier output, as beyond task.max_output_kib.
+        """
+        if not isinstance(chunk, str | bytes | bytearray | memoryview):
+            raise InvalidArgumentError(f"chunk must be text or bytes, not {type(chunk).__name__}")
+        self._claim.write(
+            chunk.encode(errors="replace") if isinstance(chunk, str) else bytes(chunk)
+        )
+
 
 class Job(JobView):
     """The job of an `async` handler."""

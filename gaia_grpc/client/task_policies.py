@@ -79,6 +79,35 @@ class TaskPolicies:
             timeout=timeout,
         )
 
+    async def pause(
+        self,
+        task_type: str,
+        reason: str,
+        *,
+        duration: Seconds | None = None,
+        request_id: str = "",
+        timeout: Seconds | None = None,
+    ) -> task_pb2.PauseTaskTypeResponse:
+        """Pauses a type until `resume`, or for `duration` seconds. Running tasks finish."""
+        request = task_pb2.PauseTaskTypeRequest(
+            task_type=task_type,
+            reason=reason,
+            duration=optional_duration(duration),
+            request_id=request_id,
+        )
+        return await self._connection.call(
+            lambda peer: peer.tasks.PauseTaskType, request, timeout=timeout
+        )
+
+    async def resume(
+        self, task_type: str, *, request_id: str = "", timeout: Seconds | None = None
+    ) -> task_pb2.ResumeTaskTypeResponse:
+        """Ends the pause of a type; raises `NotFoundError` if it is not paused."""
+        request = task_pb2.ResumeTaskTypeRequest(task_type=task_type, request_id=request_id)
+        return await self._connection.call(
+            lambda peer: peer.tasks.ResumeTaskType, request, timeout=timeout
+        )
+
     def policies(
         self, *, page_size: int = 1_000, consistency: Consistency = LINEARIZABLE
     ) -> AsyncIterator[task_pb2.TaskPolicy]:

@@ -6,6 +6,7 @@ from collections.abc import AsyncIterator
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client._output_reader import OutputStream
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
@@ -84,6 +85,32 @@ class TaskReads(TaskPolicies):
             ),
             timeout=timeout,
         )
+
+    def output(
+        self,
+        task: TaskRef,
+        *,
+        offset: int = 0,
+        claim_token: int = 0,
+        follow: bool = True,
+        timeout: Seconds | None = None,
+    ) -> OutputStream:
+        """Returns what the task's handler writes with `job.write`; see `OutputStream`.
+
+        Args:
+            task: the task.
+            offset: number of bytes to skip.
+            claim_token: the attempt that `offset` refers to; by default the current one.
+            follow: with False, the stream ends after the output that exists now.
+            timeout: seconds without a response from any peer before an error; None never gives up.
+        """
+        request = task_pb2.WatchOutputRequest(
+            task_id=task_id_of(task, "task"),
+            offset=offset,
+            claim_token=claim_token,
+            only_existing=not follow,
+        )
+        return OutputStream(self._connection, request, timeout)
 
     def watch(
         self,

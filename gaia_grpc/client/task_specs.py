@@ -23,6 +23,7 @@ offer_id(
     task_pb2.GetTaskResponse,
     task_pb2.CancelTaskResponse,
     task_pb2.RequeueTaskResponse,
+    task_pb2.TriggerScheduleResponse,
 )
 
 

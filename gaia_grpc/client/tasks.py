@@ -9,13 +9,13 @@ from typing import Any, TypeVar, overload
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client._bulk import BulkActions
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls._series import OWN_ID
 from gaia_grpc.client.calls._text import clean_name, clean_text
 from gaia_grpc.client.calls._usage import Usage, optional_usage
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.resources import duration
-from gaia_grpc.client.task_reads import TaskReads
 from gaia_grpc.client.task_results import finished, result_of
 from gaia_grpc.client.task_specs import (
     TaskRef,
@@ -34,7 +34,7 @@ Result = TypeVar("Result")
 
 
 @checked_api
-class TasksApi(TaskReads):
+class TasksApi(BulkActions):
     """Calls of TaskService: for apps that enqueue tasks, and for workers that claim them."""
 
     async def enqueue(
@@ -262,6 +262,24 @@ class TasksApi(TaskReads):
                 request_id=OWN_ID,
             ),
             timeout=timeout,
+        )
+
+    async def write(
+        self, task: task_pb2.Task, data: bytes, *, offset: int, timeout: Seconds | None = None
+    ) -> task_pb2.WriteOutputResponse:
+        """Appends to the output of a claimed task, which has `offset` bytes so far.
+
+        Handlers use `job.write` instead.
+        """
+        request = task_pb2.WriteOutputRequest(
+            task_id=task.task_id,
+            claim_token=task.claim_token,
+            session_id=task.claimed_by,
+            offset=offset,
+            data=data,
+        )
+        return await self._connection.call(
+            lambda peer: peer.tasks.WriteOutput, request, timeout=timeout
         )
 
     async def complete(

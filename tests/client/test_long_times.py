@@ -78,6 +78,22 @@ async def test_a_long_wait_for_a_worker_and_a_long_handler_give_one_result():
 
 
 @in_virtual_time
+async def test_a_reader_outlasts_a_long_silence_of_the_handler_on_one_stream():
+    async with TwinCluster() as cluster, cluster.client() as app, cluster.client() as host:
+        worker = Worker(host, name="tutor")
+
+        @worker.task
+        async def tutor(job):
+            job.write("Let me think")
+            await long_time()
+            job.write(": yes")
+
+        async with worker, app.tasks.output(await app.tasks.enqueue("tutor")) as output:
+            assert [each.text async for each in output] == ["Let me think", ": yes"]
+            assert output.reconnects == 0
+
+
+@in_virtual_time
 async def test_a_worker_that_was_idle_for_long_gets_the_next_task_at_once():
     async with TwinCluster() as cluster, cluster.client() as app, cluster.client() as host:
         worker = Worker(host, name="grader")

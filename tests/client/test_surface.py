@@ -51,6 +51,8 @@ def test_the_public_names_are_pinned() -> None:
         "MetricsApi",
         "MetricsBuffer",
         "MetricsCounters",
+        "OutputChunk",
+        "OutputStream",
         "OwnClassesApi",
         "Pause",
         "Peer",
@@ -60,6 +62,7 @@ def test_the_public_names_are_pinned() -> None:
         "ReadingApp",
         "Release",
         "Retry",
+        "SchedulesApi",
         "SchoolsApi",
         "SessionsApi",
         "SetView",
@@ -75,6 +78,7 @@ def test_the_public_names_are_pinned() -> None:
         "connect_blocking",
         "current_job",
         "new_task",
+        "task_filter",
     ]
     assert all(hasattr(sdk, name) for name in sdk.__all__)
 

@@ -33,6 +33,7 @@ METHODS: dict[type[Message], tuple[str, type[Message]]] = {
     task_pb2.CompleteTaskRequest: (f"{_TASKS}CompleteTask", task_pb2.CompleteTaskResponse),
     task_pb2.ExtendClaimRequest: (f"{_TASKS}ExtendClaim", task_pb2.ExtendClaimResponse),
     task_pb2.FailTaskRequest: (f"{_TASKS}FailTask", task_pb2.FailTaskResponse),
+    task_pb2.WriteOutputRequest: (f"{_TASKS}WriteOutput", task_pb2.WriteOutputResponse),
     session_pb2.HeartbeatRequest: (
         "/gaia.session.v1.SessionService/Heartbeat", session_pb2.HeartbeatResponse
     ),

@@ -1,0 +1,99 @@
+"""Typed calls that cancel, requeue and delete tasks by a filter."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client.calls._arguments import Seconds, checked_api, names_bad_arguments
+from gaia_grpc.client.calls._text import clean_name
+from gaia_grpc.client.connection import Connection
+from gaia_grpc.client.task_reads import TaskReads
+from gaia_grpc.client.task_specs import TaskRef, optional_duration, task_id_of
+
+
+@names_bad_arguments
+def task_filter(
+    *,
+    task_type: str = "",
+    state: task_pb2.TaskState.ValueType = task_pb2.TASK_STATE_UNSPECIFIED,
+    error_type: str = "",
+    older_than: Seconds | None = None,
+    newer_than: Seconds | None = None,
+    account: str = "",
+    fair_key: str = "",
+    task_id: TaskRef = "",
+) -> task_pb2.TaskFilter:
+    """Returns a filter for `cancel_all`, `requeue_all` and `delete_all`.
+
+    A task must match all that is set. Its age counts from its creation.
+    """
+    return task_pb2.TaskFilter(
+        task_type=task_type,
+        state=state,
+        error_type=error_type,
+        older_than=optional_duration(older_than),
+        newer_than=optional_duration(newer_than),
+        account=account,
+        fair_key=fair_key,
+        task_id=task_id_of(task_id) if task_id else "",
+    )
+
+
+async def update_all(
+    connection: Connection,
+    request: task_pb2.BulkUpdateTasksRequest,
+    on_step: Callable[[int], object] = lambda count: None,
+) -> task_pb2.BulkUpdateTasksResponse:
+    """Makes all steps of a bulk action; returns their sums. `on_step` gets each step's count."""
+    count = skipped = 0
+    while True:
+        request.request_id = ""
+        step: task_pb2.BulkUpdateTasksResponse = await connection.call(
+            lambda peer: peer.tasks.BulkUpdateTasks, request
+        )
+        on_step(step.count + step.skipped)
+        count, skipped = count + step.count, skipped + step.skipped
+        if request.dry_run or not step.next_page_token:
+            step.count, step.skipped = count, skipped
+            return step
+        request.page_token = step.next_page_token
+
+
+@checked_api
+class BulkActions(TaskReads):
+    """The part of `TasksApi` for bulk actions. In a secure cluster they need an operator."""
+
+    async def cancel_all(
+        self, tasks: task_pb2.TaskFilter, reason: str = "", *, dry_run: bool = False
+    ) -> task_pb2.BulkUpdateTasksResponse:
+        """Cancels the unfinished tasks that match a `task_filter` and exist now.
+
+        The response's `count` says how many. With `dry_run` they are only counted.
+        """
+        request = task_pb2.BulkUpdateTasksRequest(
+            action=task_pb2.BULK_ACTION_CANCEL,
+            filter=tasks,
+            reason=clean_name(reason),
+            dry_run=dry_run,
+        )
+        return await update_all(self._connection, request)
+
+    async def requeue_all(
+        self, tasks: task_pb2.TaskFilter, *, dry_run: bool = False
+    ) -> task_pb2.BulkUpdateTasksResponse:
+        """Requeues the matching tasks that are FAILED or CANCELLED now; see `cancel_all`."""
+        request = task_pb2.BulkUpdateTasksRequest(
+            action=task_pb2.BULK_ACTION_REQUEUE, filter=tasks, dry_run=dry_run
+        )
+        return await update_all(self._connection, request)
+
+    async def delete_all(
+        self, tasks: task_pb2.TaskFilter, *, dry_run: bool = False
+    ) -> task_pb2.BulkUpdateTasksResponse:
+        """Deletes the matching tasks that are finished now; see `cancel_all`."""
+        request = task_pb2.BulkUpdateTasksRequest(
+            action=task_pb2.BULK_ACTION_DELETE, filter=tasks, dry_run=dry_run
+        )
+        return await update_all(self._connection, request)

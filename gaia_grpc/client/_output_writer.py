@@ -1,0 +1,101 @@
+"""Collects what a handler writes, and sends it in order, one call at a time."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from collections.abc import Awaitable, Callable
+
+from gaia_grpc.errors import DomainError, GaiaError, OutOfRangeError
+
+BATCH_S = 0.06
+"""All handlers of a process send at multiples of this time, so their calls share a log entry."""
+RETRY_S = 1.0
+MAX_WRITE_BYTES = 256 << 10
+MAX_UNSENT_BYTES = 8 << 20
+"""The highest value of task.max_output_kib, so more could never be stored."""
+TOO_LARGE = "OUTPUT_TOO_LARGE"
+
+
+class OutputWriter:
+    """The output of one attempt. Any thread may call `write`; the rest belongs to the loop."""
+
+    def __init__(
+        self, loop: asyncio.AbstractEventLoop, send: Callable[[int, bytes], Awaitable[object]]
+    ) -> None:
+        """`send` stores bytes at an offset."""
+        self._loop = loop
+        self._send = send
+        self._lock = threading.Lock()
+        self._unsent = bytearray()
+        self._offset = 0
+        self._timer: asyncio.TimerHandle | None = None
+        self._sending: asyncio.Task[None] | None = None
+        self._error: GaiaError | None = None
+        self._is_error_known = False
+        self._is_closed = False
+
+    def write(self, data: bytes) -> None:
+        """Raises the error with which the cluster has refused earlier output."""
+        with self._lock:
+            if len(self._unsent) + len(data) > MAX_UNSENT_BYTES:
+                message = "the output is too large (task.max_output_kib)"
+                self._error = self._error or OutOfRangeError(message, reason=TOO_LARGE)
+            if self._error is not None:
+                self._is_error_known = True
+                raise self._error
+            is_first = not self._unsent
+            self._unsent += data
+        if is_first and data:
+            self._loop.call_soon_threadsafe(self._plan)
+
+    async def flush(self) -> None:
+        """Waits until all is stored. Raises a refusal that `write` has not raised yet."""
+        self._begin()
+        while self._sending is not None:
+            await self._sending
+            self._begin()
+        if self._error is not None and not self._is_error_known:
+            raise self._error
+
+    def close(self) -> None:
+        """Drops what is unsent: the attempt is over."""
+        self._is_closed = True
+        if self._sending is not None:
+            self._sending.cancel()
+
+    def _plan(self) -> None:
+        if self._timer is None and self._unsent:
+            self._timer = self._loop.call_later(-self._loop.time() % BATCH_S, self._begin)
+
+    def _begin(self) -> None:
+        if self._timer is not None:
+            self._timer.cancel()
+            self._timer = None
+        if self._unsent and self._sending is None and not self._is_closed:
+            self._sending = self._loop.create_task(self._send_batch())
+
+    async def _send_batch(self) -> None:
+        """Sends what is there now. After an outage, the offset makes the retry harmless."""
+        end = self._offset + len(self._unsent)
+        try:
+            while self._offset < end:
+                with self._lock:
+                    data = bytes(self._unsent[:MAX_WRITE_BYTES])
+                try:
+                    await self._send(self._offset, data)
+                except DomainError:
+                    raise
+                except GaiaError:
+                    await asyncio.sleep(RETRY_S)
+                    continue
+                self._offset += len(data)
+                with self._lock:
+                    del self._unsent[: len(data)]
+        except DomainError as error:
+            with self._lock:
+                self._error = error
+                self._unsent.clear()
+        finally:
+            self._sending = None
+        self._plan()

@@ -1,0 +1,114 @@
+"""Typed calls for schedules."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+from typing import Literal
+
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client.calls._arguments import Seconds, checked_api
+from gaia_grpc.client.calls.pages import pages
+from gaia_grpc.client.connection import Connection
+from gaia_grpc.client.resources import LINEARIZABLE, Consistency
+from gaia_grpc.client.task_specs import new_tasks, optional_duration
+from gaia_grpc.errors import InvalidArgumentError
+
+MISSED_RUNS = {
+    "latest": task_pb2.MISSED_RUNS_LATEST,
+    "all": task_pb2.MISSED_RUNS_ALL,
+    "none": task_pb2.MISSED_RUNS_NONE,
+}
+
+
+@checked_api
+class SchedulesApi:
+    """Schedules: each creates a task at its due times."""
+
+    def __init__(self, connection: Connection) -> None:
+        self._connection = connection
+
+    async def put(
+        self,
+        name: str,
+        task: task_pb2.NewTask | str,
+        *,
+        every: Seconds | None = None,
+        cron: str = "",
+        time_zone: str = "",
+        allow_overlap: bool = False,
+        missed_runs: Literal["latest", "all", "none"] = "latest",
+        request_id: str = "",
+        timeout: Seconds | None = None,
+    ) -> task_pb2.PutScheduleResponse:
+        """Creates or replaces a schedule. A program may do this at each start: no run is lost.
+
+        Args:
+            name: the name of the schedule.
+            task: the template of its tasks, from `new_task`, or only their type.
+            every: seconds between runs, at least 1. Set either this or `cron`.
+            cron: minute, hour, day of month, month and day of week, like `30 2 * * MON-FRI`.
+            time_zone: that of `cron`, like `Europe/Berlin`; by default UTC.
+            allow_overlap: creates a task even if the last one is unfinished.
+            missed_runs: which runs are made up after an outage.
+            request_id: makes a repeated call of yours safe; by default a new one.
+            timeout: seconds for the whole call.
+        """
+        if missed_runs not in MISSED_RUNS:
+            raise InvalidArgumentError(f"missed_runs is not latest, all or none: {missed_runs!r}")
+        schedule = task_pb2.Schedule(
+            name=name,
+            task=new_tasks([task])[0],
+            interval=optional_duration(every),
+            cron=cron,
+            time_zone=time_zone,
+            allow_overlap=allow_overlap,
+            missed_runs=MISSED_RUNS[missed_runs],
+        )
+        request = task_pb2.PutScheduleRequest(schedule=schedule, request_id=request_id)
+        return await self._connection.call(
+            lambda peer: peer.tasks.PutSchedule, request, timeout=timeout
+        )
+
+    async def pause(
+        self, name: str, *, request_id: str = "", timeout: Seconds | None = None
+    ) -> task_pb2.SetSchedulePausedResponse:
+        """Pauses a schedule. Runs during the pause are not made up."""
+        request = task_pb2.SetSchedulePausedRequest(name=name, paused=True, request_id=request_id)
+        return await self._connection.call(
+            lambda peer: peer.tasks.SetSchedulePaused, request, timeout=timeout
+        )
+
+    async def resume(
+        self, name: str, *, request_id: str = "", timeout: Seconds | None = None
+    ) -> task_pb2.SetSchedulePausedResponse:
+        """Lets a paused schedule run again, from its next due time."""
+        request = task_pb2.SetSchedulePausedRequest(name=name, request_id=request_id)
+        return await self._connection.call(
+            lambda peer: peer.tasks.SetSchedulePaused, request, timeout=timeout
+        )
+
+    async def trigger(
+        self, name: str, *, request_id: str = "", timeout: Seconds | None = None
+    ) -> task_pb2.TriggerScheduleResponse:
+        """Creates a task now, even if the schedule is paused or its last task is unfinished."""
+        request = task_pb2.TriggerScheduleRequest(name=name, request_id=request_id)
+        return await self._connection.call(
+            lambda peer: peer.tasks.TriggerSchedule, request, timeout=timeout
+        )
+
+    async def delete(
+        self, name: str, *, request_id: str = "", timeout: Seconds | None = None
+    ) -> task_pb2.DeleteScheduleResponse:
+        """Deletes a schedule, but not its tasks; raises `NotFoundError` if there is none."""
+        request = task_pb2.DeleteScheduleRequest(name=name, request_id=request_id)
+        return await self._connection.call(
+            lambda peer: peer.tasks.DeleteSchedule, request, timeout=timeout
+        )
+
+    def list(
+        self, *, page_size: int = 1_000, consistency: Consistency = LINEARIZABLE
+    ) -> AsyncIterator[task_pb2.Schedule]:
+        """Yields all schedules with their next times, in the order of their names."""
+        request = task_pb2.ListSchedulesRequest(page_size=page_size, consistency=consistency)
+        return pages(self._connection, lambda peer: peer.tasks.ListSchedules, request, "schedules")
