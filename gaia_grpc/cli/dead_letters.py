@@ -8,6 +8,7 @@ from typing import Annotated
 import typer
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.cli import bulk
 from gaia_grpc.cli.ask import ask
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import (
@@ -31,15 +32,10 @@ from gaia_grpc.cli.task_view import show_task
 from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, DomainError
 
-TypeOption = Annotated[str, typer.Option("--type", help="Only tasks of this type.")]
-ErrorTypeOption = Annotated[
-    str, typer.Option("--error-type", help="Only tasks whose last error has this type.")
-]
-
 
 def list_dead(
-    task_type: TypeOption = "",
-    error_type: ErrorTypeOption = "",
+    task_type: bulk.TypeOption = "",
+    error_type: bulk.ErrorTypeOption = "",
     limit: LimitOption = 100,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
@@ -77,22 +73,37 @@ def requeue_tasks(
     failed: Annotated[
         bool, typer.Option("--failed", help="All dead letters that match --type and --error-type.")
     ] = False,
-    task_type: TypeOption = "",
-    error_type: ErrorTypeOption = "",
+    task_type: bulk.TypeOption = "",
+    error_type: bulk.ErrorTypeOption = "",
     with_dependents: Annotated[
         bool, typer.Option("--with-dependents", help="Also tasks that failed because of these.")
     ] = False,
+    state: bulk.StateOption = "",
+    older_than: bulk.OlderOption = None,
+    newer_than: bulk.NewerOption = None,
+    account: bulk.AccountOption = "",
+    fair_key: bulk.FairKeyOption = "",
+    dry_run: bulk.DryRunOption = False,
+    yes: bulk.YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Put failed or cancelled tasks back in the queue.
+    """Put failed or cancelled tasks back in the queue: by id, or all that match a filter.
 
     If a task can't be requeued, the command says why, continues with the others and exits with 1.
     """
+    tasks = bulk.make_filter(
+        task_type, state, error_type, older_than, newer_than, account, fair_key
+    )
+    if not (task_ids or failed or with_dependents):
+        bulk.run_bulk(cluster, "requeue", tasks, dry_run=dry_run, yes=yes, json_output=json_output)
+        return
     if bool(task_ids) == failed:
         raise ConfigError("name the tasks, or all dead letters with --failed (not both)")
-    if not failed and (task_type or error_type):
-        raise ConfigError("--type and --error-type go with --failed")
+    if task_ids and (tasks.ListFields() or dry_run):
+        raise ConfigError("a filter and --dry-run do not go with ids of tasks")
+    if state or older_than or newer_than or account or fair_key or dry_run:
+        raise ConfigError("only --type and --error-type go with --failed: use --state failed")
     named = task_ids or []
     if len(named) == 1:
         request = task_pb2.RequeueTaskRequest(task_id=named[0], include_dependents=with_dependents)

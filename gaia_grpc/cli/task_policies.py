@@ -1,4 +1,4 @@
-"""`gaia tasks policy`: retries, timeouts and retention of a task type."""
+"""`gaia tasks policy`, `pause` and `resume`: retries, retention and the pause of a task type."""
 
 from __future__ import annotations
 
@@ -20,7 +20,9 @@ from gaia_grpc.cli.output import (
     print_cut_off,
     print_json,
     print_table,
+    printable,
 )
+from gaia_grpc.cli.task_view import pause_text
 
 app = typer.Typer(help="Retry rules of task types.", cls=ListByDefault, rich_markup_mode=None)
 
@@ -44,6 +46,9 @@ def list_policies(
         print_json(found)
         return
     print_table(COLUMNS, map(_cells, found.policies), "no policies: the task settings apply")
+    for policy in found.policies:
+        if policy.HasField("pause"):
+            _show_pause(policy.pause)
     print_cut_off(found, len(found.policies), "")
 
 
@@ -114,6 +119,41 @@ def delete_policy(
         print_json(deleted)
     else:
         print(f"the task settings apply to {deleted.task_type} again")
+
+
+def pause_type(
+    task_type: TypeArgument,
+    reason: Annotated[str, typer.Option("--reason", help="Why, for whoever finds the pause.")],
+    length: Annotated[
+        str | None, typer.Option("--for", help="Resume by itself after this time, e.g. 2h.")
+    ] = None,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Pause a type of tasks. Running tasks finish, and all others wait."""
+    request = task_pb2.PauseTaskTypeRequest(
+        task_type=task_type, reason=reason, duration=parse_duration("--for", length)
+    )
+    pause = ask(cluster, lambda peer: peer.tasks.PauseTaskType, request).pause
+    (print_json if json_output else _show_pause)(pause)
+
+
+def resume_type(
+    task_type: TypeArgument,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """End the pause of a type."""
+    request = task_pb2.ResumeTaskTypeRequest(task_type=task_type)
+    pause = ask(cluster, lambda peer: peer.tasks.ResumeTaskType, request).pause
+    if json_output:
+        print_json(pause)
+    else:
+        print(f"{pause.task_type} is resumed")
+
+
+def _show_pause(pause: task_pb2.TaskTypePause) -> None:
+    print(printable(f"{pause.task_type} is {pause_text(pause)}"))
 
 
 def _cells(policy: task_pb2.TaskPolicy) -> tuple[object, ...]:

@@ -1,4 +1,4 @@
-"""Prints one task with all its fields."""
+"""Prints one task with all its fields, and has the words for states and pauses."""
 
 from __future__ import annotations
 
@@ -15,6 +15,9 @@ from gaia_grpc.cli.output import (
     print_table,
     time_text,
 )
+from gaia_grpc.errors import ConfigError
+
+STATES = "pending, scheduled, blocked, claimed, completed, failed or cancelled"
 
 
 def show_task(task: task_pb2.Task, json_output: bool) -> None:
@@ -56,6 +59,19 @@ def show_task(task: task_pb2.Task, json_output: bool) -> None:
             ),
             "",
         )
+
+
+def parse_state(word: str) -> task_pb2.TaskState.ValueType:
+    """Returns the value of `--state`; without a word, that for any."""
+    try:
+        return task_pb2.TaskState.Value(f"TASK_STATE_{(word or 'unspecified').upper()}")
+    except ValueError as error:
+        raise ConfigError(f"--state: {word!r} is not {STATES}") from error
+
+
+def pause_text(pause: task_pb2.TaskTypePause) -> str:
+    end = f" until {time_text(pause.end_time)}" if pause.HasField("end_time") else ""
+    return f"paused since {time_text(pause.start_time)}{end} UTC: {pause.reason}"
 
 
 def retries_text(task: task_pb2.Task, between: str) -> str:

@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.cli import task_policies
+from gaia_grpc.cli import bulk, task_policies
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.dead_letters import list_dead, requeue_tasks
@@ -33,14 +33,14 @@ from gaia_grpc.cli.output import (
     print_table,
     printable,
 )
-from gaia_grpc.cli.task_view import retries_text, show_task, usage_text
+from gaia_grpc.cli.task_output import show_output
+from gaia_grpc.cli.task_view import STATES, parse_state, retries_text, show_task, usage_text
 from gaia_grpc.client.task_results import result_of
 from gaia_grpc.errors import ConfigError
 
 app = typer.Typer(help="The task queue.", cls=ListByDefault, rich_markup_mode=None)
 app.add_typer(task_policies.app, name="policy")
 
-STATES = "pending, scheduled, blocked, claimed, completed, failed or cancelled"
 TaskArgument = Annotated[str, typer.Argument(metavar="TASK_ID")]
 
 
@@ -59,7 +59,7 @@ def list_tasks(
     json_output: JsonOption = False,
 ) -> None:
     """List tasks by id."""
-    request = task_pb2.ListTasksRequest(task_type=task_type, state=_state(state))
+    request = task_pb2.ListTasksRequest(task_type=task_type, state=parse_state(state))
     found = ask_all(cluster, lambda peer: peer.tasks.ListTasks, request, "tasks", limit)
     if json_output:
         print_json(found)
@@ -98,7 +98,7 @@ def watch_tasks(
 
     If a peer fails, the command continues at another one.
     """
-    chosen = _state(state)
+    chosen = parse_state(state)
     follow(
         cluster,
         lambda client: client.tasks.watch(
@@ -214,12 +214,37 @@ def enqueue_task(
 
 @app.command("cancel")
 def cancel_task(
-    task_id: TaskArgument,
+    task_id: Annotated[str, typer.Argument(metavar="[TASK_ID]")] = "",
     reason: Annotated[str, typer.Option("--reason", help="The reason, as free text.")] = "",
+    task_type: bulk.TypeOption = "",
+    error_type: bulk.ErrorTypeOption = "",
+    state: bulk.StateOption = "",
+    older_than: bulk.OlderOption = None,
+    newer_than: bulk.NewerOption = None,
+    account: bulk.AccountOption = "",
+    fair_key: bulk.FairKeyOption = "",
+    dry_run: bulk.DryRunOption = False,
+    yes: bulk.YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Cancel a task."""
+    """Cancel a task, or all unfinished tasks that match a filter."""
+    tasks = bulk.make_filter(
+        task_type, state, error_type, older_than, newer_than, account, fair_key
+    )
+    if not task_id:
+        bulk.run_bulk(
+            cluster,
+            "cancel",
+            tasks,
+            dry_run=dry_run,
+            yes=yes,
+            json_output=json_output,
+            reason=reason,
+        )
+        return
+    if tasks.ListFields() or dry_run:
+        raise ConfigError("a filter and --dry-run do not go with a task's id")
     request = task_pb2.CancelTaskRequest(task_id=task_id, reason=reason)
     show_task(ask(cluster, lambda peer: peer.tasks.CancelTask, request).task, json_output)
 
@@ -250,6 +275,10 @@ def wait_for_task(
 
 app.command("dead")(list_dead)
 app.command("requeue")(requeue_tasks)
+app.command("delete")(bulk.delete_tasks)
+app.command("output")(show_output)
+app.command("pause")(task_policies.pause_type)
+app.command("resume")(task_policies.resume_type)
 
 
 @app.command("stats")
@@ -260,16 +289,9 @@ def queue_stats(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOptio
         print_json(stats)
         return
     rows = {field.name: getattr(stats, field.name) for field in stats.DESCRIPTOR.fields}
+    del rows["pauses"]
     rows["usage_total"] = usage_text(stats.usage_total)
     print_table(("COUNT", "VALUE"), rows.items(), "")
-
-
-def _state(word: str) -> task_pb2.TaskState.ValueType:
-    """Returns the value of `--state`; without a word, that for any."""
-    try:
-        return task_pb2.TaskState.Value(f"TASK_STATE_{(word or 'unspecified').upper()}")
-    except ValueError as error:
-        raise ConfigError(f"--state: {word!r} is not {STATES}") from error
 
 
 def _watched_cells(task: task_pb2.Task) -> tuple[object, ...]:

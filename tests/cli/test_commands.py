@@ -410,9 +410,9 @@ def test_dead_letters_are_listed_and_requeued_by_the_kind_of_their_error(gaia: G
 @pytest.mark.parametrize(
     ("arguments", "complaint"),
     [
-        (["requeue"], "name the tasks, or all dead letters with --failed"),
+        (["requeue"], "name a task, or give a filter"),
         (["requeue", "t-1", "--failed"], "not both"),
-        (["requeue", "t-1", "--error-type", "E"], "go with --failed"),
+        (["requeue", "t-1", "--error-type", "E"], "do not go with ids"),
         (["list", "--state", "done"], "'done' is not pending, scheduled, "),
         (["enqueue", "grade", "--deadline", "soon"], "--deadline: 'soon' is no duration"),
         (["policy", "put", "grade", "--retention", "1"], "--retention: '1' is no duration"),

@@ -27,6 +27,7 @@ NAMES = [
     "doctor",
     "replay",
     "status",
+    "schedules",
     "schools",
     "limits",
     "budgets",

@@ -80,6 +80,9 @@ async def test_an_operator_moves_a_school(
         await run("questions put 5b why Why? --reference so --hint think --school oak")
         assert "@north" in await run("answers submit 5b why so --student ana --wait 0 --school oak")
         await run("budgets set oak 20.5 --per 30d --school oak")
+        for name in ("night", "week"):
+            await run(f"schedules put {name} --type report --cron @yearly --school oak")
+        await run("schedules pause week --school oak")
         await cells.old.cluster.update_settings(dict(SWITCHES))
         await cells.old.own_classes.change("5b", names={"ana": "Ana Berg"})
         made = await open_and_answer_a_set(cells.old)
@@ -93,6 +96,9 @@ async def test_an_operator_moves_a_school(
         assert await run("sets results 5b --school oak") == scores
         await check_the_moved_set(cells.new, made)
         assert (await cells.new.joining.get("5b")).members[0].name == "Ana Berg"
+        moved = [(each.name, each.status.paused) async for each in cells.new.schedules.list()]
+        assert moved == [("oak/night", False), ("oak/week", True)]
+        assert await run("schedules") == "no schedules"
         assert "oak 20.50 0.00 0.00 0 30d" in await run("budgets --school oak")
         assert (await cells.new.classrooms.get("5b")).classroom.school_id == "oak"
         [question] = [each async for each in cells.new.questions.list("5b") if not each.set_id]

@@ -134,6 +134,9 @@ async def test_a_long_pause_and_a_spent_budget_are_to_look_at(site: Site) -> Non
         await check_access(page)
         await client.budgets.put("elm", 2.0)
         await expect(page.locator(".concerns")).not_to_contain_text("elm")
+        await client.tasks.pause("hint", "<i>a bad prompt</i>", duration=3_600)
+        await expect(page.locator(".concerns")).to_contain_text("type hint are paused until")
+        await expect(page.locator(".concerns")).to_contain_text(": <i>a bad prompt</i>")
         assert await page.evaluate(UNSERVED) == ["11 tasks wait without a worker, for 16 min"]
 
 

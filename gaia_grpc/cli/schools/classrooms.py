@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Sequence
 from typing import Annotated
 
@@ -14,12 +13,11 @@ from gaia.classroom.v1.classroom_pb2 import (
     DeleteStudentDataResponse,
     PutClassroomResponse,
 )
-from gaia.cluster.v1 import cluster_pb2
 from gaia.join.v1 import join_pb2
 from google.protobuf.json_format import MessageToDict
 
-from gaia_grpc.cli.ask import ask, ask_all, ask_peer
-from gaia_grpc.cli.connect import cell_addresses, peer_statuses
+from gaia_grpc.cli.ask import ask, ask_all
+from gaia_grpc.cli.compaction import compact_all
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
 from gaia_grpc.cli.output import (
     LOG_TIME,
@@ -40,17 +38,12 @@ from gaia_grpc.common.ids import name_first
 from gaia_grpc.errors import (
     ConfigError,
     FailedPreconditionError,
-    GaiaError,
     NotFoundError,
     PermissionDeniedError,
     UnavailableError,
     UnimplementedError,
 )
 from gaia_grpc.rosters.overlaps import CONSEQUENCE
-
-REACH_TIMEOUT_S = 5.0
-COMPACT_TIMEOUT_S = 60.0
-PAUSE_S = 0.1
 
 app = typer.Typer(
     help="Teachers and students of a classroom.", cls=ListByDefault, rich_markup_mode=None
@@ -254,14 +247,14 @@ def forget_student(
     answer = ask(cluster, lambda peer: peer.classrooms.DeleteStudentData, request)
     if hint and not any(field.name.startswith("removed_") for field, _ in answer.ListFields()):
         if compact:  # this may be the repetition that cleans the last disk
-            _compact(cluster, answer.compact_through_index)
+            compact_all(cluster, answer.compact_through_index)
         raise NotFoundError(f"found no records of {student}: {hint}")
     _print_deletion(student, answer, json_output)
     if hint:
         print_note(f"warning: {hint}, whose records stay")
     if not compact:
         return
-    left = _compact(cluster, answer.compact_through_index)
+    left = compact_all(cluster, answer.compact_through_index)
     if left:
         raise UnavailableError(
             f"deleted, but some disks still hold the data: {'; '.join(left)}. A peer cleans its "
@@ -295,35 +288,6 @@ def _print_deletion(student: str, answer: DeleteStudentDataResponse, json_output
         )
     elif answer.id_is_shared:
         print_note(f"warning: several schools had a student {student}; all have lost the data")
-
-
-def _compact(cluster: str, through_index: int) -> list[str]:
-    """Makes every member take a snapshot at or after an entry; returns the failures."""
-    answers = peer_statuses(cell_addresses(cluster), REACH_TIMEOUT_S)
-    members = {member.node_id for answer in answers.values() if answer for member in answer.peers}
-    addresses = {answer.node_id: address for address, answer in answers.items() if answer}
-    deadline_s = time.monotonic() + COMPACT_TIMEOUT_S
-    found = [
-        (node_id, _take_snapshot(addresses.get(node_id, ""), through_index, deadline_s))
-        for node_id in sorted(members)
-    ]
-    return [f"{node_id}: {wrong}" for node_id, wrong in found if wrong]
-
-
-def _take_snapshot(address: str, through_index: int, deadline_s: float) -> str:
-    """Repeats the request while the peer is behind; returns the reason of a failure, or nothing."""
-    if not address:
-        return "it does not answer; add its client address to --cluster if it runs"
-    request = cluster_pb2.TakeSnapshotRequest()
-    while (left_s := deadline_s - time.monotonic()) > 0:
-        try:
-            taken = ask_peer(address, lambda peer: peer.cluster.TakeSnapshot, request, left_s)
-        except GaiaError as error:
-            return error.message
-        if taken.index >= through_index:
-            return ""
-        time.sleep(PAUSE_S)
-    return "it is behind the other peers"
 
 
 def _print_change(

@@ -8,7 +8,7 @@ from decimal import Decimal
 
 from gaia.answer.v1.answer_pb2 import SET_STATE_CLOSED, SET_STATE_OPEN, Question
 from gaia.classroom.v1.classroom_pb2 import Classroom
-from gaia.task.v1.task_pb2 import Budget
+from gaia.task.v1.task_pb2 import Budget, PutScheduleRequest, Schedule
 
 from gaia_grpc.cli.output import print_note
 from gaia_grpc.cli.schools.cells import Door
@@ -26,6 +26,7 @@ from gaia_grpc.rosters.writer import PREFIX_LEVEL
 LOOK_S = 0.2
 SETS_LEVEL = 22
 RESULTS_LEVEL = 26
+SCHEDULES_LEVEL = 26
 
 
 async def move_school(
@@ -44,6 +45,11 @@ async def move_school(
         if here[0].prefixed_ids and (await new.cluster.status()).feature_level < PREFIX_LEVEL:
             raise FailedPreconditionError(
                 f"the cell {to} would forget the prefix of the school: upgrade its peers first"
+            )
+        schedules = await _schedules(old, school_id)
+        if schedules and (await new.cluster.status()).feature_level < SCHEDULES_LEVEL:
+            raise FailedPreconditionError(
+                f"the cell {to} can't run the schedules of the school: upgrade its peers first"
             )
         if not arrived:
             # Whatever the new cell refuses shows now, while the school still works.
@@ -66,6 +72,7 @@ async def move_school(
         # The new cell may remember a prefix from an earlier stay.
         if here[0].prefixed_ids or (not arrived and any(each.prefixed_ids for each in there)):
             await school.classrooms.import_all([], prefixed_ids=here[0].prefixed_ids)
+        await _move_schedules(schedules, old, school)
     return len(rooms)
 
 
@@ -198,6 +205,28 @@ async def _budget(client: Client, school_id: str) -> Budget | None:
     except UnimplementedError:  # a cell of an older version
         return None
     return found[0] if found else None
+
+
+async def _schedules(client: Client, school_id: str) -> list[Schedule]:
+    try:
+        listed = client.schedules.list()
+        return [each async for each in listed if each.name.startswith(f"{school_id}/")]
+    except UnimplementedError:  # a cell of an older version
+        return []
+
+
+async def _move_schedules(schedules: Sequence[Schedule], old: Client, school: Client) -> None:
+    """They get the mover's rights, so one whose creator has lost all rights is left behind."""
+    for each in schedules:
+        if "creator" in each.status.stop_reason:
+            print_note(f"the schedule {each.name} was not moved: {each.status.stop_reason}")
+            continue
+        request = PutScheduleRequest(schedule=each)
+        request.schedule.name = each.name.partition("/")[2]
+        await school.call(lambda peer: peer.tasks.PutSchedule, request)
+        if each.status.paused:
+            await school.schedules.pause(each.name)
+        await old.schedules.delete(each.name)
 
 
 def _content(room: Classroom) -> tuple[object, ...]:

@@ -19,6 +19,7 @@ from gaia_grpc.cli.options import (
     JsonOption,
     TimeoutOption,
     parse_cluster,
+    run_async,
 )
 from gaia_grpc.cli.output import print_plain_json
 from gaia_grpc.cli.upkeep import programs
@@ -42,6 +43,7 @@ from gaia_grpc.cli.upkeep.peers import (
     find_stuck,
 )
 from gaia_grpc.cli.upkeep.people import check_people
+from gaia_grpc.cli.upkeep.queue import check_queue
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import ConfigError
 
@@ -120,6 +122,7 @@ def _check_all(
     is_writable = any(each.writable for each in answers.values() if each)
     if is_writable:
         yield from check_memory(living, [each for each in answers.values() if each], timeout_s)
+        yield from run_async(check_queue(living, timeout_s))
     yield from _check_programs(living if is_writable else [], pages, timeout_s)
     known = {address for each in answers.values() if each for address in _addresses(each.peers)}
     yield check_ports(known or addresses)

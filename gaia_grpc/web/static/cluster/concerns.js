@@ -1,7 +1,7 @@
 // "To look at": what needs an operator although the peers run.
-import { cluster as words } from "../words.js";
+import { cluster as words, dateOf, exactTimeOf } from "../words.js";
 import { tasksAddress } from "./addresses.js";
-import { ageOf } from "./data.js";
+import { ageOf, wallOf } from "./data.js";
 import { isPaused, isSpent } from "./limits.js";
 import { needCare } from "./sessions.js";
 
@@ -9,7 +9,10 @@ const LONG_MS = 60000;
 
 // Returns [address, text] for each kind of concern.
 export function concerns(queue, sessions, { limits, budgets }) {
-  const unserved = (queue.types ?? []).filter((each) => !each.claimed && each.pending && ageOf(each.nextAvailableTime) >= LONG_MS);
+  const pauses = queue.pauses ?? [];
+  const unserved = (queue.types ?? [])
+    .filter((each) => !pauses.some((pause) => pause.taskType === each.taskType))
+    .filter((each) => !each.claimed && each.pending && ageOf(each.nextAvailableTime) >= LONG_MS);
   const paused = [...limits.values()].filter(isPaused).filter(({ status }) => {
     const planned = Date.parse(status.pauseEndTime) - Date.parse(status.pauseStartTime);
     return status.sessions && Math.max(planned, ageOf(status.pauseStartTime)) >= LONG_MS;
@@ -18,6 +21,10 @@ export function concerns(queue, sessions, { limits, budgets }) {
   const late = needCare(sessions);
   const waiting = unserved.reduce((sum, each) => sum + Number(each.pending), 0);
   return [
+    ...pauses.map(({ taskType, reason, endTime }) => [
+      tasksAddress({ state: "pending", task_type: taskType }),
+      words.pausedType(taskType, reason, endTime && `${dateOf(wallOf(endTime))} ${exactTimeOf(wallOf(endTime))}`),
+    ]),
     waiting && [
       tasksAddress({ state: "pending", task_type: unserved.length === 1 ? unserved[0].taskType : "" }),
       words.unserved(waiting, Math.max(...unserved.map((each) => ageOf(each.nextAvailableTime)))),

@@ -538,6 +538,7 @@ export const cluster = {
   usually: (value) => `(Standard ${value})`,
 
   unserved: (count, ms) => `${plural(count, "Task wartet", "Tasks warten")} ohne Worker, seit ${span(ms)}`,
+  pausedType: (type, reason, end) => `Tasks vom Typ ${type} pausieren${end ? ` bis ${end}` : ""}: ${reason}`,
   pausedLimits: (names) => `${list(names)} ${pick(names.length, "pausiert", "pausieren")}`,
   spentBudgets: (names) => `${pick(names.length, "Budget", "Budgets")} von ${list(names)} aufgebraucht`,
   earlierWorkers: (count) => `Frühere haben ${plural(count, "Versuch", "Versuche")} begonnen.`,

@@ -553,6 +553,7 @@ export const cluster = {
   usually: (value) => `(default ${value})`,
 
   unserved: (count, ms) => `${plural(count, "task waits", "tasks wait")} without a worker, for ${span(ms)}`,
+  pausedType: (type, reason, end) => `Tasks of the type ${type} are paused${end ? ` until ${end}` : ""}: ${reason}`,
   pausedLimits: (names) => `${list(names)} ${pick(names.length, "is", "are")} paused`,
   spentBudgets: (names) => `${pick(names.length, "Budget", "Budgets")} of ${list(names)} spent`,
   earlierWorkers: (count) => `Earlier ones began ${plural(count, "attempt", "attempts")}.`,

@@ -539,6 +539,7 @@ export const cluster = {
   usually: (value) => `(por defecto ${value})`,
 
   unserved: (count, ms) => `${plural(count, "tarea espera", "tareas esperan")} sin worker desde hace ${span(ms)}`,
+  pausedType: (type, reason, end) => `Las tareas del tipo ${type} están en pausa${end ? ` hasta ${end}` : ""}: ${reason}`,
   pausedLimits: (names) => `${list(names)} ${pick(names.length, "está", "están")} en pausa`,
   spentBudgets: (names) => `${pick(names.length, "Presupuesto agotado", "Presupuestos agotados")}: ${list(names)}`,
   earlierWorkers: (count) => `Los anteriores empezaron ${plural(count, "intento", "intentos")}.`,

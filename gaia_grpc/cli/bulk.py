@@ -1,0 +1,141 @@
+"""Cancels, requeues and deletes tasks by a filter: counts them, asks, and shows the progress."""
+
+from __future__ import annotations
+
+import sys
+from typing import Annotated
+
+import typer
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.cli.ask import ask
+from gaia_grpc.cli.compaction import compact_all
+from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.durations import parse_duration
+from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
+from gaia_grpc.cli.output import counted, print_json, print_note
+from gaia_grpc.cli.task_view import parse_state
+from gaia_grpc.client._bulk import update_all
+from gaia_grpc.errors import ConfigError, GaiaError, UnavailableError
+
+COUNT_TIMEOUT_S = 60.0
+DONE = {"cancel": "cancelled", "requeue": "requeued", "delete": "deleted"}
+
+TypeOption = Annotated[str, typer.Option("--type", help="Only tasks of this type.")]
+StateOption = Annotated[str, typer.Option("--state", help="Only tasks in this state.")]
+ErrorTypeOption = Annotated[
+    str, typer.Option("--error-type", help="Only tasks whose last error has this type.")
+]
+OlderOption = Annotated[
+    str | None, typer.Option("--older-than", help="Only tasks created longer ago, e.g. 2h.")
+]
+NewerOption = Annotated[
+    str | None, typer.Option("--newer-than", help="Only tasks created within this time.")
+]
+AccountOption = Annotated[str, typer.Option("--account", help="Only tasks of this account.")]
+FairKeyOption = Annotated[str, typer.Option("--fair-key", help="Only tasks with this fair key.")]
+DryRunOption = Annotated[bool, typer.Option("--dry-run", help="Only count the matching tasks.")]
+YesOption = Annotated[bool, typer.Option("--yes", help="Do not ask before acting on a filter.")]
+
+
+def make_filter(
+    task_type: str,
+    state: str,
+    error_type: str,
+    older_than: str | None,
+    newer_than: str | None,
+    account: str,
+    fair_key: str,
+) -> task_pb2.TaskFilter:
+    return task_pb2.TaskFilter(
+        task_type=task_type,
+        state=parse_state(state),
+        error_type=error_type,
+        older_than=parse_duration("--older-than", older_than),
+        newer_than=parse_duration("--newer-than", newer_than),
+        account=account,
+        fair_key=fair_key,
+    )
+
+
+def run_bulk(
+    cluster: str,
+    verb: str,
+    tasks: task_pb2.TaskFilter,
+    *,
+    dry_run: bool,
+    yes: bool,
+    json_output: bool,
+    reason: str = "",
+) -> task_pb2.BulkUpdateTasksResponse:
+    """Acts only on the tasks that existed when they were counted. Returns the sums."""
+    if not tasks.ListFields():
+        raise ConfigError("name a task, or give a filter such as --type or --older-than")
+    action = task_pb2.BulkAction.Value(f"BULK_ACTION_{verb.upper()}")
+    request = task_pb2.BulkUpdateTasksRequest(
+        action=action, filter=tasks, reason=reason, dry_run=True
+    )
+    done = ask(cluster, lambda peer: peer.tasks.BulkUpdateTasks, request, COUNT_TIMEOUT_S)
+    if tasks.task_id and not done.count:
+        raise ConfigError(f"{tasks.task_id} is not a finished task that matches")
+    matching = counted(done.count, "task")
+    if not dry_run and done.count:
+        if not yes and not sys.stdin.isatty():
+            raise ConfigError(f"this would {verb} {matching}: add --yes")
+        if not yes and not typer.confirm(f"{verb.capitalize()} {matching}?", err=True):
+            raise typer.Exit(1)
+        request.dry_run, request.page_token = False, done.next_page_token
+        done = run_async(_update(cluster, request, verb, done.count))
+    if json_output:
+        print_json(done)
+    elif dry_run:
+        print(f"would {verb} {matching}")
+    else:
+        print(f"{DONE[verb]} {counted(done.count, 'task')}")
+    if done.skipped:
+        print_note(f"skipped {counted(done.skipped, 'task')}: requeue their dependencies first")
+        raise typer.Exit(1)
+    return done
+
+
+async def _update(
+    cluster: str, request: task_pb2.BulkUpdateTasksRequest, verb: str, total: int
+) -> task_pb2.BulkUpdateTasksResponse:
+    from rich.console import Console
+    from rich.progress import MofNCompleteColumn, Progress
+
+    columns = (*Progress.get_default_columns(), MofNCompleteColumn())
+    hidden = not sys.stderr.isatty()
+    with Progress(*columns, console=Console(stderr=True), transient=True, disable=hidden) as bar:
+        line = bar.add_task(verb, total=total)
+        try:
+            async with connect(cluster) as client:
+                return await update_all(client.connection, request, lambda n: bar.advance(line, n))
+        except GaiaError:
+            print_note(f"stopped after {bar.tasks[0].completed:,.0f} of {total:,}; run it again")
+            raise
+
+
+def delete_tasks(
+    task_id: Annotated[str, typer.Argument(metavar="[TASK_ID]")] = "",
+    task_type: TypeOption = "",
+    state: StateOption = "",
+    error_type: ErrorTypeOption = "",
+    older_than: OlderOption = None,
+    newer_than: NewerOption = None,
+    account: AccountOption = "",
+    fair_key: FairKeyOption = "",
+    dry_run: DryRunOption = False,
+    yes: YesOption = False,
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Delete finished tasks, and erase their payloads, results and output from the disks."""
+    tasks = make_filter(task_type, state, error_type, older_than, newer_than, account, fair_key)
+    tasks.task_id = task_id
+    done = run_bulk(cluster, "delete", tasks, dry_run=dry_run, yes=yes, json_output=json_output)
+    if done.applied_index and (left := compact_all(cluster, done.applied_index)):
+        raise UnavailableError(
+            f"deleted, but some disks still hold the tasks: {'; '.join(left)}. Each peer erases "
+            "them by itself once it has caught up"
+        )

@@ -1,0 +1,44 @@
+"""Makes every peer take a snapshot, which erases deleted data from its disk."""
+
+from __future__ import annotations
+
+import time
+
+from gaia.cluster.v1 import cluster_pb2
+
+from gaia_grpc.cli.ask import ask_peer
+from gaia_grpc.cli.connect import cell_addresses, peer_statuses
+from gaia_grpc.errors import GaiaError
+
+REACH_TIMEOUT_S = 5.0
+COMPACT_TIMEOUT_S = 60.0
+PAUSE_S = 0.1
+
+
+def compact_all(cluster: str, through_index: int) -> list[str]:
+    """Makes every member take a snapshot at or after an entry; returns the failures."""
+    answers = peer_statuses(cell_addresses(cluster), REACH_TIMEOUT_S)
+    members = {member.node_id for answer in answers.values() if answer for member in answer.peers}
+    addresses = {answer.node_id: address for address, answer in answers.items() if answer}
+    deadline_s = time.monotonic() + COMPACT_TIMEOUT_S
+    found = [
+        (node_id, _take_snapshot(addresses.get(node_id, ""), through_index, deadline_s))
+        for node_id in sorted(members)
+    ]
+    return [f"{node_id}: {wrong}" for node_id, wrong in found if wrong]
+
+
+def _take_snapshot(address: str, through_index: int, deadline_s: float) -> str:
+    """Repeats the request while the peer is behind; returns the reason of a failure, or nothing."""
+    if not address:
+        return "it does not answer; add its client address to --cluster if it runs"
+    request = cluster_pb2.TakeSnapshotRequest()
+    while (left_s := deadline_s - time.monotonic()) > 0:
+        try:
+            taken = ask_peer(address, lambda peer: peer.cluster.TakeSnapshot, request, left_s)
+        except GaiaError as error:
+            return error.message
+        if taken.index >= through_index:
+            return ""
+        time.sleep(PAUSE_S)
+    return "it is behind the other peers"

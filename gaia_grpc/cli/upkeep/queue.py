@@ -1,0 +1,33 @@
+"""Finds paused types of tasks, and schedules that create no tasks."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+
+from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.task_view import pause_text
+from gaia_grpc.cli.upkeep.finding import Finding
+from gaia_grpc.errors import GaiaError, UnimplementedError
+
+
+async def check_queue(addresses: Sequence[str], timeout_s: float) -> list[Finding]:
+    """Says nothing if all types and schedules run."""
+    texts: list[str] = []
+    try:
+        async with connect(addresses, timeout=timeout_s) as client:
+            for pause in (await client.tasks.stats(by_type=True)).pauses:
+                name = pause.task_type
+                texts.append(f"{name} is {pause_text(pause)}; `gaia tasks resume {name}` ends that")
+            with suppress(UnimplementedError):  # peers of an older version
+                async for each in client.schedules.list():
+                    name, why = each.name, each.status.stop_reason
+                    if why:
+                        texts.append(f"the schedule {name} is stopped, as {why}: put or delete it")
+                    elif each.status.paused:
+                        texts.append(
+                            f"the schedule {name} is paused: `gaia schedules resume {name}`"
+                        )
+    except GaiaError as error:
+        texts.append(f"not checked: {error.message}")
+    return [Finding("queue", True, text, warning=True) for text in texts]

@@ -1,0 +1,97 @@
+"""The commands for pauses, bulk actions, schedules and output, on real peers."""
+
+import json
+import sys
+
+import pytest
+
+from gaia_grpc.cli import bulk
+from gaia_grpc.client import connect_blocking, new_task
+
+
+@pytest.fixture
+def client(cluster3):
+    with connect_blocking(cluster3.addresses) as client:
+        yield client
+
+
+def test_a_pause_is_shown_by_the_policies_the_explanation_and_the_doctor(gaia, client):
+    task_id = client.tasks.enqueue("held").task.task_id
+    assert "until" in gaia("tasks", "pause", "held", "--reason", "a bug", "--for", "2h")[1]
+    for command in (("tasks", "policy"), ("tasks", "explain", task_id), ("doctor",)):
+        assert "a bug" in gaia(*command)[1]
+    assert gaia("tasks", "resume", "held")[:2] == (0, "held is resumed\n")
+    assert "a bug" not in gaia("doctor")[1]
+    assert gaia("tasks", "resume", "held")[0] == 1
+
+
+def test_a_bulk_action_asks_first_and_covers_only_what_it_has_counted(gaia, client, monkeypatch):
+    client.tasks.enqueue_batch(["bad"] * 70)
+    cancel = ("tasks", "cancel", "--type", "bad")
+    assert gaia(*cancel, "--dry-run")[:2] == (0, "would cancel 70 tasks\n")
+    code, _, error = gaia(*cancel)
+    assert (code, "cancel 70 tasks: add --yes" in error) == (2, True)
+    replies = [True, False]
+
+    def confirm(question, **_):
+        client.tasks.enqueue("bad")
+        return replies.pop()
+
+    monkeypatch.setattr(sys.stdin, "isatty", lambda: True)
+    monkeypatch.setattr(bulk.typer, "confirm", confirm)
+    assert gaia(*cancel)[:2] == (1, "")
+    assert gaia(*cancel)[:2] == (0, "cancelled 71 tasks\n")
+    requeued = gaia("tasks", "requeue", "--type", "bad", "--state", "cancelled", "--yes", "--json")
+    assert json.loads(requeued[1])["count"] == "71"
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "cancel --yes",
+        "delete --yes",
+        "requeue --yes",
+        "cancel t-000000000001 --dry-run",
+        "requeue t-000000000001 --dry-run",
+        "requeue --failed --account oak",
+        "delete t-000000099999",
+    ],
+)
+def test_an_empty_filter_and_options_that_would_be_ignored_are_refused(gaia, words):
+    assert gaia("tasks", *words.split())[:2] == (2, "")
+
+
+def test_a_requeue_says_what_it_has_skipped(gaia, client):
+    first, _ = client.tasks.enqueue_batch(["root", new_task("leaf", depends_on="#0")]).tasks
+    client.tasks.cancel(first)
+    code, _, error = gaia("tasks", "requeue", "--type", "leaf", "--yes")
+    assert (code, "skipped 1 task" in error) == (1, True)
+
+
+def test_a_schedule_from_its_creation_to_its_deletion(gaia):
+    put = ("schedules", "put", "job", "--type", "report", "--time-zone", "Asia/Tokyo", "--cron")
+    assert "position 3" in gaia(*put, "0 24 * * *")[2]
+    assert "-12-31 15:00:00" in gaia(*put, "@yearly", "--missed-runs", "none")[1]
+    task_id = gaia("schedules", "trigger", "job")[1].split()[0]
+    assert gaia("schedules", "pause", "job")[1].split()[-2:] == [task_id, "paused"]
+    assert "gaia schedules resume job" in gaia("doctor")[1]
+    resumed = json.loads(gaia("schedules", "resume", "job", "--json")[1])
+    assert (resumed["missedRuns"], len(resumed["status"]["nextTimes"])) == ("MISSED_RUNS_NONE", 3)
+    assert "@yearly (Asia/Tokyo)" in gaia("schedules")[1]
+    assert gaia("schedules", "delete", "job")[:2] == (0, "deleted job\n")
+    assert gaia("schedules")[1] == "no schedules\n"
+
+
+def test_output_can_not_control_the_terminal(gaia, client):
+    text = "a\x1b[2J\x9b\r\u202eb\n\tcé"
+    worker = client.worker(name="writer")
+    worker.task("write")(lambda job: job.write(text))
+    with worker, client.tasks.output(task := client.tasks.enqueue("write")) as output:
+        assert (output.next().text, output.result(), list(output)) == (text, b"", [])
+        assert output.task.task_id == task.task.task_id
+    show = ("tasks", "output", task.task.task_id)
+    assert gaia(*show, "--follow")[:2] == (0, "a [2J   b\n\tcé\n")
+    assert gaia(*show, "--raw")[1] == text
+    assert json.loads(gaia(*show, "--json", "--offset", "2")[1])["offset"] == "2"
+    cancelled = client.tasks.cancel(client.tasks.enqueue("never")).task.task_id
+    assert [gaia("tasks", "output", cancelled, *more)[0] for more in ((), ("-f",))] == [0, 1]
