@@ -9,6 +9,7 @@ figures.py          `Figure`, a measured value with its targets; CPU and memory 
 queue.py            tasks: enqueue, claim and complete, one by one and in batches
 workers.py          many workers on one queue; the SDK's `Worker`; the embedded grader; locks
 depth.py            a queue of 100,000 or 1,000,000 pending tasks
+controls.py         streamed output; other writes during a bulk cancellation
 coordination.py     registering a session; applying an entry on every peer
 stream.py           metrics in large calls, aggregates, and a teacher's live view
 ingest.py           metrics in small calls, in streams and through the SDK
