@@ -19,6 +19,8 @@ from pathlib import Path
 
 from gaia.cluster.v1 import cluster_pb2
 
+from gaia_grpc.client import Client
+from gaia_grpc.errors import GaiaError
 from gaia_grpc.http2.choice import AUTO, TRANSPORTS, VARIABLE
 from gaia_grpc.testing.injured import InjuredCluster
 from gaia_grpc.testing.process import PROGRAM
@@ -40,6 +42,7 @@ from tests.chaos.liveness import LASTING, MAX_WAIT_S, Liveness
 from tests.chaos.log_record import LogRecord
 from tests.chaos.nemesis import Injected, Nemesis, Plan, draw_plan, possible_faults
 from tests.chaos.queue_checks import check_durable, check_intervals, check_once, check_tokens
+from tests.chaos.queue_controls import PREFIX, ControlUsers
 from tests.chaos.sdk_callers import SdkCallers, check_merged
 from tests.chaos.stream_faults import STREAM_FAULTS
 from tests.chaos.streams import Listener, Source
@@ -80,6 +83,7 @@ MAX_STREAM_GAP_S = 30.0
 SMALL_DISK_BYTES = 48 << 20
 WARM_UP_S = 1.5
 COOL_DOWN_S = 2.0
+CONTROLS_END_S = 90.0
 LEAST_OK_SHARE = 0.5
 LEAST_OK_CALLS = 200
 SNAPSHOT_SHARE = 0.6
@@ -177,6 +181,8 @@ class Run:
         lasting = [each for each in LASTING[engine] if liveness and each[0] in allowed]
         self._lasting = lasting if kinds else lasting[seed % 2 :: 2]
         self._balancer = balancer
+        self._is_broken = program is not PROGRAM
+        self._controls = Check("queue controls", not_verified=True)
         self.seconds = seconds
         self.plan = draw_plan(seed, seconds, kinds or names, swarm=kinds is None)
         self.history = History()
@@ -250,12 +256,17 @@ class Run:
                 running += [
                     group.create_task(listener.run(self._stopping)) for listener in listeners
                 ]
+                controls = group.create_task(self._use_controls())
                 await asyncio.sleep(WARM_UP_S)
                 await nemesis.run()
                 await asyncio.sleep(COOL_DOWN_S)
                 self._stopping.set()
                 await asyncio.wait(running)
                 outcome.injected = nemesis.injected
+                is_down = any(fault.error for fault in nemesis.injected)
+                await asyncio.wait([controls], timeout=0 if is_down else CONTROLS_END_S)
+                if controls.cancel():
+                    self._controls.violations.append("its users did not get to their end")
                 self._judge_validity(nemesis, outcome)
                 if not any(fault.error for fault in nemesis.injected):
                     final = await self._settle(listeners)
@@ -305,6 +316,24 @@ class Run:
             ]
         addresses = dict.fromkeys(self._addresses.values())
         return [*workers, SdkCallers(make_caller, self._stopping, addresses, self.history)]
+
+    async def _use_controls(self) -> None:
+        """Uses schedules, output, pauses and bulk actions. Only runs with snapshots delete tasks,
+        since the others need the whole log."""
+        if self._is_broken:
+            return
+        addresses = tuple(dict.fromkeys(self._addresses.values()))
+        async with Client.connect(
+            addresses, timeout=CONTROLS_END_S, connect_timeout=0, discover_peers=len(addresses) > 1
+        ) as client:
+            users = ControlUsers(client, self._stopping, deletes=self.snapshots)
+            try:
+                await users.run()
+            except* GaiaError as group:
+                users.faults += [repr(error) for error in group.exceptions]
+        detail = ", ".join(f"{count} {name}" for name, count in sorted(users.counts.items()))
+        self._controls = Check("queue controls", detail=detail)
+        self._controls.violations += users.faults
 
     def _keep_log(self, node_id: str) -> None:
         disk = self.cluster.disks.get(node_id)
@@ -387,7 +416,8 @@ class Run:
             check_linearizable(history, initial),
             check_settings(history),
             check_durable(history, final.tasks),
-            check_once(history, tasks),
+            check_once(history, [task for task in tasks if not task.task_type.startswith(PREFIX)]),
+            self._controls,
             check_intervals(tasks),
             check_tokens(history),
             check_merged(history, record),

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Callable
 
 from tests.sim.model_work import try_model_work
+from tests.sim.queue_controls import try_queue_controls
 from tests.sim.runner import (
     DEFAULT_SEEDS,
     Outcome,
@@ -41,18 +42,23 @@ def progress(total: int) -> Callable[[Tally, Outcome], None]:
     return report
 
 
-def run_model_work(seeds: list[int], jobs: int = 1) -> list[int]:
-    """Simulates workers and a provider with each seed; returns those that failed."""
+def run_real_state(seeds: list[int], jobs: int = 1) -> list[int]:
+    """Runs the simulations of the real state machine; returns the seeds that failed."""
+    models = {"model work": try_model_work, "queue controls": try_queue_controls}
+    return [seed for title, run in models.items() for seed in run_model(title, run, seeds, jobs)]
+
+
+def run_model(title: str, run: Callable[[int], object], seeds: list[int], jobs: int) -> list[int]:
     counts: Counter[str] = Counter()
     failed = []
-    with results_of(try_model_work, seeds, jobs) as results:
+    with results_of(run, seeds, jobs) as results:
         for seed, result in zip(seeds, results, strict=True):
             if isinstance(result, ViolationError):
-                show(f"FAILED: model work, SEED={seed}: {result}")
+                show(f"FAILED: {title}, SEED={seed}: {result}")
                 failed.append(seed)
             else:
                 counts += result
-    show(f"model work: {', '.join(f'{name} {count}' for name, count in sorted(counts.items()))}")
+    show(f"{title}: {', '.join(f'{name} {count}' for name, count in sorted(counts.items()))}")
     return failed
 
 
@@ -64,7 +70,7 @@ def run_one(seed: int) -> int:
         show(str(error))
         return 1
     show(f"{outcome.description}\n  trace: {outcome.trace}")
-    return 1 if run_model_work([seed]) else 0
+    return 1 if run_real_state([seed]) else 0
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -83,7 +89,7 @@ def main(arguments: list[str] | None = None) -> int:
     missing = tally.missing()
     show(tally.text())
     failed = sorted(
-        {*(outcome.seed for outcome in tally.failures), *run_model_work(seeds, chosen.jobs)}
+        {*(outcome.seed for outcome in tally.failures), *run_real_state(seeds, chosen.jobs)}
     )
     took = time.monotonic() - began
     show(f"{tally.seeds - len(failed)} seeds passed, {len(failed)} failed, {took:.0f} s")

@@ -8,6 +8,7 @@ import psutil
 
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
+from tests.chaos.queue_controls import ControlUsers
 from tests.soak import users as people
 from tests.support.pages import ROOT
 
@@ -89,7 +90,10 @@ async def use(cluster, users):
         for name in ("grader-1", "grader-2"):
             host = await stack.enter_async_context(Client.connect(cluster.addresses))
             await stack.enter_async_context(users.grader(host, name))
+        stopping = asyncio.Event()
+        controls = ControlUsers(apps[1], stopping)
         async with asyncio.TaskGroup() as group:
+            controlling = group.create_task(controls.run())
             endless = (report_each_minute(cluster, users), users.restart_the_converter())
             helpers = [group.create_task(each) for each in endless]
             work = (
@@ -101,13 +105,16 @@ async def use(cluster, users):
                 users.back_up(),
             )
             await asyncio.wait([group.create_task(each) for each in work])
+            stopping.set()
+            await controlling
             for helper in helpers:
                 helper.cancel()
         completed = (await apps[0].tasks.stats()).completed_total
-    if completed != users.counts["results"]:
-        users.faults.append(
-            f"{completed} tasks were completed, for {users.counts['results']} results"
-        )
+    users.faults += controls.faults
+    users.counts.update(controls.counts)
+    results = sum(users.counts[name] for name in ("results", "due_times", "outputs", "incidents"))
+    if completed != results:
+        users.faults.append(f"{completed} tasks were completed, for {results} results")
 
 
 async def soak(minutes, megabytes_per_s, seed=1):
