@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Literal
+from typing import Annotated
 
 import typer
 from gaia.task.v1 import task_pb2
@@ -11,7 +11,7 @@ from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import duration_text, parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
 from gaia_grpc.cli.output import ListByDefault, print_cut_off, print_json, print_table, time_text
-from gaia_grpc.client._schedules import MISSED_RUNS
+from gaia_grpc.client._schedules import missed_runs_of
 
 app = typer.Typer(
     help="Tasks that run at intervals or by a cron expression.",
@@ -52,8 +52,7 @@ def put_schedule(
         bool, typer.Option("--allow-overlap", help="Run even if the last task is unfinished.")
     ] = False,
     missed_runs: Annotated[
-        Literal["latest", "all", "none"],
-        typer.Option("--missed-runs", help="Which runs to make up after an outage."),
+        str, typer.Option("--missed-runs", help="Make up the latest, all or none after an outage.")
     ] = "latest",
     payload: Annotated[str, typer.Option("--payload", help="Input of each task.")] = "",
     affinity: Annotated[str, typer.Option("--affinity", help="Specialty that fits best.")] = "",
@@ -87,7 +86,7 @@ def put_schedule(
         cron=cron,
         time_zone=time_zone,
         allow_overlap=allow_overlap,
-        missed_runs=MISSED_RUNS[missed_runs],
+        missed_runs=missed_runs_of(missed_runs),
     )
     request = task_pb2.PutScheduleRequest(schedule=schedule)
     _show(ask(cluster, lambda peer: peer.tasks.PutSchedule, request).schedule, json_output)

@@ -14,11 +14,11 @@ from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 from gaia_grpc.client.task_specs import new_tasks, optional_duration
 from gaia_grpc.errors import InvalidArgumentError
 
-MISSED_RUNS = {
-    "latest": task_pb2.MISSED_RUNS_LATEST,
-    "all": task_pb2.MISSED_RUNS_ALL,
-    "none": task_pb2.MISSED_RUNS_NONE,
-}
+
+def missed_runs_of(word: str) -> task_pb2.MissedRuns.ValueType:
+    if word not in ("latest", "all", "none"):
+        raise InvalidArgumentError(f"missed runs must be latest, all or none, not {word!r}")
+    return task_pb2.MissedRuns.Value(f"MISSED_RUNS_{word.upper()}")
 
 
 @checked_api
@@ -54,8 +54,6 @@ class SchedulesApi:
             request_id: makes a repeated call of yours safe; by default a new one.
             timeout: seconds for the whole call.
         """
-        if missed_runs not in MISSED_RUNS:
-            raise InvalidArgumentError(f"missed_runs is not latest, all or none: {missed_runs!r}")
         schedule = task_pb2.Schedule(
             name=name,
             task=new_tasks([task])[0],
@@ -63,7 +61,7 @@ class SchedulesApi:
             cron=cron,
             time_zone=time_zone,
             allow_overlap=allow_overlap,
-            missed_runs=MISSED_RUNS[missed_runs],
+            missed_runs=missed_runs_of(missed_runs),
         )
         request = task_pb2.PutScheduleRequest(schedule=schedule, request_id=request_id)
         return await self._connection.call(

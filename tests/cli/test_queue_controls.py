@@ -71,6 +71,7 @@ def test_a_requeue_says_what_it_has_skipped(gaia, client):
 def test_a_schedule_from_its_creation_to_its_deletion(gaia):
     put = ("schedules", "put", "job", "--type", "report", "--time-zone", "Asia/Tokyo", "--cron")
     assert "position 3" in gaia(*put, "0 24 * * *")[2]
+    assert "latest, all or none" in gaia(*put, "@yearly", "--missed-runs", "some")[2]
     assert "-12-31 15:00:00" in gaia(*put, "@yearly", "--missed-runs", "none")[1]
     task_id = gaia("schedules", "trigger", "job")[1].split()[0]
     assert gaia("schedules", "pause", "job")[1].split()[-2:] == [task_id, "paused"]

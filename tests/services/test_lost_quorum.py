@@ -22,6 +22,7 @@ STREAMS = {
     "SubscribeAlerts": {"after_sequence": 0},
     "WatchAnswers": ROOM,
     "WatchClassroom": ROOM,
+    "WatchOutput": {"task_id": "t-000000000001"},
     "WatchSessions": {},
     "WatchTasks": {},
 }
@@ -103,6 +104,8 @@ def test_these_are_all_streams_of_the_state_and_all_waits():
 async def test_elections_end_nothing_and_a_lost_quorum_ends_all_but_the_status(method):
     async with running_peer() as peer:
         fields = STREAMS.get(method)
+        if method == "WatchOutput":
+            await peer.call("EnqueueTask", task_type="tutor")
         if fields is None:
             fields = {**await peer.waiting_request(method), "wait": {"seconds": 20}}
         call, status = peer.call(method, **fields), peer.call("WatchStatus", AT_ONCE)

@@ -81,7 +81,7 @@ class Caller:
         claim = {"task_id": task.task_id, "claim_token": task.claim_token}
         batch = {**student, "metrics": [{"metric_type": "error", "value": 1}]}
         numbered = {"source_id": new, "source_epoch": 1, "sequence": 1}
-        known |= claim | {"completions": [claim]}
+        known |= claim | {"completions": [claim], "data": b"output"}
         known |= {"register_again": True, "claim_tokens": [task.claim_token]}
         known["batches"] = [batch | numbered, batch | {"event_id": new}]
         if grading:

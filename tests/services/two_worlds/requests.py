@@ -29,6 +29,8 @@ VALUES = {
     "answer_key": ["why", "how", "k1", "k2"],
     "reference": ["right"],
     "add_name": ["Eva"],
+    "cron": ["@yearly"],
+    "time_zone": ["UTC"],
 }
 """Values of fields that no record has, or has in another sense."""
 IDENTITIES = (("event_id",), ("source_id", "source_epoch", "sequence"))

@@ -37,7 +37,7 @@ SETTINGS = {
 STRUGGLE = ["error"] * 5 + ["help"]
 LISTS = (
     "list_classrooms", "list_principals", "list_schools", "list_sessions", "list_tasks",
-    "list_locks", "list_task_policies", "list_interventions",
+    "list_locks", "list_task_policies", "list_interventions", "list_schedules",
 )  # fmt: skip
 
 
@@ -230,17 +230,20 @@ class World:
         self.joined += (await self.do("ListLinks", classroom_id=room)).links
 
     async def _work(self, token):
-        """Gives a worker a session, a lock, and five tasks: completed, cancelled, claimed."""
+        """Gives a worker a session, a lock, a schedule, and five tasks in three states."""
         secret, name = self.seen_by(WORKER, "essay").encode(), f"{token}-{next(self._numbers)}"
         session = await self.do("RegisterSession", token, name=name, max_concurrent_tasks=50)
         session_id = session.session.session_id
         await self.do("AcquireLock", token, name=name, holder=token, lease={"seconds": 60})
+        schedule = {"name": name, "task": {"task_type": name, "payload": secret}, "cron": "@yearly"}
+        await self.do("PutSchedule", token, schedule=schedule)
         for number in range(5):
             await self.do("EnqueueTask", token, task_type=name, payload=secret)
             claimed = await self.do("ClaimTasks", token, session_id=session_id, task_types=[name])
             [task] = claimed.tasks
             claim = {"task_id": task.task_id, "claim_token": task.claim_token}
             await self.do("ExtendClaim", token, session_id=session_id, checkpoint=secret, **claim)
+            await self.do("WriteOutput", token, session_id=session_id, data=secret, **claim)
             if not number:
                 await self.do("CompleteTask", token, session_id=session_id, result=secret, **claim)
             if number == 1:
@@ -299,7 +302,12 @@ class World:
         if self.role == WORKER and kind in ("Alert", "Aggregate"):
             return record.classroom_id in self._asked  # a mark is a metric
         if self.role == WORKER:
-            key = {"Task": "task_id", "Session": "session_id", "Lock": "name"}.get(kind)
+            key = {
+                "Task": "task_id",
+                "Session": "session_id",
+                "Lock": "name",
+                "Schedule": "name",
+            }.get(kind)
             return key is not None and getattr(record, key) not in self.theirs
         if self.role == TEACHER and kind in ("Alert", "Intervention"):
             return record.student_id in ROSTERS.get(record.classroom_id, ())
