@@ -318,15 +318,16 @@ class Run:
         return [*workers, SdkCallers(make_caller, self._stopping, addresses, self.history)]
 
     async def _use_controls(self) -> None:
-        """Uses schedules, output, pauses and bulk actions. Only runs with snapshots delete tasks,
-        since the others need the whole log."""
+        """Uses schedules, output, pauses and bulk actions. Only some runs delete tasks, since that
+        compacts the log which other checks read."""
         if self._is_broken:
             return
         addresses = tuple(dict.fromkeys(self._addresses.values()))
         async with Client.connect(
             addresses, timeout=CONTROLS_END_S, connect_timeout=0, discover_peers=len(addresses) > 1
         ) as client:
-            users = ControlUsers(client, self._stopping, deletes=self.snapshots)
+            deletes = self.snapshots and self.plan.seed % 3 == 1
+            users = ControlUsers(client, self._stopping, deletes=deletes)
             try:
                 await users.run()
             except* GaiaError as group:

@@ -124,9 +124,10 @@ async def test_every_rpc_is_served_or_left_out_by_name():
 
 
 async def test_connect_web_gets_from_every_rpc_what_grpc_gets(doors, call):
-    answered = set()
+    answered, task = set(), (await doors.client.tasks.enqueue("tutor")).task
+    requests = {**REQUESTS, "WatchOutput": {"taskId": task.task_id}}
     for path, method in METHODS.items():
-        request = REQUESTS.get(method.name, {})
+        request = requests.get(method.name, {})
         expected = await over_grpc(doors, path, request)
         for encoding in ENCODINGS:
             outcome = await call(encoding, path, request)
