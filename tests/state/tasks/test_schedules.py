@@ -161,6 +161,16 @@ def test_a_wrong_clock_costs_one_early_run_and_the_schedule_returns_with_the_clo
     assert due_times(log)[-1] == "2027-01-05T01:30:00Z"
 
 
+def test_a_next_time_that_a_wrong_clock_put_far_ahead_is_computed_again():
+    log = log_at()
+    put(log, NIGHTLY)
+    real_ms = log.now_ms
+    outage(log, 100 * DAY_MS)
+    take_back(log, real_ms)
+    lead(log, DAY_MS)
+    assert due_times(log) == ["2027-04-13T00:30:00Z", "2027-01-04T01:30:00Z"]
+
+
 def test_a_due_time_that_a_wrong_clock_reached_early_gets_no_second_task():
     log = log_at()
     put(log, NIGHTLY)
