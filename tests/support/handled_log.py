@@ -23,6 +23,8 @@ from gaia_grpc.node.api import (
     ReadConsistency,
 )
 from gaia_grpc.raft.effects import RoleName
+from gaia_grpc.services.schedule_runner import DUE
+from gaia_grpc.state.base.topics import DUE_SCHEDULES
 from gaia_grpc.state.machine import StateMachine
 
 
@@ -100,7 +102,8 @@ class HandledLog(ABC):
 
     async def read(self, query: bytes, *, consistency: ReadConsistency, timeout_s: float) -> bytes:
         self._raise()
-        self.reads.append(consistency)
+        if query != DUE.SerializeToString():  # the peer's own, and no caller's
+            self.reads.append(consistency)
         if consistency is ReadConsistency.LINEARIZABLE and self.error is not None:
             raise UnavailableError("no quorum")
         return await self._read(query, consistency, timeout_s)
@@ -110,11 +113,12 @@ class HandledLog(ABC):
         """See `ReplicatedLog.topic_version`."""
 
     async def wait_topic(self, topic: str, version: int, *, timeout_s: float) -> int:
-        self.waiting += 1
+        is_caller = topic != DUE_SCHEDULES
+        self.waiting += is_caller
         try:
             return await self._wait_topic(topic, version, timeout_s)
         finally:
-            self.waiting -= 1
+            self.waiting -= is_caller
 
     def status(self, at_index: int = 0) -> NodeStatus:
         return replace(self._status(at_index), **self._told)
