@@ -65,7 +65,7 @@ buf curl --protocol grpc --cacert {ca} --servername cluster.gaia \\
 """
 
 app = typer.Typer(
-    help="People and programs that may use a secure cluster.",
+    help="Manage the accounts and tokens of a secure cluster.",
     cls=ListByDefault,
     rich_markup_mode=None,
 )
@@ -73,25 +73,31 @@ app = typer.Typer(
 NameArgument = Annotated[str, typer.Argument(metavar="NAME")]
 ClassroomsOption = Annotated[
     list[str] | None,
-    typer.Option("--classroom", metavar="ID", help="A classroom of an app; repeatable."),
+    typer.Option(
+        "--classroom", metavar="ID", help="A classroom that the app may send to; repeatable."
+    ),
 ]
 AllClassroomsOption = Annotated[
-    bool, typer.Option("--all-classrooms", help="The app serves every classroom with a roster.")
+    bool,
+    typer.Option("--all-classrooms", help="Let the app send to every classroom that has a roster."),
 ]
 PrefixesOption = Annotated[
     list[str] | None,
     typer.Option(
-        "--prefix", metavar="NAME:", help="A door may change rosters with such ids; repeatable."
+        "--prefix",
+        metavar="NAME:",
+        help="Let a door (a web server) change rosters whose ids have this prefix; repeatable.",
     ),
 ]
 LmsOnlyOption = Annotated[
     bool | None,
     typer.Option(
-        "--lms-only/--no-lms-only", help="The door acts only for people with its prefixes."
+        "--lms-only/--no-lms-only",
+        help="Restrict a door to the people whose ids have its prefixes.",
     ),
 ]
 StudentOption = Annotated[
-    str, typer.Option("--student", metavar="ID", help="The only student of an app.")
+    str, typer.Option("--student", metavar="ID", help="Restrict the app to this one student.")
 ]
 ExpiresOption = Annotated[
     str | None, typer.Option("--expires", metavar="TIME", help="Token lifetime, e.g. 12h or 30d.")
@@ -103,25 +109,38 @@ def add(
     name: NameArgument,
     role: Annotated[str, typer.Option("--role", help=f"One of {', '.join(ROLES)}.")],
     teacher: Annotated[
-        str, typer.Option("--teacher", metavar="ID", help="Id in rosters, if it is not NAME.")
+        str,
+        typer.Option(
+            "--teacher", metavar="ID", help="The teacher's id in rosters; by default NAME."
+        ),
     ] = "",
     classrooms: ClassroomsOption = None,
     all_classrooms: AllClassroomsOption = False,
     prefixes: PrefixesOption = None,
     lms_only: LmsOnlyOption = None,
     student: StudentOption = "",
-    label: Annotated[str, typer.Option("--label", help="Name of the token's device.")] = "",
+    label: Annotated[
+        str, typer.Option("--label", help="A label for the token, such as the name of its device.")
+    ] = "",
     expires: ExpiresOption = None,
     count: Annotated[
         int | None,
-        typer.Option("--count", min=1, max=1_000, help="Add NAME-01, NAME-02 and so on."),
+        typer.Option(
+            "--count",
+            min=1,
+            max=1_000,
+            help="Add this many accounts, named NAME-01, NAME-02 and so on.",
+        ),
     ] = None,
     folder: FolderOption = None,
     link: LinkOption = False,
     pages: PagesOption = PAGES,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
-    """Add a person or program; print its credentials: `gaia access add kim ... > kim.json`."""
+    """Add a person or program, and print its credentials.
+
+    Save them to a file: `gaia access add kim --role teacher > kim.json`.
+    """
     if role not in ROLES:
         raise ConfigError(f"--role: {role!r} is not one of {', '.join(ROLES)}")
     if count and folder is None:
@@ -161,7 +180,7 @@ def add(
 @app.command("list")
 def list_principals(
     name: Annotated[
-        str, typer.Argument(metavar="[NAME]", help="Show this principal's tokens.")
+        str, typer.Argument(metavar="[NAME]", help="List the tokens of this person or program.")
     ] = "",
     limit: LimitOption = 1_000,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -199,7 +218,10 @@ def show(
     file: Annotated[Path, typer.Argument(metavar="FILE", help="A credentials file.")],
     token: Annotated[bool, typer.Option("--token", help="Print only the access token.")] = (False),
 ) -> None:
-    """Show how other tools use a credentials file. Writes `ca.pem` beside it."""
+    """Show how to use a credentials file with other tools, such as grpcurl.
+
+    It writes the cluster's CA certificate to `ca.pem`, in the same folder.
+    """
     found = read_credentials(file)
     if token:
         print(found.token)
@@ -220,7 +242,10 @@ def set_classrooms(
     student: StudentOption = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
-    """Give an app other classrooms, or a door other prefixes and rights. Its tokens stay."""
+    """Change the classrooms of an app, or the prefixes and rights of a door.
+
+    Its tokens stay valid.
+    """
 
     async def run(client: Client) -> None:
         known = await _existing(client, name)
@@ -243,12 +268,17 @@ def set_classrooms(
 def renew(
     name: Annotated[str, typer.Argument(metavar="[NAME]")] = "",
     created_by: Annotated[
-        str, typer.Option("--created-by", metavar="NAME", help="All whose tokens this one made.")
+        str,
+        typer.Option(
+            "--created-by", metavar="NAME", help="Renew all tokens that this operator has created."
+        ),
     ] = "",
     now: Annotated[bool, typer.Option("--now", help=f"Revoke old tokens now, not in {RETIRE}.")] = (
         False
     ),
-    label: Annotated[str, typer.Option("--label", help="Name of the token's device.")] = "",
+    label: Annotated[
+        str, typer.Option("--label", help="A label for the token, such as the name of its device.")
+    ] = "",
     expires: ExpiresOption = None,
     folder: FolderOption = None,
     link: LinkOption = False,
@@ -281,7 +311,7 @@ def renew(
 @app.command("revoke")
 def revoke(
     name: NameArgument,
-    token: Annotated[str, typer.Argument(metavar="TOKEN", help="Its label or its id.")],
+    token: Annotated[str, typer.Argument(metavar="TOKEN", help="The label or id of the token.")],
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Revoke one access token, e.g. of a lost device. `gaia access list NAME` shows them."""
@@ -307,14 +337,14 @@ def revoke(
 
 @app.command("remove")
 def remove(name: NameArgument, cluster: ClusterOption = DEFAULT_CLUSTER) -> None:
-    """Remove a person or a program at once, with all tokens and sessions."""
+    """Remove a person or program, and revoke all its tokens and sessions immediately."""
     request = access_pb2.DeletePrincipalRequest(principal_id=name)
     removed = ask(cluster, lambda peer: peer.access.DeletePrincipal, request).principal
     print(f"removed {name}")
     if removed.role == access_pb2.ROLE_OPERATOR:
         print(
-            f"{name} may know the tokens of others: `gaia access renew --created-by {name} "
-            "--to DIR --now`"
+            f"{name} may know the tokens of others. To replace them, run `gaia access renew "
+            f"--created-by {name} --to DIR --now`"
         )
 
 
@@ -427,7 +457,7 @@ async def _show_tokens(name: str, json_output: bool, client: Client) -> None:
     else:
         _print_tokens(found)
     if silent:
-        print_note(f"LAST USE is without the calls to {', '.join(silent)}: no answer")
+        print_note(f"LAST USE omits the calls to {', '.join(silent)}, which did not respond")
 
 
 def _print_tokens(principal: access_pb2.Principal) -> None:

@@ -31,13 +31,18 @@ NAMES = ("what", "time", "studentId", "appName", "before", "after")
 
 def replay_alerts(
     classroom: Annotated[str, typer.Option("--classroom", help="The classroom.")],
-    since: Annotated[str, typer.Option("--since", help="How far back, for example 2h.")] = "8h",
+    since: Annotated[
+        str, typer.Option("--since", help="How far to go back, for example 2h.")
+    ] = "8h",
     changes: Annotated[
         list[str] | None,
         typer.Option("--set", metavar="NAME=VALUE", help="A setting to try; repeatable."),
     ] = None,
     timeline: Annotated[
-        str, typer.Option("--timeline", help="Timeline of a demo or replay, instead of live.")
+        str,
+        typer.Option(
+            "--timeline", help="Use the data of this demo or replay instead of live data."
+        ),
     ] = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,

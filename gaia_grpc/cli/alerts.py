@@ -37,19 +37,22 @@ COLUMNS = (
     "ALERT", "STUDENT", "APP", "PATTERN", "SEVERITY", "STATE", "RISK", "USUAL", "WHY",
 )  # fmt: skip
 
-app = typer.Typer(help="Alerts of students who need help.", cls=ListByDefault,
+app = typer.Typer(help="List and handle alerts about students in need of help.", cls=ListByDefault,
                   rich_markup_mode=None)  # fmt: skip
 app.command("replay")(replay_alerts)
 
 ClassroomOption = Annotated[str, typer.Option("--classroom", help="Only for this classroom.")]
 StudentOption = Annotated[str, typer.Option("--student", help="Only for this student.")]
 TimelineOption = Annotated[
-    str, typer.Option("--timeline", help="Timeline of a demo or replay, instead of live.")
+    str,
+    typer.Option("--timeline", help="Use the data of this demo or replay instead of live data."),
 ]
 AlertArgument = Annotated[str, typer.Argument(metavar="ALERT_ID")]
 TeacherOption = Annotated[
     str,
-    typer.Option("--teacher", help="The teacher who does it; a teacher's own credentials say so."),
+    typer.Option(
+        "--teacher", help="Id of the acting teacher; not needed with a teacher's credentials."
+    ),
 ]
 OfTeacherOption = Annotated[
     str, typer.Option("--teacher", help="Only for this teacher's classrooms.")
@@ -203,11 +206,14 @@ def intervene(
     ],
     student: Annotated[str, typer.Option("--student", help="The student.")],
     teacher: TeacherOption = "",
-    alert_id: Annotated[str, typer.Option("--alert", help="The alert that it answers.")] = "",
+    alert_id: Annotated[str, typer.Option("--alert", help="The alert that led to the help.")] = "",
     app_name: Annotated[
-        str, typer.Option("--app", help="The app that it is about, if there is no --alert.")
+        str,
+        typer.Option(
+            "--app", help="The app in which the student needed help, if there is no --alert."
+        ),
     ] = "",
-    note: Annotated[str, typer.Option("--note", help="Any text.")] = "",
+    note: Annotated[str, typer.Option("--note", help="A note, as free text.")] = "",
     timeline: TimelineOption = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,

@@ -22,13 +22,22 @@ TIMEOUT_S = 10.0
 
 def audit(
     since: Annotated[
-        str, typer.Option("--since", metavar="TIME", help="Begin this long ago, e.g. 12h or 7d.")
+        str,
+        typer.Option("--since", metavar="TIME", help="Show only this last period, e.g. 12h or 7d."),
     ] = "1d",
     principal: Annotated[
-        str, typer.Option("--principal", metavar="NAME", help="Only this principal's calls.")
+        str,
+        typer.Option(
+            "--principal", metavar="NAME", help="Show only the calls of this person or program."
+        ),
     ] = "",
     target: Annotated[
-        str, typer.Option("--target", metavar="KIND:ID", help="Only about this, e.g. student:ana.")
+        str,
+        typer.Option(
+            "--target",
+            metavar="KIND:ID",
+            help="Show only calls about this subject, e.g. student:ana.",
+        ),
     ] = "",
     limit: LimitOption = 1_000,
     cluster: ClusterOption = DEFAULT_CLUSTER,

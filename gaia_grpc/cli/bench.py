@@ -20,13 +20,16 @@ def _tell(name: str) -> None:
 def bench(
     context: typer.Context,
     only: Annotated[
-        list[str] | None, typer.Option("--only", help="Run only this case; may be repeated.")
+        list[str] | None, typer.Option("--only", help="Run only this case; repeatable.")
     ] = None,
     out: Annotated[
         Path, typer.Option("--out", metavar="DIR", help="Directory of the report.")
     ] = Path("report"),
     quick: Annotated[
-        bool, typer.Option("--quick", help="Only test the cases; the figures mean nothing.")
+        bool,
+        typer.Option(
+            "--quick", help="Run each case briefly as a test; the results are not meaningful."
+        ),
     ] = False,
     json_output: JsonOption = False,
     transport: TransportOption = None,

@@ -15,7 +15,7 @@ from gaia_grpc.cli.output import ListByDefault, counted, moment_text, print_json
 from gaia_grpc.errors import ConfigError, FailedPreconditionError
 
 app = typer.Typer(
-    help="Log time: see its skips, confirm them, or take them back.",
+    help="Inspect, confirm or revert jumps of the cluster clock.",
     cls=ListByDefault,
     rich_markup_mode=None,
 )
@@ -23,7 +23,9 @@ app = typer.Typer(
 CORRECTION_TIMEOUT_S = 120.0
 """The peers rewrite all of their state."""
 
-YesOption = Annotated[bool, typer.Option("--yes", help="Do it, not only say what it does.")]
+YesOption = Annotated[
+    bool, typer.Option("--yes", help="Make the change. Without it, the command only describes it.")
+]
 
 
 def length_text(length_ms: int) -> str:
@@ -89,7 +91,11 @@ def _status(cluster: str) -> cluster_pb2.GetStatusResponse:
 
 @app.command("list")
 def show(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False) -> None:
-    """Show log time, and the skips because of which nothing is erased yet."""
+    """Show the cluster clock (log time), and its unconfirmed jumps (skips).
+
+    The clock jumps forward after an outage. Data that has expired only because of an unconfirmed
+    jump is not erased yet.
+    """
     status = _status(cluster)
     clock = status.clock
     if json_output:
@@ -101,7 +107,9 @@ def show(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = Fal
     lines += [
         _held_text(each, clock) for each in clock.held_skips if clock.ahead_ms or not each.reported
     ]
-    for line in lines or ["it follows the peers' clocks, and no skip is on probation"]:
+    for line in lines or [
+        ("it follows the peers' clocks, and no skip (jump of the clock) is unconfirmed")
+    ]:
         print(f"log time: {line}")
 
 
@@ -111,18 +119,18 @@ def confirm(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Say that the peers' clocks are right.
+    """Confirm that the peers' system clocks are correct.
 
-    If an outage longer than clock.max_skip waits for you, log time catches up, and what was
-    recorded since gets its true date. Otherwise all skips count at once, and data that is past its
-    retention by them is erased.
+    After an outage longer than clock.max_skip, this moves the cluster clock to the current time,
+    and corrects the dates of the records made since. Otherwise it confirms all earlier jumps of
+    the clock, and erases the data that has expired because of them.
     """
     status = _status(cluster)
     clock, now = status.clock, moment_text(status.wall_ms)
     if clock.behind_ms:
-        effect = f"moves log time on by {length_text(clock.behind_ms)}"
+        effect = f"moves log time forward by {length_text(clock.behind_ms)}"
     elif clock.held_skips:
-        effect = "erases for good what is past its retention"
+        effect = "permanently erases the data that is past its retention"
     else:
         effect = ""
     if effect and not yes and (clock.behind_ms or not clock.ahead_ms):
@@ -141,20 +149,23 @@ def take_back(
         str,
         typer.Option(
             metavar="TIME",
-            help="The real time at which log time went wrong, as 2027-03-01 or 2027-03-01T08:30Z; "
-            "UTC unless it names a zone. It picks the first skip from then on that is long enough. "
-            "If no skip explains the lead, all later times move: for a cluster that was created "
-            "with a wrong clock, name any time before that.",
+            help="The real time at which the cluster clock went wrong, such as 2027-03-01 or "
+            "2027-03-01T08:30Z; UTC unless it has a zone. The command reverts the first "
+            "later jump that is long enough. If there is none, it corrects all later times. "
+            "For a cluster that was created with a wrong clock, give any time before its "
+            "creation.",
         ),
     ] = "",
     yes: YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Set log time that is ahead back to the peers' clocks. Correct those first.
+    """Revert a wrong forward jump of the cluster clock.
 
-    What was recorded since the wrong skip gets its true date. The cluster serves no call meanwhile,
-    for up to a minute.
+    Correct the peers' system clocks first.
+
+    The records made since the jump get their correct dates. The cluster is unavailable
+    meanwhile, for up to a minute.
     """
     request = cluster_pb2.TakeBackSkipsRequest(since_ms=_parse_ms(since) if since else 0)
     status = _status(cluster)

@@ -29,15 +29,18 @@ def conformance(
     senders: Annotated[list[str] | None, _command("sender")] = None,
     only: Annotated[
         list[str] | None,
-        typer.Option("--only", metavar="FAULT", help="Cause only this fault; may be repeated."),
+        typer.Option("--only", metavar="FAULT", help="Inject only this fault; repeatable."),
     ] = None,
     json_output: JsonOption = False,
     transport: TransportOption = None,
     slow_line: Annotated[
-        bool, typer.Option("--slow-line", help="Also send workers 3 MiB at 1 Mbit/s.")
+        bool,
+        typer.Option(
+            "--slow-line", help="Also test workers with a payload of 3 MiB over 1 Mbit/s."
+        ),
     ] = False,
     balanced: Annotated[
-        bool, typer.Option("--balanced", help="Give programs only a load balancer's address.")
+        bool, typer.Option("--balanced", help="Connect the programs through a load balancer.")
     ] = False,
 ) -> int:
     """Test your gRPC programs against faults of three peers.

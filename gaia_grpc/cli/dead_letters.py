@@ -76,7 +76,11 @@ def requeue_tasks(
     task_type: bulk.TypeOption = "",
     error_type: bulk.ErrorTypeOption = "",
     with_dependents: Annotated[
-        bool, typer.Option("--with-dependents", help="Also tasks that failed because of these.")
+        bool,
+        typer.Option(
+            "--with-dependents",
+            help="Also requeue the tasks that failed because they depend on these.",
+        ),
     ] = False,
     state: bulk.StateOption = "",
     older_than: bulk.OlderOption = None,

@@ -32,29 +32,39 @@ KILL_ADVICE = "try `kill -9` with one of the pids during class: no number may be
 
 def demo(
     context: typer.Context,
-    students: Annotated[int, typer.Option("--students", min=1, help="Students in class.")] = 30,
-    minutes: Annotated[int, typer.Option("--minutes", min=1, help="Length of class.")] = 5,
+    students: Annotated[
+        int, typer.Option("--students", min=1, help="Number of simulated students.")
+    ] = 30,
+    minutes: Annotated[
+        int, typer.Option("--minutes", min=1, help="Length of the simulated lesson.")
+    ] = 5,
     speed: Annotated[
-        float, typer.Option("--speed", min=0.1, help="Times faster than a real class.")
+        float, typer.Option("--speed", min=0.1, help="Speed, as a multiple of real time.")
     ] = 60.0,
     seed: Annotated[int, typer.Option("--seed", help="Random seed of the class.")] = 1,
     web: Annotated[
-        bool, typer.Option("--web", help="Run a school in your browser until Ctrl-C instead.")
+        bool,
+        typer.Option(
+            "--web", help="Serve the web pages of a simulated school instead, until Ctrl-C."
+        ),
     ] = False,
     secure: Annotated[
         bool, typer.Option("--secure", help="Use TLS, and a credential for each teacher and app.")
     ] = False,
     cells: Annotated[
-        bool, typer.Option("--cells", help="Two schools in two clusters, one of them on JetStream.")
+        bool,
+        typer.Option(
+            "--cells", help="Simulate two schools on two clusters, one of which uses JetStream."
+        ),
     ] = False,
     cluster: OwnClusterOption = "",
     json_output: JsonOption = False,
     transport: TransportOption = None,
 ) -> int:
-    """Simulate a class on three real peers, and check every number.
+    """Simulate a class on three real peers, and verify the results.
 
-    Exits with 1 if a number is wrong. The peers are new and deleted at the end, unless --cluster or
-    GAIA_CLUSTER names a cluster.
+    Exits with 1 if a result is wrong. The command starts a temporary cluster, unless you give
+    --cluster or GAIA_CLUSTER.
     """
     for flag, is_given in (("--secure", secure), ("--cells", cells)):
         if is_given and (cluster or web):

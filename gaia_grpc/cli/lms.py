@@ -27,13 +27,16 @@ from gaia_grpc.errors import ConfigError, FailedPreconditionError
 from gaia_grpc.rosters.writer import list_all_classrooms, list_principals
 
 app = typer.Typer(
-    help="Moodle, Canvas or another LMS that registers itself.",
+    help="Connect Moodle, Canvas or another learning management system.",
     cls=ListByDefault,
     rich_markup_mode=None,
 )
 
 NameArgument = Annotated[
-    str, typer.Argument(metavar="NAME", help="With a colon it begins the ids of the LMS.")
+    str,
+    typer.Argument(
+        metavar="NAME", help="A short name. The ids from this LMS get the prefix NAME and a colon."
+    ),
 ]
 
 
@@ -48,14 +51,19 @@ def add(
     ] = PAGES,
     doors: Annotated[
         list[str] | None,
-        typer.Option("--door", metavar="NAME", help="A door that serves it; repeatable."),
+        typer.Option(
+            "--door",
+            metavar="NAME",
+            help="The web server account (door) that serves this LMS; repeatable.",
+        ),
     ] = None,
     expires: Annotated[
-        str, typer.Option("--expires", metavar="TIME", help="Time in which it must be used.")
+        str,
+        typer.Option("--expires", metavar="TIME", help="How long the registration URL is valid."),
     ] = "24h",
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
-    """Print the address that the LMS's admin pastes. It works once."""
+    """Print a single-use registration URL for the administrator of an LMS."""
     from gaia_grpc.web.config import parse_base
 
     base, secret = parse_base("--pages", pages or PAGES), secrets.token_urlsafe(24)
@@ -81,7 +89,10 @@ def add(
 
 @app.command("list")
 def list_lms(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False) -> None:
-    """List each LMS that has registered or has an address. Those of a doors' file are not here."""
+    """List each LMS that has registered or has a registration URL.
+
+    An LMS that is configured in the --doors file of `gaia web` is not listed.
+    """
     found = ask(cluster, lambda peer: peer.access.ListLms, access_pb2.ListLmsRequest())
     if json_output:
         print_json(found)
@@ -104,7 +115,7 @@ def list_lms(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption =
 
 @app.command("remove")
 def remove(name: NameArgument, cluster: ClusterOption = DEFAULT_CLUSTER) -> None:
-    """Remove the registration and the address of an LMS, so that nobody comes from it any more."""
+    """Remove the registration of an LMS, so that nobody can sign in through it."""
     ask(cluster, lambda peer: peer.access.DeleteLms, access_pb2.DeleteLmsRequest(lms_id=name))
     print(f"removed {name}; its classrooms stay, and tokens and passes last until their end")
 
@@ -119,8 +130,9 @@ async def _doors_to_widen(
         raise ConfigError(f"an LMS needs a secure cluster: {error.message}") from error
     if not doors:
         raise ConfigError(
-            f"`gaia web` needs a door: `gaia init --lms {prefix[:-1]}` makes it on a machine of "
-            f"`gaia init`, and elsewhere `gaia access add web --role door --prefix {prefix}`"
+            "`gaia web` needs a door, which is an account with the role `door`. On a "
+            f"machine that `gaia init` has set up, run `gaia init --lms {prefix[:-1]}`. "
+            f"Elsewhere, run `gaia access add web --role door --prefix {prefix}`"
         )
     names = [each.principal_id for each in doors]
     if unknown := sorted(set(named) - set(names)):

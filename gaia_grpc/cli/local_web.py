@@ -23,7 +23,7 @@ ALL_HOSTS = "0.0.0.0"
 PORTS_TRIED = 100
 READY_TIMEOUT_S = 30.0
 POLL_INTERVAL_S = 0.05
-ONLY_HERE = "only this machine reaches the pages; with --room the tablets of a room do"
+ONLY_HERE = "only this machine reaches the pages; add --room to serve them to the local network"
 ROOM_WARNING = (
     "warning: there is no TLS, so others in this network can read names, answers and the teachers' "
     "token; the links for operators and apps work only on this machine"

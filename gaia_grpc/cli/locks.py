@@ -18,7 +18,9 @@ from gaia_grpc.cli.output import (
     time_text,
 )
 
-app = typer.Typer(help="Locks and their holders.", cls=ListByDefault, rich_markup_mode=None)
+app = typer.Typer(
+    help="List and release distributed locks.", cls=ListByDefault, rich_markup_mode=None
+)
 
 
 @app.command("list")
@@ -92,7 +94,7 @@ def release_lock(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Take a lock from its holder, whose next renewal fails.
+    """Release a lock by force. The next renewal by its holder fails.
 
     Holder and token must be the current ones, so that a newer holder can't lose the lock.
     """

@@ -25,11 +25,12 @@ from gaia_grpc.cli.output import (
     print_table,
 )
 
-app = typer.Typer(help="Metrics of students, in windows of 5 minutes.", rich_markup_mode=None,
+app = typer.Typer(help="Show students' metrics, in windows of 5 minutes.", rich_markup_mode=None,
                   cls=ListByDefault)  # fmt: skip
 
 TimelineOption = Annotated[
-    str, typer.Option("--timeline", help="Timeline of a demo or replay, instead of live.")
+    str,
+    typer.Option("--timeline", help="Use the data of this demo or replay instead of live data."),
 ]
 ClassroomArgument = Annotated[str, typer.Argument(metavar="CLASSROOM_ID")]
 FIGURES = ("METRIC", "COUNT", "SUM", "MEAN", "MIN", "MAX", "P50", "P95")

@@ -25,7 +25,7 @@ ClusterOption = Annotated[
         "--cluster",
         envvar="GAIA_CLUSTER",
         metavar="HOST:PORT,...",
-        help="Client addresses of the peers.",
+        help="Client addresses of the peers, separated by commas.",
     ),
 ]
 OwnClusterOption = Annotated[
@@ -40,7 +40,9 @@ OwnClusterOption = Annotated[
 CellsOption = Annotated[
     Path | None,
     typer.Option(
-        "--cells", metavar="FILE", help="A cells file that names your credentials for each."
+        "--cells",
+        metavar="FILE",
+        help="A cells file, which lists each cluster and your credentials for it.",
     ),
 ]
 TransportOption = Annotated[
@@ -54,8 +56,12 @@ TransportOption = Annotated[
 ]
 JsonOption = Annotated[bool, typer.Option("--json", help="Print JSON instead of a table.")]
 TimeoutOption = Annotated[float, typer.Option("--timeout", min=0.1, help="Seconds to wait.")]
-LimitOption = Annotated[int, typer.Option("--limit", min=1, help="Print at most this many.")]
-CountOption = Annotated[int | None, typer.Option("--count", min=1, help="Stop after this many.")]
+LimitOption = Annotated[
+    int, typer.Option("--limit", min=1, help="Print at most this many records.")
+]
+CountOption = Annotated[
+    int | None, typer.Option("--count", min=1, help="Stop after this many records.")
+]
 
 
 def use_transport(context: typer.Context, name: str | None) -> None:

@@ -24,7 +24,9 @@ ELECTION_TIMEOUT_S = 15.0
 ELECTION_POLL_S = 0.2
 NO_LEADER = "no leader with a majority of the peers"
 
-app = typer.Typer(help="Members of the cluster.", cls=ListByDefault, rich_markup_mode=None)
+app = typer.Typer(
+    help="List, add, move and remove the cluster's peers.", cls=ListByDefault, rich_markup_mode=None
+)
 
 
 @app.command("list")
@@ -41,18 +43,21 @@ def list_peers(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption
 
 @app.command("add")
 def add_peer(
-    peer: Annotated[str, typer.Argument(metavar="ID=HOST:PORT", help="Its peer address.")],
+    peer: Annotated[
+        str,
+        typer.Argument(metavar="ID=HOST:PORT", help="The address at which other peers reach it."),
+    ],
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Add a peer that runs with `gaia serve --join`. It gets a vote when it has caught up."""
+    """Add a peer that runs with `gaia serve --join`. It becomes a voter once it has caught up."""
     node_id, address = _parse_peer(peer)
     _require_leader(_leader_status(cluster))
     answer = _store_address(cluster, node_id, address)
     if json_output:
         print_json(answer)
         return
-    print(f"{node_id} is a member with a vote")
+    print(f"{node_id} is a voting member")
     _print_members(_leader_status(cluster))
 
 
@@ -64,9 +69,9 @@ def move_peers(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Give members that run with their data new addresses. It also works if all have moved.
+    """Change the addresses of running peers that have kept their data, even of all peers.
 
-    If the client addresses have changed too, name the new ones with --cluster.
+    If the client addresses have changed too, give the new ones with --cluster.
     """
     moves = dict(map(_parse_peer, peers))
     addresses = parse_cluster(cluster)
@@ -121,21 +126,21 @@ def _store_address(cluster: str, node_id: str, address: str) -> cluster_pb2.AddP
 @app.command("invite")
 def invite_peers(
     cluster: ClusterOption = DEFAULT_CLUSTER,
-    end: Annotated[bool, typer.Option("--end", help="End all invitations instead.")] = False,
+    end: Annotated[bool, typer.Option("--end", help="Revoke all invitations instead.")] = False,
 ) -> None:
-    """Print a line with which other machines join within an hour."""
+    """Print a command with which other machines can join. It is valid for an hour."""
     from gaia_grpc.cli.secure.invitation import end_invitations, invite
 
     credentials = find_credentials(None)
     if credentials is None:
-        raise ConfigError("only a secure cluster has invitations: name your --credentials")
+        raise ConfigError("only a secure cluster has invitations: give your --credentials")
     target, status = _find_leader(cluster)
     own = [member for member in status.peers if member.node_id == status.node_id]
     balancer, behind = split_target(target)
     address = balancer if behind else own[0].client_address or credentials.addresses[0]
     if end:
         end_invitations(address, credentials)
-        print("no machine can join now")
+        print("all invitations are revoked, so no machine can join now")
         return
     print(f"gaia serve --join-token {invite(address, credentials)}")
 
@@ -145,11 +150,14 @@ def remove_peer(
     node_id: Annotated[str, typer.Argument(metavar="ID")],
     cluster: ClusterOption = DEFAULT_CLUSTER,
     yes: Annotated[
-        bool, typer.Option("--yes", help="Also if fewer than three peers remain.")
+        bool, typer.Option("--yes", help="Remove it even if fewer than three peers remain.")
     ] = False,
     json_output: JsonOption = False,
 ) -> None:
-    """Remove a peer. A leader hands over first. The peer's data directory is not deleted."""
+    """Remove a peer from the cluster.
+
+    A leader transfers its leadership first. The peer's data directory is not deleted.
+    """
     status = _leader_status(cluster)
     _require_leader(status)
     members = {member.node_id: member for member in status.peers}

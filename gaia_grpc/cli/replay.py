@@ -33,12 +33,19 @@ FORMATS = ("assistments", "cognitive-tutor", "csv", "datashop", "xapi")
 
 def replay(
     file: Annotated[
-        Path, typer.Argument(metavar="FILE", help="The log; may be compressed or a workbook.")
+        Path,
+        typer.Argument(
+            metavar="FILE", help="The recorded events; the file may be compressed or a workbook."
+        ),
     ],
     log_format: Annotated[str, typer.Option("--format", help=f"One of {', '.join(FORMATS)}.")],
     speed: Annotated[
         float,
-        typer.Option("--speed", min=0.0, help="Times faster than recorded; 0 does not wait."),
+        typer.Option(
+            "--speed",
+            min=0.0,
+            help="Speed, as a multiple of real time; 0 sends as fast as possible.",
+        ),
     ] = 60.0,
     limit: Annotated[
         int | None, typer.Option("--limit", min=1, help="Read only this many rows.")
@@ -46,10 +53,11 @@ def replay(
     cluster: OwnClusterOption = "",
     json_output: JsonOption = False,
 ) -> int:
-    """Send a recorded log to a cluster, then check every number. Exits with 1 if one is wrong.
+    """Replay recorded student events, and verify the results. Exits with 1 if one is wrong.
 
-    The log gets its own timeline. Nights and weekends are skipped; event times stay as recorded.
-    The peers are new and deleted at the end, unless --cluster or GAIA_CLUSTER names a cluster.
+    The events get their own timeline, separate from live data. Nights and weekends are skipped,
+    but event times stay as recorded. The command starts a temporary cluster, unless you give
+    --cluster or GAIA_CLUSTER.
 
     The columns of a csv file, in any order: student_id, app_name, metric_type (error, hint,
     correct, response_time, ...), value, event_time_ms (as in 2026-03-02 09:30:00, in UTC if there

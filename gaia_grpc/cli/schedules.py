@@ -14,7 +14,7 @@ from gaia_grpc.cli.output import ListByDefault, print_cut_off, print_json, print
 from gaia_grpc.client._schedules import missed_runs_of
 
 app = typer.Typer(
-    help="Tasks that run at intervals or by a cron expression.",
+    help="Create tasks at intervals or by a cron expression.",
     cls=ListByDefault,
     rich_markup_mode=None,
 )
@@ -55,8 +55,12 @@ def put_schedule(
         str, typer.Option("--missed-runs", help="Make up the latest, all or none after an outage.")
     ] = "latest",
     payload: Annotated[str, typer.Option("--payload", help="Input of each task.")] = "",
-    affinity: Annotated[str, typer.Option("--affinity", help="Specialty that fits best.")] = "",
-    priority: Annotated[int, typer.Option("--priority", help="Higher goes first.")] = 0,
+    affinity: Annotated[
+        str, typer.Option("--affinity", help="Prefer workers with this specialty.")
+    ] = "",
+    priority: Annotated[
+        int, typer.Option("--priority", help="Tasks with a higher priority are claimed first.")
+    ] = 0,
     deadline: Annotated[
         str | None, typer.Option("--deadline", help="Fail a task that is not done in time.")
     ] = None,
@@ -64,7 +68,9 @@ def put_schedule(
         int | None, typer.Option("--max-retries", help="Retries before a task fails permanently.")
     ] = None,
     fair_key: Annotated[str, typer.Option("--fair-key", help="Line to wait in.")] = "",
-    account: Annotated[str, typer.Option("--account", help="Account whose budget pays.")] = "",
+    account: Annotated[
+        str, typer.Option("--account", help="Account whose budget is charged.")
+    ] = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:

@@ -28,7 +28,7 @@ def _pattern(
             "--school",
             envvar="GAIA_SCHOOL",
             metavar="ID",
-            help="Use this school's cell, and leave out the classrooms of other schools.",
+            help="Use the cluster that serves this school, and hide other schools' classrooms.",
             callback=_take,
             expose_value=False,
         ),

@@ -21,7 +21,7 @@ Advertise = Annotated[
     typer.Option(
         "--advertise",
         metavar=PLACE,
-        help="Address that clients are told; needed if --listen is 0.0.0.0 or [::].",
+        help="Address that is advertised to clients; required if --listen is 0.0.0.0 or [::].",
     ),
 ]
 PeerListen = Annotated[
@@ -59,7 +59,11 @@ Traces = Annotated[
 ]
 Peers = Annotated[
     list[str] | None,
-    typer.Option("--peer", metavar="ID=HOST:PORT", help="Each peer, also this one; repeatable."),
+    typer.Option(
+        "--peer",
+        metavar="ID=HOST:PORT",
+        help="Id and address of a peer; repeat it for each peer, including this one.",
+    ),
 ]
 DataDir = Annotated[
     Path | None, typer.Option("--data-dir", metavar="DIR", help="Directory of this peer's data.")
@@ -67,7 +71,7 @@ DataDir = Annotated[
 Bootstrap = Annotated[
     bool, typer.Option("--bootstrap", help="Create the cluster; for the first start only.")
 ]
-Join = Annotated[bool, typer.Option("--join", help="Wait to be added to a cluster.")]
+Join = Annotated[bool, typer.Option("--join", help="Start empty, and wait for `gaia peers add`.")]
 Insecure = Annotated[
     bool, typer.Option("--insecure", help="Allow a new cluster that others can reach without TLS.")
 ]
@@ -80,13 +84,19 @@ Host = Annotated[
 ]
 JoinToken = Annotated[
     str | None,
-    typer.Option("--join-token", metavar="TOKEN", help="Join the secure cluster that printed it."),
+    typer.Option(
+        "--join-token",
+        metavar="TOKEN",
+        help="Join a secure cluster with a token from `gaia peers invite`.",
+    ),
 ]
 TlsCert = Annotated[
     str | None,
-    typer.Option("--tls-cert", metavar=FILE, help="Your own certificate, to show to clients."),
+    typer.Option("--tls-cert", metavar=FILE, help="Your own TLS certificate for the client port."),
 ]
-TlsKey = Annotated[str | None, typer.Option("--tls-key", metavar=FILE, help="Its private key.")]
+TlsKey = Annotated[
+    str | None, typer.Option("--tls-key", metavar=FILE, help="Private key of that certificate.")
+]
 Settings = Annotated[
     list[str] | None,
     typer.Option("--set", metavar="KEY=VALUE", help="Setting of a new cluster; repeatable."),

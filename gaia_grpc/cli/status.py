@@ -42,7 +42,10 @@ def status(
     cells: CellsOption = None,
     json_output: JsonOption = False,
 ) -> int:
-    """Show every peer. Exits with 1 if nobody accepts writes, or if --wait ends too early."""
+    """Show the state of every peer.
+
+    Exits with 1 if the cluster accepts no writes, or if --wait times out.
+    """
     if all_cells or cells:
         if wait:
             raise ConfigError("--wait is for one cell, not for --all")
@@ -71,7 +74,10 @@ def status(
         _print_refused(living)
         for answer in living if writer else ():
             if not answer.writable:
-                print(f"{answer.node_id} serves no clients: it is behind, or has lost the others")
+                print(
+                    f"{answer.node_id} serves no clients: it is behind, or can't reach the "
+                    "other peers"
+                )
         cell = f"cell {living[0].cell_id}: " if living[0].cell_id else ""
         print(f"{cell}{len(living)} of {len(answers)} peers answer; {who_writes(living)}")
         _print_unknown(answers)

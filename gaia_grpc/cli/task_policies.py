@@ -24,7 +24,9 @@ from gaia_grpc.cli.output import (
 )
 from gaia_grpc.cli.task_view import pause_text
 
-app = typer.Typer(help="Retry rules of task types.", cls=ListByDefault, rich_markup_mode=None)
+app = typer.Typer(
+    help="Manage the retry policies of task types.", cls=ListByDefault, rich_markup_mode=None
+)
 
 TypeArgument = Annotated[str, typer.Argument(metavar="TYPE")]
 COLUMNS = (
@@ -39,7 +41,7 @@ def list_policies(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """List the policies by type. For `-` the task settings apply."""
+    """List the policies by task type. A `-` means that the cluster's task setting applies."""
     request = task_pb2.ListTaskPoliciesRequest()
     found = ask_all(cluster, lambda peer: peer.tasks.ListTaskPolicies, request, "policies", limit)
     if json_output:
@@ -56,7 +58,8 @@ def list_policies(
 def put_policy(
     task_type: TypeArgument,
     max_retries: Annotated[
-        int | None, typer.Option("--max-retries", help="Retries of tasks without their own number.")
+        int | None,
+        typer.Option("--max-retries", help="Number of retries for tasks that don't specify one."),
     ] = None,
     retry_base: Annotated[
         str | None, typer.Option("--retry-base", help="Wait before the first retry, e.g. 2s.")
@@ -66,11 +69,13 @@ def put_policy(
     ] = None,
     retry_jitter: Annotated[
         float | None,
-        typer.Option("--retry-jitter", help="Shorten waits by up to this share, e.g. 0.2."),
+        typer.Option(
+            "--retry-jitter", help="Shorten each wait by a random fraction of up to this, e.g. 0.2."
+        ),
     ] = None,
     claim_timeout: Annotated[
         str | None,
-        typer.Option("--claim-timeout", help="End a claim if it is not renewed in time."),
+        typer.Option("--claim-timeout", help="A claim expires if it is not renewed for this long."),
     ] = None,
     retention: Annotated[
         str | None, typer.Option("--retention", help="How long finished tasks are kept.")

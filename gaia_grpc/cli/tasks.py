@@ -38,7 +38,9 @@ from gaia_grpc.cli.task_view import STATES, parse_state, retries_text, show_task
 from gaia_grpc.client.task_results import result_of
 from gaia_grpc.errors import ConfigError
 
-app = typer.Typer(help="The task queue.", cls=ListByDefault, rich_markup_mode=None)
+app = typer.Typer(
+    help="Add, inspect and control tasks in the queue.", cls=ListByDefault, rich_markup_mode=None
+)
 app.add_typer(task_policies.app, name="policy")
 
 TaskArgument = Annotated[str, typer.Argument(metavar="TASK_ID")]
@@ -166,28 +168,42 @@ def get_task(
 def enqueue_task(
     task_type: Annotated[str, typer.Argument(metavar="TYPE")],
     payload: Annotated[str, typer.Option("--payload", help="Input of the task.")] = "",
-    affinity: Annotated[str, typer.Option("--affinity", help="Specialty that fits best.")] = "",
-    priority: Annotated[int, typer.Option("--priority", help="Higher goes first.")] = 0,
+    affinity: Annotated[
+        str, typer.Option("--affinity", help="Prefer workers with this specialty.")
+    ] = "",
+    priority: Annotated[
+        int, typer.Option("--priority", help="Tasks with a higher priority are claimed first.")
+    ] = 0,
     key: Annotated[
-        str, typer.Option("--key", help="Idempotency key: no second task gets it.")
+        str,
+        typer.Option(
+            "--key", help="Idempotency key: the same key again returns the existing task."
+        ),
     ] = "",
     delay: Annotated[
-        str | None, typer.Option("--delay", help="Wait before workers get it, e.g. 10m.")
+        str | None, typer.Option("--delay", help="Delay before a worker can claim it, e.g. 10m.")
     ] = None,
     deadline: Annotated[
         str | None, typer.Option("--deadline", help="Fail if it is not done in time, e.g. 10m.")
     ] = None,
     after: Annotated[
         list[str] | None,
-        typer.Option("--after", metavar="TASK_ID", help="Wait for this task; repeatable."),
+        typer.Option(
+            "--after", metavar="TASK_ID", help="Run only after this task has completed; repeatable."
+        ),
     ] = None,
     max_retries: Annotated[
         int | None, typer.Option("--max-retries", help="Retries before it fails permanently.")
     ] = None,
     fair_key: Annotated[
-        str, typer.Option("--fair-key", help="Line to wait in; lines take turns.")
+        str,
+        typer.Option(
+            "--fair-key", help="Key for fair scheduling: tasks with different keys take turns."
+        ),
     ] = "",
-    account: Annotated[str, typer.Option("--account", help="Account whose budget pays.")] = "",
+    account: Annotated[
+        str, typer.Option("--account", help="Account whose budget is charged.")
+    ] = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:

@@ -38,11 +38,11 @@ Secure = Annotated[
     bool, typer.Option("--secure", help="Create the cluster with TLS and credentials.")
 ]
 Restart = Annotated[bool, typer.Option("--restart", help="Restart peers that exit.")]
-NoGrader = Annotated[bool, typer.Option("--no-grader", help="Start no embedded grader.")]
+NoGrader = Annotated[bool, typer.Option("--no-grader", help="Do not start the built-in grader.")]
 DataDir = Annotated[
     Path,
     typer.Option(
-        "--data-dir", metavar="DIR", help="Data of the peers; the next run uses it again."
+        "--data-dir", metavar="DIR", help="Directory for the peers' data; the next run reuses it."
     ),
 ]
 BasePort = Annotated[
@@ -52,12 +52,12 @@ WebPort = Annotated[
     int, typer.Option("--web-port", help="Port of the web pages, or the next free one.")
 ]
 Room = Annotated[
-    bool, typer.Option("--room", help="Let the tablets of the room reach the pages, without TLS.")
+    bool, typer.Option("--room", help="Serve the web pages to the local network, without TLS.")
 ]
 RoomAddress = Annotated[
     str,
     typer.Option(
-        "--room-address", metavar="HOST", help="As --room, with this address of this machine."
+        "--room-address", metavar="HOST", help="Like --room, but with this address of this machine."
     ),
 ]
 RESTART_HINT = "to start it again, stop with Ctrl-C and run `gaia up` (or `gaia up --restart`)"

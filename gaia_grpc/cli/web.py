@@ -22,19 +22,25 @@ if TYPE_CHECKING:
 
 MISSING_EXTRA = "web pages need more packages: pip install 'gaia-grpc[web]'"
 
-Listen = Annotated[str, typer.Option("--listen", metavar="HOST:PORT", help="Address of the pages.")]
+Listen = Annotated[
+    str,
+    typer.Option("--listen", metavar="HOST:PORT", help="Address on which the web server listens."),
+]
 SecretFile = Annotated[
     Path,
     typer.Option(
         "--secret-file",
         metavar="FILE",
-        help="Tokens and the key of passes; all web processes need the same. Made if missing.",
+        help="File with the access tokens and the key for browser tokens (passes). All web "
+        "processes need the same file. It is created if it is missing.",
     ),
 ]
 Also = Annotated[
     str,
     typer.Option(
-        "--also", metavar="URL,...", help="Other web processes, to which open pages fail over."
+        "--also",
+        metavar="URL,...",
+        help="URLs of other web processes, to which open pages fail over.",
     ),
 ]
 WithCells = Annotated[
@@ -48,9 +54,11 @@ WithCells = Annotated[
 ]
 TlsCert = Annotated[
     Path | None,
-    typer.Option("--tls-cert", metavar="FILE", help="Certificate of the pages, for https."),
+    typer.Option("--tls-cert", metavar="FILE", help="TLS certificate of the web pages."),
 ]
-TlsKey = Annotated[Path | None, typer.Option("--tls-key", metavar="FILE", help="Its private key.")]
+TlsKey = Annotated[
+    Path | None, typer.Option("--tls-key", metavar="FILE", help="Private key of that certificate.")
+]
 Insecure = Annotated[bool, typer.Option("--insecure", help="A reverse proxy terminates TLS.")]
 Doors = Annotated[
     Path | None,
@@ -63,8 +71,8 @@ Room = Annotated[
     typer.Option(
         "--room",
         metavar="URL",
-        help="Address for a room without TLS. Other machines may use only passes and teachers' "
-        "tokens.",
+        help="URL at which the local network reaches the pages without TLS. Other machines "
+        "may use only students' and teachers' tokens.",
     ),
 ]
 
@@ -150,7 +158,10 @@ def _pass_key(secret_file: Path, own_token: str) -> str:
         structlog.get_logger("gaia.web").warning(
             "no_secret_file",
             error=str(error),
-            meaning="passes work only at web processes with this token, and end when it changes",
+            meaning=(
+                "browser passes work only at web processes with this token, and become "
+                "invalid when it changes"
+            ),
         )
         return derive(own_token or secrets.token_urlsafe(), PASS_KEY)
 

@@ -93,7 +93,7 @@ class Account:
             self.held_because = detail
             new_reasons = self._new_reason(reason, detail)
         for text in new_reasons:
-            LOG.warning("metrics wait until they may be sent: %s", text)
+            LOG.warning("metrics are buffered until the cluster accepts them: %s", text)
 
     def lost(self, metrics: int) -> None:
         now_ms = self._clock()

@@ -194,7 +194,7 @@ class Attempt:
         """
         if self._handler is None:
             named = f"{self.task.task_id} of type {self.task.task_type!r}"
-            self._counters.note(f"gave task {named} back: it has no handler here")
+            self._counters.note(f"released task {named}: this worker has no handler for its type")
             self.claim.use(Usage())
             await self._release()
             return

@@ -313,7 +313,10 @@ class PeerSet:
         if not check.done() or check.cancelled() or not check.result():
             peer.failed_check = True
             raise UnavailableError(
-                f"{peer.address}, which a peer named, does not answer as part of the same cluster",
+                (
+                    f"{peer.address}, which a peer advertised, does not answer as part of the "
+                    "same cluster: check that peer's --advertise"
+                ),
                 reason=UNREACHABLE,
             )
 

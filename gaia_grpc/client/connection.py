@@ -390,7 +390,7 @@ class Connection:
         finally:
             peer.calls -= 1
         given_up.append(rpc)
-        raise OutcomeUnknownError(f"{peer.address} does not answer any more")
+        raise OutcomeUnknownError(f"{peer.address} has stopped responding")
 
     async def _pause(
         self, peer: Peer, step: Next, attempts: Attempts, hint: str, until_s: float

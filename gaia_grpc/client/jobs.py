@@ -244,6 +244,7 @@ def current_job() -> AnyJob:
     job = current.get(None)
     if job is None:
         raise FailedPreconditionError(
-            "no handler runs here: call it within a handler, or hand the job on to this thread"
+            "no handler is running in this thread: call it within a handler, or pass the "
+            "job to this thread"
         )
     return job

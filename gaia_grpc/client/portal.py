@@ -85,8 +85,8 @@ class Portal:
             raise UnavailableError("the client is closed")
         if threading.current_thread() is self._thread:
             raise FailedPreconditionError(
-                "a blocking call within an async handler would stop its own loop: make the handler "
-                "a plain function"
+                "a blocking call within an async handler would block its event loop: make "
+                "the handler a plain function"
             )
 
     def _start_task(

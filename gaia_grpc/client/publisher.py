@@ -215,7 +215,7 @@ class MetricsPublisher:
         finally:
             self._waiting_calls -= may_wait
         if len(response.results) != len(batches):
-            self._retry_later(taken, GaiaError("the answer has a wrong number of results"))
+            self._retry_later(taken, GaiaError("the response has the wrong number of results"))
             return
         self.last_error = None
         results = iter(response.results)

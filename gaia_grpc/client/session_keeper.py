@@ -173,7 +173,7 @@ class SessionKeeper:
             if moved:
                 await self.deregister()
             for attempt in self._attempts():
-                attempt.claim.lose("the session failed, its claims went back")
+                attempt.claim.lose("the session failed, and its tasks were returned to the queue")
             tries = 0
             while True:
                 tries += 1

@@ -85,7 +85,7 @@ def test_a_fault_before_the_web_process_and_an_ended_certificate_are_named(tmp_p
     with serving(server_context(tmp_path, make_ca(NOW), NOW)) as port:
         urls = [f"https://127.0.0.1:{port}/proxy", f"https://127.0.0.1:{port}"]
         pages, certificate = programs.check_pages(urls, PATIENCE_S, NOW + timedelta(400))
-    assert (pages.warning, "status 502" in pages.text, "they run" in pages.text) == (True,) * 3
+    assert (pages.warning, "status 502" in pages.text, "server runs" in pages.text) == (True,) * 3
     assert not certificate.well
     school = {"host": "10.0.0.11", "url": "https://oak.example"}
     assert programs.find_urls(Settings(**school)) == [school["url"], "https://localhost:443"]

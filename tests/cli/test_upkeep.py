@@ -130,7 +130,10 @@ def test_this_machine_is_measured(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     assert machine.check_open_files().well == (machine.open_files.most_clients() >= 1_000)
     monkeypatch.setattr(machine.open_files, "most_clients", lambda: 12)
     assert machine.check_open_files() == Finding(
-        "open files", False, "room for 12 clients: raise `ulimit -Hn`, or LimitNOFILE= in the unit"
+        "open files",
+        False,
+        "the limit on open files leaves room for 12 clients: raise `ulimit -Hn`, or LimitNOFILE= "
+        "in the systemd unit",
     )
 
 

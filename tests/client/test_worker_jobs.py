@@ -410,7 +410,7 @@ async def test_the_job_is_found_from_deep_inside_in_both_kinds_of_handlers(
         await queue.until(lambda: len(queue.lines("completed")) == 2)
     assert sorted(queue.lines("completed")) == ["completed t1 7 t1t1", "completed t2 7 t2"]
     assert list(peers[0].of("ClaimTasks")[0].task_types) == []
-    with pytest.raises(FailedPreconditionError, match="no handler runs here"):
+    with pytest.raises(FailedPreconditionError, match="no handler is running"):
         current_job()
 
 

@@ -82,6 +82,7 @@ async def test_a_single_refused_batch_is_the_status_of_the_call(peer: ServedPeer
         "ALREADY_EXISTS",
     )
     assert failure.metadata == {"source_id": "app-1", "sequence": "1"}
+    assert "Batch 1 of `app-1` is already stored with other metrics: increment" in failure.message
 
 
 async def test_a_refused_batch_among_others_stands_in_its_result(peer: ServedPeer) -> None:

@@ -55,7 +55,7 @@ class Verdict(StrEnum):
     WRONG = "wrong"
 
 
-app = typer.Typer(help="Written answers of students, and their marks.", rich_markup_mode=None)
+app = typer.Typer(help="List, submit and mark students' written answers.", rich_markup_mode=None)
 
 AnswersArgument = Annotated[list[str], typer.Argument(metavar="ANSWER...", help="Ids of answers.")]
 
@@ -63,8 +63,10 @@ AnswersArgument = Annotated[list[str], typer.Argument(metavar="ANSWER...", help=
 @app.command("list")
 def list_answers(
     classroom: ClassroomArgument,
-    question: Annotated[str, typer.Option("--question", help="Only to this question.")] = "",
-    student: Annotated[str, typer.Option("--student", help="Only of this student.")] = "",
+    question: Annotated[
+        str, typer.Option("--question", help="Only answers to this question.")
+    ] = "",
+    student: Annotated[str, typer.Option("--student", help="Only answers of this student.")] = "",
     state: Annotated[State | None, typer.Option("--state", help="Only in this state.")] = None,
     limit: LimitOption = 10_000,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -104,7 +106,7 @@ def mark_answers(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Give answers the teacher's mark. It counts before any worker's."""
+    """Mark answers as the teacher. This overrides any automatic mark."""
     fields = {"answer_ids": answers, "verdict": f"VERDICT_{verdict.name}", "hint": hint}
     _mark(cluster, json_output, f"marked as {verdict}", classroom_id=classroom, **fields)
 
@@ -116,7 +118,7 @@ def undo_marks(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Take the teacher's marks back."""
+    """Undo the teacher's marks."""
     _mark(cluster, json_output, "taken back", classroom_id=classroom, answer_ids=answers, undo=True)
 
 
@@ -126,7 +128,10 @@ def submit_answer(
     question: QuestionArgument,
     text: Annotated[
         str,
-        typer.Argument(metavar="TEXT", help="What the student wrote. For -5, end with: -- -5"),
+        typer.Argument(
+            metavar="TEXT",
+            help="What the student wrote. Put -- before a text that begins with a minus sign.",
+        ),
     ],
     student: Annotated[str, typer.Option("--student", help="The student.")],
     app_name: Annotated[str, typer.Option("--app", help="The app.")] = "shell",

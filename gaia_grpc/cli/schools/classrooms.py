@@ -46,7 +46,9 @@ from gaia_grpc.errors import (
 from gaia_grpc.rosters.overlaps import CONSEQUENCE
 
 app = typer.Typer(
-    help="Teachers and students of a classroom.", cls=ListByDefault, rich_markup_mode=None
+    help="Manage classrooms, their rosters and students' data.",
+    cls=ListByDefault,
+    rich_markup_mode=None,
 )
 
 app.command("import")(import_rosters)
@@ -63,7 +65,9 @@ YesOption = Annotated[bool, typer.Option("--yes", help="Confirm: this can't be u
 
 @app.command("list")
 def list_classrooms(
-    teacher: Annotated[str, typer.Option("--teacher", help="Only of this teacher.")] = "",
+    teacher: Annotated[
+        str, typer.Option("--teacher", help="Only classrooms of this teacher.")
+    ] = "",
     limit: LimitOption = 1_000,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
@@ -136,7 +140,7 @@ def _typed_names(cluster: str, classroom: str) -> dict[str, str]:
 @app.command("put")
 def put_classroom(
     classroom: Annotated[str, typer.Argument(metavar="CLASSROOM")],
-    name: Annotated[str, typer.Option("--name", help="Name for people.")] = "",
+    name: Annotated[str, typer.Option("--name", help="Display name of the classroom.")] = "",
     teachers: Annotated[
         str, typer.Option("--teachers", metavar="ID,...", help="All teachers.")
     ] = "",
@@ -146,7 +150,7 @@ def put_classroom(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Create or replace a classroom. People who are not named here are removed from it."""
+    """Create or replace a classroom. Members who are not listed are removed from it."""
     request = classroom_pb2.PutClassroomRequest(
         classroom_id=classroom,
         name=name,
@@ -180,7 +184,7 @@ def remove_members(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Remove people from a classroom. All others stay, and so does what was measured."""
+    """Remove people from a classroom. Their recorded data and all other members are kept."""
     request = classroom_pb2.ChangeClassroomRequest(
         classroom_id=classroom, remove_teacher_ids=teachers or (), remove_student_ids=students or ()
     )
@@ -228,7 +232,8 @@ def forget_student(
     student: Annotated[str, typer.Argument(metavar="STUDENT")],
     yes: YesOption = False,
     compact: Annotated[
-        bool, typer.Option(help="Take a snapshot on every peer, which cleans its disk.")
+        bool,
+        typer.Option(help="Take a snapshot on every peer, which erases the data from its disk."),
     ] = True,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
@@ -238,7 +243,8 @@ def forget_student(
     With --school, the records of other schools stay. If that school's ids have a prefix, give the
     whole id, such as elm:17.
 
-    Older backups and other copies still hold the data. Exits with 1 if a peer's disk does, too.
+    Older backups and other copies still contain the data. Exits with 1 if it remains on a peer's
+    disk.
     """
     if not yes:
         raise ConfigError(f"this deletes all data of {student} and can't be undone: add --yes")

@@ -38,10 +38,16 @@ from gaia_grpc.cli.schools.roster_import import SameOption
 from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError
 
-app = typer.Typer(help="Schools and their cells.", cls=ListByDefault, rich_markup_mode=None)
+app = typer.Typer(
+    help="Assign schools (tenants) to clusters (cells), and move them.",
+    cls=ListByDefault,
+    rich_markup_mode=None,
+)
 
 SchoolId = Annotated[str, typer.Argument(metavar="SCHOOL")]
-To = Annotated[str, typer.Option("--to", metavar="CELL", help="The school's next cell.")]
+To = Annotated[
+    str, typer.Option("--to", metavar="CELL", help="The cell that serves the school from now on.")
+]
 
 
 @app.command("list")
@@ -50,7 +56,7 @@ def list_schools(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """List the schools of this cell, also those that have left it."""
+    """List the schools of this cell (cluster), including those that have left it."""
     request = ListSchoolsRequest()
     found = ask_all(cluster, lambda peer: peer.schools.ListSchools, request, "schools", limit)
     if json_output:
@@ -76,7 +82,9 @@ def put(
 def close(
     school: SchoolId,
     to: To = "",
-    for_good: Annotated[bool, typer.Option("--for-good", help="It has no next cell.")] = False,
+    for_good: Annotated[
+        bool, typer.Option("--for-good", help="Close the school permanently, without a new cell.")
+    ] = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
@@ -116,7 +124,7 @@ def move(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Move a school with its rosters and questions from this cell to another one.
+    """Move a school with its rosters, questions and results from this cell to another one.
 
     History, alerts and tasks stay here. If the command is interrupted, run it again.
     """

@@ -26,15 +26,18 @@ from gaia_grpc.errors import ConfigError
 from gaia_grpc.files.lesson_tables import Cells, lesson_table, state_text, student_table
 from gaia_grpc.files.spreadsheets import csv_text
 
-app = typer.Typer(help="What each student did in each lesson.", rich_markup_mode=None)
+app = typer.Typer(help="Show what each student did in each lesson.", rich_markup_mode=None)
 
 ClassroomArgument = Annotated[str, typer.Argument(metavar="CLASSROOM")]
 SinceOption = Annotated[
-    str | None, typer.Option("--since", metavar="DURATION", help="Only of this last time, like 7d.")
+    str | None,
+    typer.Option(
+        "--since", metavar="DURATION", help="Only lessons in this last period, such as 7d."
+    ),
 ]
 CsvOption = Annotated[bool, typer.Option("--csv", help="Print CSV for a spreadsheet.")]
 LoneOption = Annotated[
-    bool, typer.Option("--lone-work", help="Also the work outside lessons, such as homework.")
+    bool, typer.Option("--lone-work", help="Include work outside lessons, such as homework.")
 ]
 
 
@@ -78,7 +81,7 @@ def show_lesson(
     json_output: JsonOption = False,
     csv_output: CsvOption = False,
 ) -> None:
-    """Show the students of one lesson: the running or last one, or the last begun by --at."""
+    """Show the students of the current or last lesson, or of the lesson at the time --at."""
     check_form(json_output, csv_output)
     found = _read(cluster, 1, classroom_id=classroom, end_ms=_at_ms(at) if at else 0)
     found.ClearField("next_page_token")

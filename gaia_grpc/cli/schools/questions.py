@@ -18,7 +18,9 @@ COLUMNS = (
 )  # fmt: skip
 MAX_QUESTIONS = 1_000
 
-app = typer.Typer(help="Questions to which students write answers.", rich_markup_mode=None)
+app = typer.Typer(
+    help="Manage the questions that students answer in an app.", rich_markup_mode=None
+)
 
 QuestionArgument = Annotated[str, typer.Argument(metavar="QUESTION", help="Id of the question.")]
 
@@ -33,15 +35,25 @@ def put_question(
     ],
     rubric: Annotated[
         list[str] | None,
-        typer.Option("--point", metavar="TEXT", help="A point that a right answer makes; up to 8."),
+        typer.Option(
+            "--point", metavar="TEXT", help="A rubric point that a right answer must make; up to 8."
+        ),
     ] = None,
     hint: Annotated[str, typer.Option("--hint", help="Shown with a wrong answer.")] = "",
-    app_name: Annotated[str, typer.Option("--app", help="Only this app may hand in.")] = "",
+    app_name: Annotated[str, typer.Option("--app", help="Accept answers only from this app.")] = "",
     teacher_marks_all: Annotated[
-        bool, typer.Option("--teacher-marks-all", help="A worker's marks are only proposals.")
+        bool,
+        typer.Option(
+            "--teacher-marks-all",
+            help="Treat automatic marks as proposals, which the teacher must confirm.",
+        ),
     ] = False,
     spelling_counts: Annotated[
-        bool, typer.Option("--spelling-counts", help="Case, a final stop and spaces count.")
+        bool,
+        typer.Option(
+            "--spelling-counts",
+            help="Compare answers exactly, including case, spaces and a final full stop.",
+        ),
     ] = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,

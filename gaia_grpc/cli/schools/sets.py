@@ -56,7 +56,7 @@ Value = TypeVar("Value")
 MAX_SETS = 1_000
 
 app = typer.Typer(
-    help="Sets of questions: import, open, close, copy, and read the results.",
+    help="Manage sets of questions, and export their results.",
     rich_markup_mode=None,
 )
 
@@ -108,7 +108,7 @@ def import_set(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Make a draft from a file, and name each line that is left out."""
+    """Create a draft set from a file, and report each line that is skipped."""
     roles = [each.strip() for each in columns.split(",")] if columns else []
     found = _read(file, Reading(roles, key, header), as_bank=bool(pick))
     numbers = _picked_numbers(pick, len(found.questions)) if pick and found.questions else []
@@ -256,7 +256,7 @@ def close_set(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Take no more answers to a set. Those that it has stay."""
+    """Stop accepting answers to a set. Existing answers are kept."""
     changed = _run(cluster, lambda client: client.sets.set_state(classroom, set_id, CLOSED))
     _print_set(changed, json_output)
 

@@ -29,10 +29,14 @@ from gaia_grpc.rosters.writer import list_all_classrooms
 
 def export_student(
     student: Annotated[str, typer.Argument(metavar="STUDENT")],
-    html: Annotated[bool, typer.Option("--html", help="Write a page to print, not JSON.")] = False,
+    html: Annotated[
+        bool, typer.Option("--html", help="Write a printable HTML page instead of JSON.")
+    ] = False,
     output: Annotated[
         Path | None,
-        typer.Option("--output", metavar="FILE", help="A new file that only you can read."),
+        typer.Option(
+            "--output", metavar="FILE", help="Write to this new file, which only you can read."
+        ),
     ] = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:

@@ -37,7 +37,7 @@ def _pattern(
         typer.Option(
             "--credentials",
             metavar="FILE",
-            help="Your credentials for a secure cluster.",
+            help="Your credentials file for a secure cluster.",
             callback=_take,
             expose_value=False,
             is_eager=True,

@@ -18,7 +18,10 @@ PAGES = "http://127.0.0.1:8080"
 """Address of `gaia web` if it is given none."""
 
 FolderOption = Annotated[
-    Path | None, typer.Option("--to", metavar="DIR", help="Write one file for each name there.")
+    Path | None,
+    typer.Option(
+        "--to", metavar="DIR", help="Write one credentials file for each name into this folder."
+    ),
 ]
 LinkOption = Annotated[
     bool, typer.Option("--link", help="Print a personal link to the web pages instead of the file.")

@@ -22,9 +22,15 @@ TIMEOUT_S = 10.0
 
 
 def make_authority(
-    folder: Annotated[Path, typer.Argument(metavar="DIR", help="The new folder, as in tls/.")],
+    folder: Annotated[
+        Path,
+        typer.Argument(
+            metavar="DIR",
+            help="The folder to create. Copy it to tls/ in each peer's data directory.",
+        ),
+    ],
 ) -> None:
-    """Make a CA, with which an open cluster becomes secure."""
+    """Create a certificate authority (CA), to convert an open cluster into a secure one."""
     from datetime import UTC, datetime
 
     from gaia_grpc.tls.folder import create
@@ -44,7 +50,10 @@ def recover(
     ] = Path("gaia-data"),
     name: Annotated[str, typer.Option("--name", help="The operator.")] = "operator",
     peer: Annotated[
-        str, typer.Option("--peer", metavar="HOST:PORT", help="Peer address, if DIR lacks it.")
+        str,
+        typer.Option(
+            "--peer", metavar="HOST:PORT", help="The peer's address, if DIR does not record it."
+        ),
     ] = "",
 ) -> None:
     """Print new credentials of an operator: `gaia access recover > operator.json`.

@@ -40,13 +40,16 @@ REPORT_PAUSE_S = 2.0
 
 AlsoOption = Annotated[
     list[Path] | None,
-    typer.Option(metavar="PATH", help="With --keep: copy it there too; repeatable."),
+    typer.Option(
+        metavar="PATH",
+        help="With --keep: also save this file or folder beside the backups; repeatable.",
+    ),
 ]
 
 
 def backup(
     file: Annotated[
-        Path, typer.Argument(metavar="FILE", help="The file to write; with --keep a folder.")
+        Path, typer.Argument(metavar="FILE", help="The file to write, or with --keep a folder.")
     ],
     cluster: ClusterOption = DEFAULT_CLUSTER,
     data_dir: Annotated[
@@ -115,7 +118,10 @@ def _tidy(new: Path, found: Recovered, keep: int, also: list[Path], passphrase: 
         path.unlink(missing_ok=True)
         print_note(f"deleted {path}")
     if held := len(rotation.choose_old(own, keep, new)) - len(old):
-        print_note(f"kept {counted(held, 'more backup')} from before a skip: see `gaia clock`")
+        print_note(
+            f"kept {counted(held, 'more backup')} from before an unconfirmed jump of "
+            "the cluster clock: see `gaia clock`"
+        )
     if passphrase:
         _warn(seal_folder(folder, cluster_id, also, passphrase))
     groups = backups.group_by_cluster(folder, passphrase)
@@ -127,7 +133,7 @@ def _report(peers: Answers, cluster_id: str) -> Iterator[str]:
     """Tells each peer of the backup, for its Prometheus metric; yields who was not told."""
     for target, status in peers.items():
         if status is not None and status.cluster_id == cluster_id and (error := _tell(target)):
-            yield f"{target} was not told of the backup: {error.message}"
+            yield f"{target} could not record the backup in its metrics: {error.message}"
 
 
 def _tell(target: str) -> GaiaError | None:
@@ -162,21 +168,33 @@ NewDirectory = Annotated[
     Path | None, typer.Option("--data-dir", metavar="DIR", help="Data directory of the new peer.")
 ]
 PeerListen = Annotated[
-    str, typer.Option("--peer-listen", metavar="HOST:PORT", help="Its address for peers.")
+    str,
+    typer.Option(
+        "--peer-listen",
+        metavar="HOST:PORT",
+        help="Address at which other peers reach the new peer.",
+    ),
 ]
 Check = Annotated[bool, typer.Option("--check", help="Only check the file; write nothing.")]
 Drill = Annotated[
-    bool, typer.Option("--drill", help="Restore, start the new cluster, then delete it again.")
+    bool,
+    typer.Option(
+        "--drill", help="Test the backup: restore it to a temporary cluster, and start that."
+    ),
 ]
 CopiesTo = Annotated[
     Path | None,
     typer.Option(
-        "--copies-to", metavar="DIR", help="Only write the copies of --also to a new DIR."
+        "--copies-to",
+        metavar="DIR",
+        help="Only extract the files that `gaia backup --also` saved, into a new DIR.",
     ),
 ]
 OldTls = Annotated[
     Path | None,
-    typer.Option("--tls", metavar="DIR", help="Keep the CA of a secure cluster: its old tls/."),
+    typer.Option(
+        "--tls", metavar="DIR", help="The old tls/ folder of a secure cluster, to keep its CA."
+    ),
 ]
 
 
@@ -245,7 +263,7 @@ def _choose_newest(folder: Path, passphrase: bytes) -> Path:
         if newest not in files:
             whose = f"of another cluster, {cluster_id}" if cluster_id else "unreadable"
             text = f"{newest.name} is the newest, but {files[-1]} is {whose}"
-            _warn([f"{text}: name that file if you mean it"])
+            _warn([f"{text}: to restore that file anyway, give its name"])
     _warn(each.text for each in backups.check_dates(folder, datetime.now(UTC)))
     return newest
 

@@ -53,7 +53,10 @@ def advise_after_restore(contents: Contents, valid: Sequence[Principal]) -> str:
         ]
     lines += [
         "Ids from after the backup are NOT_FOUND, and no new id or token repeats one.",
-        "Tokens end by the calendar; history is kept for the time that it had left.",
+        (
+            "Tokens expire on their original dates. History is kept for its remaining "
+            "retention time."
+        ),
     ]
     return "\n".join(lines)
 

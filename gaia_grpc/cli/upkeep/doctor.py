@@ -70,16 +70,24 @@ def doctor(
     passphrase_file: PassphraseOption = None,
     pages: Annotated[
         str,
-        typer.Option("--pages", metavar="URL", help="Address of the pages, if not of `gaia init`."),
+        typer.Option(
+            "--pages",
+            metavar="URL",
+            help="URL of the web pages; by default the one from `gaia init`.",
+        ),
     ] = "",
     timeout: TimeoutOption = 2.0,
     json_output: JsonOption = False,
     nats_config: Annotated[
         Path | None,
-        typer.Option("--nats-config", metavar="FILE", help="With JetStream: a NATS server's file."),
+        typer.Option(
+            "--nats-config",
+            metavar="FILE",
+            help="With JetStream: the configuration file of a NATS server.",
+        ),
     ] = None,
 ) -> int:
-    """Check a cluster and this machine, and say what to do. Exits with 1 on a problem."""
+    """Check a cluster and this machine, and suggest fixes. Exits with 1 on a problem."""
     found: list[Finding] = []
     passphrase = read_passphrase(passphrase_file, backups)
     if pages and not pages.startswith(("http://", "https://")):

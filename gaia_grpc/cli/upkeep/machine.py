@@ -27,7 +27,10 @@ def check_open_files() -> Finding:
     open_files.raise_limit()
     clients = open_files.most_clients()
     if clients < ENOUGH_CLIENTS:
-        text = f"room for {clients} clients: raise `ulimit -Hn`, or LimitNOFILE= in the unit"
+        text = (
+            f"the limit on open files leaves room for {clients} clients: raise `ulimit "
+            "-Hn`, or LimitNOFILE= in the systemd unit"
+        )
         return Finding("open files", False, text)
     return Finding("open files", True, f"room for {clients:,} clients")
 
@@ -46,12 +49,15 @@ def check_ports(addresses: Iterable[str], folder: Path = PORTS) -> Finding:
     if taken:
         wanted = ",".join(map(str, taken))
         text = (
-            "outgoing connections may take them: on the peers' machines, write "
-            f"`net.ipv4.ip_local_reserved_ports={wanted}` into /etc/sysctl.d/60-gaia.conf, and run "
-            "`sysctl --system`"
+            "the listening ports are in the ephemeral range, so an outgoing connection may "
+            "take one. On the peers' machines, write "
+            f"`net.ipv4.ip_local_reserved_ports={wanted}` into /etc/sysctl.d/60-gaia.conf, "
+            "and run `sysctl --system`"
         )
         return Finding("ports", False, text)
-    return Finding("ports", True, "no other connection can take them")
+    return Finding(
+        "ports", True, "the listening ports are reserved, or outside the ephemeral range"
+    )
 
 
 def read_ranges(text: str) -> list[range]:

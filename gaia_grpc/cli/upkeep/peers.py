@@ -180,7 +180,7 @@ def _find_moved(living: Living) -> dict[str, tuple[str, str]]:
 def _describe_moves(moved: Mapping[str, tuple[str, str]]) -> str:
     ordered = sorted(moved.items())
     places = "; ".join(
-        f"{name} is called at {old}, but listens at {new}" for name, (old, new) in ordered
+        f"{name} is registered at {old}, but listens at {new}" for name, (old, new) in ordered
     )
     words = " ".join(f"{name}={new}" for name, (_, new) in ordered)
     return f"{places}: run `gaia peers move {words}`, or check the network if both are right"
@@ -228,7 +228,10 @@ def _check_clocks(living: Living, began_ms: int, ended_ms: int) -> Finding:
     wrong = {name: by_ms for name, by_ms in off.items() if abs(by_ms) > CLOCKS_APART_MS}
     if wrong:
         shown = ", ".join(f"{name} by {by_ms / 1000:+.0f} s" for name, by_ms in wrong.items())
-        text = f"they differ from this machine's, {shown}: turn on NTP (timedatectl set-ntp true)"
+        text = (
+            f"the peers' clocks differ from this machine's, {shown}: turn on NTP "
+            "(timedatectl set-ntp true)"
+        )
         return Finding("clocks", False, text)
     return Finding("clocks", True, f"within {CLOCKS_APART_MS // 1000} s of this machine's")
 
@@ -245,7 +248,7 @@ def _check_log_time(living: Living) -> Iterator[Finding]:
         return
     lag_ms = clocks_ms[(len(clocks_ms) - 1) // 2] - newest.elapsed_ms
     if abs(lag_ms) <= LOG_TIME_APART_MS:
-        yield Finding("log time", True, "it follows the peers' clocks")
+        yield Finding("log time", True, "the cluster clock follows the peers' clocks")
         return
     length, days = length_text(lag_ms), -(-lag_ms // 86_400_000)
     if newest.HasField("clock"):
@@ -257,8 +260,8 @@ def _check_log_time(living: Living) -> Iterator[Finding]:
         )
     elif max(answer.feature_level for answer in living) < CALENDAR_LEVEL:
         text = (
-            f"it is {length} behind, so tokens and students' data outlive their time: finish the "
-            f"upgrade to feature level {CALENDAR_LEVEL}"
+            f"it is {length} behind, so tokens and students' data expire too late: finish "
+            f"the upgrade to feature level {CALENDAR_LEVEL}"
         )
     else:
         text = (
@@ -281,7 +284,8 @@ def judge_writes(subject: str, write_ms: float, more: str) -> Finding:
     """Judges the median time of a write with fsync."""
     if write_ms > SLOW_WRITE_MS:
         text = (
-            f"a write takes {write_ms:.0f} ms: use an SSD, and let no other program fill its queue"
+            f"a write takes {write_ms:.0f} ms: use an SSD, and keep other programs' heavy "
+            "writes off that disk"
         )
         return Finding(subject, False, text)
     return Finding(subject, True, f"a write takes {write_ms:.1f} ms; {more}")

@@ -81,8 +81,8 @@ def check_pages(urls: Sequence[str], timeout_s: float, now: datetime) -> Iterato
     elif len(urls) > 1 and not (direct := ask_pages(urls[1], timeout_s)).trouble:
         certificate = certificate or direct.certificate
         text = (
-            f"they run at {urls[1]}, but {urls[0]} fails from here ({answer.trouble}): check the "
-            "name, the firewall and the proxy"
+            f"the web server runs at {urls[1]}, but {urls[0]} fails from here "
+            f"({answer.trouble}): check the name, the firewall and the proxy"
         )
         yield Finding("pages", True, text, warning=True)
     else:
@@ -132,8 +132,8 @@ def check_grader(
         yield Finding("grader", True, f"{graders} running, {counted(waiting, 'answer')} waiting")
     elif expected or waiting:
         text = (
-            f"none runs, so written answers get no marks ({waiting:,} waiting): start `gaia "
-            "worker`, or see `systemctl status gaia-worker`"
+            f"no grader is running, so written answers get no marks ({waiting:,} waiting): "
+            "start `gaia worker`, or see `systemctl status gaia-worker`"
         )
         yield Finding("grader", True, text, warning=True)
 

@@ -47,7 +47,10 @@ def give_to_owner(folder: Path) -> Iterator[str]:
                         name, owner.st_uid, owner.st_gid, dir_fd=descriptor, follow_symlinks=False
                     )
             except OSError as error:
-                yield f"{where}/{name} stays root's, so the timer can't read it: {error.strerror}"
+                yield (
+                    f"{where}/{name} still belongs to root, so the backup timer can't read "
+                    f"it: {error.strerror}"
+                )
 
 
 def _is_ours(name: str) -> bool:

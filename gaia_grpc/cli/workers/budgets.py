@@ -28,7 +28,7 @@ from gaia_grpc.common.usage_bounds import MICROS, MOST_BUDGETS, MOST_CAP_MICROS
 from gaia_grpc.errors import ConfigError, GaiaError
 
 app = typer.Typer(
-    help="Caps on what the tasks of an account may cost.", cls=ListByDefault, rich_markup_mode=None
+    help="Cap what the tasks of an account may cost.", cls=ListByDefault, rich_markup_mode=None
 )
 
 AccountArgument = Annotated[str, typer.Argument(metavar="ACCOUNT")]
@@ -65,8 +65,9 @@ def set_budget(
 ) -> None:
     """Create or change the budget of an account, usually a school.
 
-    CAP is money, such as 20 or 0.50, in the currency in which the workers report. An existing
-    budget keeps what it has spent, and without --per its period. A new one then never renews.
+    CAP is an amount, such as 20 or 0.50, in the currency in which the workers report costs. An
+    existing budget keeps its spent amount, and keeps its period unless you give --per. A new
+    budget without --per never resets.
     """
     cap_micros = _micros("CAP", cap)
     period = None if per == NEVER else parse_duration("--per", per)
@@ -88,7 +89,7 @@ def correct_budget(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Set what an account has spent in this period, as by the provider's bill.
+    """Correct what an account has spent in this period, for example from the provider's bill.
 
     SPENT is money, such as 3.20. The cap, the period and the reserved money stay as they are.
     """

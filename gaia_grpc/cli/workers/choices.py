@@ -46,7 +46,8 @@ def model(
         raise ConfigError("ANTHROPIC_BASE_URL is set: say with --base-url where answers may go")
     if price is None and is_claude:
         raise ConfigError(
-            "Claude needs --price, the money for a million tokens in and out, such as 1.00,5.00"
+            "Claude needs --price, the price of a million input and output tokens, such as "
+            "1.00,5.00"
         )
     if reasoning is not None and is_claude:
         raise ConfigError("--reasoning is only for openai:")

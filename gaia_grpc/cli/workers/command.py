@@ -20,45 +20,72 @@ FOR_EVALUATE = ("answers", "json_output", "classrooms")
 
 Target = Annotated[
     str | None,
-    typer.Argument(metavar="[MODULE | evaluate]", help="A module with setup(worker), or its file."),
+    typer.Argument(
+        metavar="[MODULE | evaluate]", help="A Python module or file that defines setup(worker)."
+    ),
 ]
-Folder = Annotated[Path | None, typer.Argument(metavar="[FOLDER]", help="Marked answers.")]
+Folder = Annotated[
+    Path | None,
+    typer.Argument(metavar="[FOLDER]", help="For evaluate: a folder with marked answers."),
+]
 Model = Annotated[
     str | None,
     typer.Option(metavar="API:NAME", help="Grade with anthropic:NAME or openai:NAME."),
 ]
 Price = Annotated[
-    str | None, typer.Option(metavar="IN,OUT", help="Money for a million tokens, in and out.")
+    str | None,
+    typer.Option(
+        metavar="IN,OUT", help="Price of a million input and output tokens, such as 1.00,5.00."
+    ),
 ]
 BaseUrl = Annotated[str | None, typer.Option(metavar="URL", help="Address of the model's API.")]
 KeyFile = Annotated[
     Path | None,
-    typer.Option(metavar="FILE", help="API key; else ANTHROPIC_API_KEY or OPENAI_API_KEY."),
+    typer.Option(
+        metavar="FILE",
+        help="File with the API key; by default ANTHROPIC_API_KEY or OPENAI_API_KEY is used.",
+    ),
 ]
 Proxy = Annotated[
     str | None, typer.Option(metavar="URL", help="Proxy for the model; HTTPS_PROXY is not used.")
 ]
 CallTimeout = Annotated[
-    str | None, typer.Option(metavar="DURATION", help="Longest call to the model; by default 60s.")
+    str | None,
+    typer.Option(metavar="DURATION", help="Timeout of a call to the model; by default 60s."),
 ]
 MaxTokens = Annotated[
     int | None,
-    typer.Option(min=1, max=100_000, help="Longest reply with its thinking; by default 2048."),
+    typer.Option(
+        min=1, max=100_000, help="Maximum output tokens, including reasoning; by default 2048."
+    ),
 ]
 Reasoning = Annotated[
     str | None,
-    typer.Option(metavar="EFFORT", help="For openai: how much it thinks, such as none or low."),
+    typer.Option(metavar="EFFORT", help="For openai: the reasoning effort, such as none or low."),
 ]
-Trust = Annotated[bool, typer.Option("--trust", help="The model's marks count without a teacher.")]
+Trust = Annotated[
+    bool, typer.Option("--trust", help="Apply the model's marks without a teacher's confirmation.")
+]
 Name = Annotated[
-    str | None, typer.Option(help="Name of the session; by default with host and process id.")
+    str | None,
+    typer.Option(help="Name of the session; the default includes the host and process id."),
 ]
 Concurrency = Annotated[
-    int | None, typer.Option(min=1, max=1_000, help="Tasks at once; by default 4, a module 1.")
+    int | None,
+    typer.Option(
+        min=1,
+        max=1_000,
+        help="Number of concurrent tasks; by default 4 for a grader, and 1 for a module.",
+    ),
 ]
-Specialty = Annotated[str | None, typer.Option(help="The kind of tasks that it does best.")]
+Specialty = Annotated[
+    str | None, typer.Option(help="The worker's specialty. It prefers tasks with this affinity.")
+]
 Limit = Annotated[
-    str | None, typer.Option(metavar="NAME", help="Rate limit to share; by default the --model.")
+    str | None,
+    typer.Option(
+        metavar="NAME", help="Name of the rate limit that it shares; by default the --model."
+    ),
 ]
 Estimate = Annotated[
     str | None,
@@ -70,7 +97,10 @@ Answers = Annotated[
 ]
 Classrooms = Annotated[
     list[str] | None,
-    typer.Option("--classroom", help="For evaluate: its teachers' marks, in place of a folder."),
+    typer.Option(
+        "--classroom",
+        help="For evaluate: use the teachers' marks in this classroom instead of a folder.",
+    ),
 ]
 
 

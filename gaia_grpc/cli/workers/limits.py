@@ -20,7 +20,7 @@ from gaia_grpc.cli.output import (
 from gaia_grpc.common.usage_bounds import MOST_LIMITS, MOST_PER_MINUTE, MOST_RUNNING
 
 app = typer.Typer(
-    help="Rates and pauses that AI workers share.", cls=ListByDefault, rich_markup_mode=None
+    help="Manage the rate limits that workers share.", cls=ListByDefault, rich_markup_mode=None
 )
 
 NameArgument = Annotated[str, typer.Argument(metavar="NAME")]
@@ -39,7 +39,7 @@ def list_limits(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """List the limits by name, with their use so far. `-` is no bound."""
+    """List the limits by name, with their current use. A `-` means unlimited."""
     found = _read(cluster, limit)
     if json_output:
         print_json(found)
@@ -57,14 +57,17 @@ def set_limit(
         int | None, _rate("--output-tokens", "Output tokens a minute.")
     ] = None,
     max_running: Annotated[
-        int | None, typer.Option("--max-running", min=0, max=MOST_RUNNING, help="Tasks at once.")
+        int | None,
+        typer.Option(
+            "--max-running", min=0, max=MOST_RUNNING, help="Maximum number of concurrent tasks."
+        ),
     ] = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
     """Create or change a limit, and end its pause.
 
-    A bound that is not given stays as it is; 0 removes it.
+    A value that you omit stays unchanged, and 0 means unlimited.
     """
     known = (each for each in _read(cluster, MOST_LIMITS).limits if each.name == name)
     wanted = next(known, task_pb2.Limit(name=name))
@@ -88,7 +91,7 @@ def set_limit(
 def remove_limit(
     name: NameArgument, cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False
 ) -> None:
-    """Remove a limit that no running worker names."""
+    """Remove a limit that no running worker uses."""
     request = task_pb2.DeleteLimitRequest(name=name)
     removed = ask(cluster, lambda peer: peer.tasks.DeleteLimit, request).limit
     if json_output:

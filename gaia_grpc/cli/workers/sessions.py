@@ -30,7 +30,11 @@ from gaia_grpc.cli.task_view import usage_text
 from gaia_grpc.client.resources import session_labels
 from gaia_grpc.errors import ConfigError
 
-app = typer.Typer(help="Sessions of AI workers.", cls=ListByDefault, rich_markup_mode=None)
+app = typer.Typer(
+    help="List and inspect the sessions of connected workers.",
+    cls=ListByDefault,
+    rich_markup_mode=None,
+)
 
 LabelOption = Annotated[
     list[str] | None,

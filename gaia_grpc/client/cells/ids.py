@@ -53,7 +53,10 @@ def take_cell(request: Request) -> tuple[Request, str]:
     bare = copy.deepcopy(request)
     _change(bare, take)
     if len(named) > 1:
-        raise WrongCellError(f"one call can't have ids of the cells {' and '.join(sorted(named))}")
+        raise WrongCellError(
+            f"one call can't have ids of the cells {' and '.join(sorted(named))}: "
+            "make one call for each cell"
+        )
     return (bare, named.pop()) if named else (request, "")
 
 

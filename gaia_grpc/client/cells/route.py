@@ -65,7 +65,8 @@ class Route:
                 return await (self._find_named(cell_id) if cell_id else self._find_school())
         except TimeoutError as error:
             raise UnavailableError(
-                f"no peer named the cell of the school {self._school_id} in time"
+                f"no peer reported the cell of the school {self._school_id} in time: check "
+                "the addresses, and `gaia schools find`"
             ) from error
 
     async def _find_school(self) -> Cell:
@@ -93,7 +94,7 @@ class Route:
             return await self._enter(await SchoolsApi(self.given).find(self._school_id))
         except NotFoundError as error:
             raise WrongCellError(
-                f"{error.message}; `gaia schools put {self._school_id}` gives it one",
+                f"{error.message}; `gaia schools put {self._school_id}` assigns it to a cell",
                 metadata={"school_id": self._school_id},
             ) from error
 

@@ -24,6 +24,11 @@ _REFUSED: Mapping[str, Callable[..., errors.GaiaError]] = {
     ),
     **dict.fromkeys(("NOT_YOURS", "NOT_YOUR_CLASS"), errors.PermissionDeniedError),
 }
+_ADVICE = {
+    errors.AlreadyExistsError.reason: ". Batch {sequence} of `{source_id}` is already stored with "
+    "other metrics: increment `sequence` for each batch, or raise `source_epoch` after a restart",
+}
+"""The cluster's own text is part of the state's hash, so it can't change."""
 
 
 def check_events(ingress: Ingress, batches: Sequence[metrics_pb2.MetricBatch]) -> None:
@@ -56,7 +61,9 @@ def batch_refusal(result: metrics_pb2.BatchResult) -> errors.GaiaError | None:
         metadata = {"event_id": result.event_id}
     if result.cause:
         metadata["cause"] = result.cause
-    error = refused(result.message, reason=result.reason, metadata=metadata)
+    advice = "" if result.event_id else _ADVICE.get(result.reason, "")
+    message = result.message + advice.format(sequence=result.sequence, source_id=result.source_id)
+    error = refused(message, reason=result.reason, metadata=metadata)
     if isinstance(error, errors.ResourceExhaustedError):
         error.retry_after_ms = FULL_RETRY_MS
     return error
