@@ -43,7 +43,7 @@ def bench(
 
     use_none()
     use_transport(context, transport)
-    report = run_async(run_benchmarks(only or [], quick=quick, tell=_tell))
+    report = run_async(run_benchmarks(only or [], quick=quick, tell=_tell), busy=True)
     page, data = write_report(report, out)
     if json_output:
         print(data.read_text(encoding="utf-8"), end="")

@@ -119,11 +119,14 @@ def parse_pairs(option: str, values: Iterable[str]) -> list[tuple[str, str]]:
     return list(pairs.items())
 
 
-def run_async(main: Coroutine[Any, Any, Result]) -> Result:
-    """Runs `main` on a new event loop, that of uvloop if it is installed."""
+def run_async(main: Coroutine[Any, Any, Result], *, busy: bool = False) -> Result:
+    """Runs `main` on a new event loop, that of uvloop if it is installed.
+
+    `busy` is for a command that makes thousands of calls a second, all on this loop.
+    """
     import asyncio
 
-    from gaia_grpc.common.event_loop import new_event_loop
+    from gaia_grpc.common.event_loop import new_busy_event_loop, new_event_loop
 
-    with asyncio.Runner(loop_factory=new_event_loop) as runner:
+    with asyncio.Runner(loop_factory=new_busy_event_loop if busy else new_event_loop) as runner:
         return runner.run(main)

@@ -133,7 +133,7 @@ def web(
         raise StartupError(mismatch)
     configure_logs("warning", "text")
     pass_key = tokens.pass_key if tokens else _pass_key(secret_file, own.token if own else "")
-    run_async(serve(replace(config, pass_key=pass_key), tokens, announce))
+    run_async(serve(replace(config, pass_key=pass_key), tokens, announce), busy=True)
 
 
 def _doors(file: Path | None, secret_file: Path, *, secure: bool) -> DoorsConfig:

@@ -13,6 +13,7 @@ from __future__ import annotations
 import asyncio
 import socket
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
@@ -24,12 +25,17 @@ def new_event_loop() -> asyncio.AbstractEventLoop:
     try:
         import uvloop
     except ImportError:
-        return read_all_wakeups(asyncio.new_event_loop())
-    return read_all_wakeups(uvloop.new_event_loop())
+        return asyncio.new_event_loop()
+    return uvloop.new_event_loop()
 
 
-def read_all_wakeups(loop: asyncio.AbstractEventLoop) -> asyncio.AbstractEventLoop:
-    """Prepares a loop before grpcio uses it, and returns it."""
+def new_busy_event_loop() -> asyncio.AbstractEventLoop:
+    """Returns a loop that reads all of grpcio's wake-ups at once.
+
+    All loops of a process share grpcio's socket, so no other thread may run `grpc.aio`: this loop
+    could take a wake-up whose completion neither loop has handled.
+    """
+    loop = new_event_loop()
     add_reader = loop.add_reader
 
     def add(source: Any, callback: Callable[..., object], *arguments: object) -> None:
@@ -43,10 +49,13 @@ def read_all_wakeups(loop: asyncio.AbstractEventLoop) -> asyncio.AbstractEventLo
 
 
 def _handle(source: socket.socket, handle_completions: Callable[[], object]) -> None:
-    """Leaves the one byte that grpcio reads. Each completion is queued before its byte is sent."""
+    """Each completion is queued before its byte is sent, and grpcio reads one of the bytes."""
     try:
-        if (count := len(source.recv(MAX_BYTES, socket.MSG_PEEK | socket.MSG_DONTWAIT))) > 1:
-            source.recv(count - 1, socket.MSG_DONTWAIT)
+        count = len(source.recv(MAX_BYTES, socket.MSG_PEEK | socket.MSG_DONTWAIT))
     except BlockingIOError:
-        return  # the loop of another thread has read them, and handles the completions
+        return
+    # A completion for a closed loop makes grpcio raise. The later ones then still need their bytes.
     handle_completions()
+    if count > 1:
+        with suppress(BlockingIOError):
+            source.recv(count - 1, socket.MSG_DONTWAIT)

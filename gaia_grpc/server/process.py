@@ -17,7 +17,7 @@ import structlog
 
 from gaia_grpc.common import open_files
 from gaia_grpc.common.disk_thread import DISK_THREADS
-from gaia_grpc.common.event_loop import new_event_loop
+from gaia_grpc.common.event_loop import new_busy_event_loop
 from gaia_grpc.common.logs import configure_logs
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import ConfigError, GaiaError
@@ -40,7 +40,7 @@ def run(config: PeerConfig, clock: Clock | None = None) -> int:
     configure_logs(config.log_level, config.log_format)
     open_files.raise_limit()
     keep_freed_buffers()
-    with asyncio.Runner(loop_factory=new_event_loop) as runner:
+    with asyncio.Runner(loop_factory=new_busy_event_loop) as runner:
         exit_code = runner.run(serve(config, clock))
     if any(thread.name in DISK_THREADS for thread in threading.enumerate()):
         # The disk hangs: at its exit the interpreter would wait for what these threads hold.

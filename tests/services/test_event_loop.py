@@ -3,6 +3,7 @@
 import asyncio
 import select
 import socket
+import time
 
 import grpc
 
@@ -20,7 +21,7 @@ def test_the_reader_of_the_installed_grpcio_is_recognised(monkeypatch):
             await asyncio.gather(*calls, return_exceptions=True)
 
     monkeypatch.setattr(event_loop, "_handle", lambda *given: handled.append(handle(*given)))
-    with asyncio.Runner(loop_factory=event_loop.new_event_loop) as runner:
+    with asyncio.Runner(loop_factory=event_loop.new_busy_event_loop) as runner:
         runner.run(fail_many())
     assert handled
 
@@ -34,3 +35,26 @@ def test_grpcio_gets_exactly_its_one_byte():
             event_loop._handle(reading, lambda: read.append(reading.recv(1)))
         assert read == [b"1"]
         assert not select.select([reading], [], [], 0)[0]
+
+
+def test_a_completion_for_a_closed_loop_does_not_lose_the_later_ones():
+    async def watch_idle_channel():
+        channel = grpc.aio.insecure_channel("127.0.0.1:1")
+        changed = asyncio.create_task(channel.wait_for_state_change(channel.get_state()))
+        await asyncio.sleep(0)
+        return channel, changed
+
+    def connect_while_the_loop_is_blocked(*channels):
+        for channel in channels:
+            channel.get_state(try_to_connect=True)
+            time.sleep(0.1)
+
+    with asyncio.Runner(loop_factory=event_loop.new_busy_event_loop) as runner:
+        abandoned, _ = runner.run(watch_idle_channel())
+    with asyncio.Runner(loop_factory=event_loop.new_busy_event_loop) as runner:
+        channel, changed = runner.run(watch_idle_channel())
+        connect_while_the_loop_is_blocked(abandoned, channel)
+        done, _ = runner.run(asyncio.wait([changed], timeout=10))
+        for each in (abandoned, channel):
+            runner.run(each.close())
+    assert done == {changed}
