@@ -87,7 +87,7 @@ class Hello(_message.Message):
     member supports.
     """
     software_version: _builtins.str
-    """Version of the sender's software, for people."""
+    """Version of the sender's software, for display."""
     configuration_index: _builtins.int
     """Index of an entry at which the sender's configuration applied; 0 if it has none. If the
     receiver's configuration is older, it accepts a sender whose name belongs to another data
@@ -271,7 +271,7 @@ Global___RequestVoteRequest: _TypeAlias = RequestVoteRequest  # noqa: Y015
 
 @_typing.final
 class RequestVoteResponse(_message.Message):
-    """RequestVoteResponse answers RequestVote."""
+    """RequestVoteResponse is the voter's decision."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -365,7 +365,7 @@ Global___AppendEntriesRequest: _TypeAlias = AppendEntriesRequest  # noqa: Y015
 
 @_typing.final
 class StateChecksum(_message.Message):
-    """StateChecksum names the state that the log produces at an index."""
+    """StateChecksum identifies the state that the log produces at an index."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -391,7 +391,7 @@ Global___StateChecksum: _TypeAlias = StateChecksum  # noqa: Y015
 
 @_typing.final
 class AppendEntriesResponse(_message.Message):
-    """AppendEntriesResponse answers one frame."""
+    """AppendEntriesResponse is the follower's response to one frame."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -409,11 +409,11 @@ class AppendEntriesResponse(_message.Message):
     match_index: _builtins.int
     """On success: index up to which the follower's log is known to equal the leader's."""
     rejected_index: _builtins.int
-    """On refusal: the previous_log_index that did not match."""
+    """On rejection: the previous_log_index that did not match."""
     hint_index: _builtins.int
-    """On refusal: index of the follower's last entry that could still match."""
+    """On rejection: index of the follower's last entry that could still match."""
     hint_term: _builtins.int
-    """On refusal: term of that entry."""
+    """On rejection: term of that entry."""
     round: _builtins.int
     """Highest round that the follower has seen from this leader in this term."""
     def __init__(
@@ -437,7 +437,7 @@ Global___AppendEntriesResponse: _TypeAlias = AppendEntriesResponse  # noqa: Y015
 
 @_typing.final
 class InstallSnapshotRequest(_message.Message):
-    """InstallSnapshotRequest offers a snapshot (fields 1 to 7 and 11) or holds one chunk of it (fields
+    """InstallSnapshotRequest offers a snapshot (fields 1 to 7 and 11) or has one chunk of it (fields
     8 to 10).
     """
 
@@ -600,7 +600,7 @@ class ForwardRequest(_message.Message):
 
     @_builtins.property
     def calls(self) -> _containers.RepeatedCompositeFieldContainer[Global___ForwardedCall]:
-        """Calls, each answered by one outcome with the same call_id."""
+        """Calls, each of which gets one outcome with the same call_id."""
 
     def __init__(
         self,
@@ -632,14 +632,14 @@ class ForwardedCall(_message.Message):
     timeout_ms: _builtins.int
     """Time that the caller will still wait, in milliseconds; the leader stops trying after it."""
     command: _builtins.bytes
-    """Serialized gaia.command.v1.Command to propose; answered after it was applied."""
+    """Serialized gaia.command.v1.Command to propose; the outcome follows once it is applied."""
     @_builtins.property
     def read_index(self) -> Global___ReadIndexCall:
         """Asks for an index from which a linearizable read may be served."""
 
     @_builtins.property
     def change_members(self) -> Global___ChangeMembersCall:
-        """Asks for a change of the members; answered once its configuration is committed."""
+        """Requests a membership change; the outcome follows once it is committed."""
 
     def __init__(
         self,
@@ -737,7 +737,7 @@ Global___ForwardResponse: _TypeAlias = ForwardResponse  # noqa: Y015
 
 @_typing.final
 class ForwardedOutcome(_message.Message):
-    """ForwardedOutcome is the answer to one forwarded call."""
+    """ForwardedOutcome is the response to one forwarded call."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -809,14 +809,14 @@ Global___AppliedCommand: _TypeAlias = AppliedCommand  # noqa: Y015
 
 @_typing.final
 class ReadIndexGrant(_message.Message):
-    """ReadIndexGrant lets a peer that has applied `index` answer a linearizable read."""
+    """ReadIndexGrant lets a peer that has applied `index` serve a linearizable read."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
     INDEX_FIELD_NUMBER: _builtins.int
     ELAPSED_MS_FIELD_NUMBER: _builtins.int
     index: _builtins.int
-    """Index that must be applied before the answer."""
+    """Index that must be applied before the read is served."""
     elapsed_ms: _builtins.int
     """Log time of the leader when it granted the read, in milliseconds."""
     def __init__(
@@ -835,7 +835,7 @@ Global___ReadIndexGrant: _TypeAlias = ReadIndexGrant  # noqa: Y015
 
 @_typing.final
 class ForwardFailure(_message.Message):
-    """ForwardFailure says why a forwarded call has no answer."""
+    """ForwardFailure says why a forwarded call failed."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -846,7 +846,7 @@ class ForwardFailure(_message.Message):
     reason: _builtins.str
     """Reason as in google.rpc.ErrorInfo, for example NOT_LEADER, NO_QUORUM or OUTCOME_UNKNOWN."""
     message: _builtins.str
-    """For people."""
+    """Error message, for display."""
     leader_id: _builtins.str
     """Node id of the leader, where known."""
     retry_after_ms: _builtins.int
@@ -959,7 +959,7 @@ Global___InitialSetting: _TypeAlias = InitialSetting  # noqa: Y015
 
 @_typing.final
 class IdentifyResponse(_message.Message):
-    """IdentifyResponse identifies the answering peer."""
+    """IdentifyResponse identifies the responding peer."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -976,19 +976,19 @@ class IdentifyResponse(_message.Message):
     WALL_MS_FIELD_NUMBER: _builtins.int
     MEMORY_LIMIT_BYTES_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
-    """Node id of the answering peer."""
+    """Node id of the responding peer."""
     peer_uuid: _builtins.str
     """Identity of its data directory."""
     client_address: _builtins.str
     """Address (host:port) at which clients reach it."""
     empty: _builtins.bool
-    """Whether its data directory holds nothing."""
+    """Whether its data directory is empty."""
     bootstrapping: _builtins.bool
     """Whether it was started to create a cluster."""
     feature_level: _builtins.int
-    """Highest feature level that the answering peer understands."""
+    """Highest feature level that the responding peer understands."""
     software_version: _builtins.str
-    """Version of the answering peer's software, for people."""
+    """Version of the responding peer's software, for display."""
     wall_ms: _builtins.int
     """Its wall clock in milliseconds since 1970; 0 from older versions."""
     memory_limit_bytes: _builtins.int
@@ -1031,7 +1031,7 @@ Global___IdentifyResponse: _TypeAlias = IdentifyResponse  # noqa: Y015
 
 @_typing.final
 class Founding(_message.Message):
-    """Founding holds the first entries of the log. One peer writes them when the cluster is created,
+    """Founding has the first entries of the log. One peer writes them when the cluster is created,
     and the other first members copy them.
     """
 
@@ -1067,7 +1067,7 @@ Global___Founding: _TypeAlias = Founding  # noqa: Y015
 
 @_typing.final
 class AppointOperatorRequest(_message.Message):
-    """AppointOperatorRequest names an operator and its new token."""
+    """AppointOperatorRequest specifies an operator and its new token."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -1145,7 +1145,7 @@ class ReplicaAnnouncement(_message.Message):
     feature_level: _builtins.int
     """Highest feature level that it supports."""
     software_version: _builtins.str
-    """Version of its software, for people."""
+    """Version of its software, for display."""
     leaving: _builtins.bool
     """It stops now, on purpose."""
     damage: _builtins.str

@@ -79,7 +79,7 @@ class RaftServiceServicer(object):
 
     def RequestVote(self, request, context):
         """RequestVote asks for a vote (Raft section 5.2) or, with `pre_vote`, whether it would be granted
-        (thesis section 9.6). The answer leaves only after the vote is on disk.
+        (thesis section 9.6). The voter responds only after its vote is on disk.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -87,7 +87,7 @@ class RaftServiceServicer(object):
 
     def AppendEntries(self, request_iterator, context):
         """AppendEntries replicates the log (Raft section 5.3). The leader opens one stream to each
-        follower and sends without waiting for answers; without entries a frame is a heartbeat.
+        follower and sends without waiting for responses. A frame without entries is a heartbeat.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -108,7 +108,7 @@ class RaftServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def TimeoutNow(self, request, context):
-        """TimeoutNow tells the receiver to start an election at once (thesis section 3.10).
+        """TimeoutNow tells the receiver to start an election immediately (thesis section 3.10).
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -116,14 +116,14 @@ class RaftServiceServicer(object):
 
     def Forward(self, request_iterator, context):
         """Forward sends commands and reads of clients from a follower to the leader. Many calls share a
-        stream and are answered in any order.
+        stream, and the leader responds to them in any order.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Identify(self, request, context):
-        """Identify returns the identity of a peer and whether it holds data. A new cluster is created
+        """Identify returns the identity of a peer and whether it has data. A new cluster is created
         only if every listed peer is empty and has the same list.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -342,8 +342,8 @@ class RaftService(object):
 
 
 class RecoveryServiceStub(object):
-    """RecoveryService is for whoever may read the files of a secure peer. It is on the peer port, and
-    answers only a caller with the certificate of the answering peer itself.
+    """RecoveryService is for an operator who can read the files of a secure peer. It is on the peer
+    port, and accepts only a caller that presents the peer's own certificate.
     """
 
     def __init__(self, channel):
@@ -360,12 +360,12 @@ class RecoveryServiceStub(object):
 
 
 class RecoveryServiceServicer(object):
-    """RecoveryService is for whoever may read the files of a secure peer. It is on the peer port, and
-    answers only a caller with the certificate of the answering peer itself.
+    """RecoveryService is for an operator who can read the files of a secure peer. It is on the peer
+    port, and accepts only a caller that presents the peer's own certificate.
     """
 
     def AppointOperator(self, request, context):
-        """AppointOperator gives an operator a new token, also if nobody has one any more.
+        """AppointOperator gives an operator a new token, even if no operator has a token left.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -388,8 +388,8 @@ def add_RecoveryServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class RecoveryService(object):
-    """RecoveryService is for whoever may read the files of a secure peer. It is on the peer port, and
-    answers only a caller with the certificate of the answering peer itself.
+    """RecoveryService is for an operator who can read the files of a secure peer. It is on the peer
+    port, and accepts only a caller that presents the peer's own certificate.
     """
 
     @staticmethod

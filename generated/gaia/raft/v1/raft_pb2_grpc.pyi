@@ -39,11 +39,11 @@ class RaftServiceStub:
     def __new__(cls, channel: _aio.Channel) -> RaftServiceAsyncStub: ...
     RequestVote: _grpc.UnaryUnaryMultiCallable[_raft_pb2.RequestVoteRequest, _raft_pb2.RequestVoteResponse]
     """RequestVote asks for a vote (Raft section 5.2) or, with `pre_vote`, whether it would be granted
-    (thesis section 9.6). The answer leaves only after the vote is on disk.
+    (thesis section 9.6). The voter responds only after its vote is on disk.
     """
     AppendEntries: _grpc.StreamStreamMultiCallable[_raft_pb2.AppendEntriesRequest, _raft_pb2.AppendEntriesResponse]
     """AppendEntries replicates the log (Raft section 5.3). The leader opens one stream to each
-    follower and sends without waiting for answers; without entries a frame is a heartbeat.
+    follower and sends without waiting for responses. A frame without entries is a heartbeat.
     """
     InstallSnapshot: _grpc.StreamUnaryMultiCallable[_raft_pb2.InstallSnapshotRequest, _raft_pb2.InstallSnapshotResponse]
     """InstallSnapshot sends a snapshot in chunks (Raft section 7). The first frame offers it, without
@@ -56,13 +56,13 @@ class RaftServiceStub:
     for a newer transfer, and STALE_TERM for an old leader.
     """
     TimeoutNow: _grpc.UnaryUnaryMultiCallable[_raft_pb2.TimeoutNowRequest, _raft_pb2.TimeoutNowResponse]
-    """TimeoutNow tells the receiver to start an election at once (thesis section 3.10)."""
+    """TimeoutNow tells the receiver to start an election immediately (thesis section 3.10)."""
     Forward: _grpc.StreamStreamMultiCallable[_raft_pb2.ForwardRequest, _raft_pb2.ForwardResponse]
     """Forward sends commands and reads of clients from a follower to the leader. Many calls share a
-    stream and are answered in any order.
+    stream, and the leader responds to them in any order.
     """
     Identify: _grpc.UnaryUnaryMultiCallable[_raft_pb2.IdentifyRequest, _raft_pb2.IdentifyResponse]
-    """Identify returns the identity of a peer and whether it holds data. A new cluster is created
+    """Identify returns the identity of a peer and whether it has data. A new cluster is created
     only if every listed peer is empty and has the same list.
     """
 
@@ -77,11 +77,11 @@ class RaftServiceAsyncStub(RaftServiceStub):
     def __init__(self, channel: _aio.Channel) -> None: ...
     RequestVote: _aio.UnaryUnaryMultiCallable[_raft_pb2.RequestVoteRequest, _raft_pb2.RequestVoteResponse]  # type: ignore[assignment]
     """RequestVote asks for a vote (Raft section 5.2) or, with `pre_vote`, whether it would be granted
-    (thesis section 9.6). The answer leaves only after the vote is on disk.
+    (thesis section 9.6). The voter responds only after its vote is on disk.
     """
     AppendEntries: _aio.StreamStreamMultiCallable[_raft_pb2.AppendEntriesRequest, _raft_pb2.AppendEntriesResponse]  # type: ignore[assignment]
     """AppendEntries replicates the log (Raft section 5.3). The leader opens one stream to each
-    follower and sends without waiting for answers; without entries a frame is a heartbeat.
+    follower and sends without waiting for responses. A frame without entries is a heartbeat.
     """
     InstallSnapshot: _aio.StreamUnaryMultiCallable[_raft_pb2.InstallSnapshotRequest, _raft_pb2.InstallSnapshotResponse]  # type: ignore[assignment]
     """InstallSnapshot sends a snapshot in chunks (Raft section 7). The first frame offers it, without
@@ -94,13 +94,13 @@ class RaftServiceAsyncStub(RaftServiceStub):
     for a newer transfer, and STALE_TERM for an old leader.
     """
     TimeoutNow: _aio.UnaryUnaryMultiCallable[_raft_pb2.TimeoutNowRequest, _raft_pb2.TimeoutNowResponse]  # type: ignore[assignment]
-    """TimeoutNow tells the receiver to start an election at once (thesis section 3.10)."""
+    """TimeoutNow tells the receiver to start an election immediately (thesis section 3.10)."""
     Forward: _aio.StreamStreamMultiCallable[_raft_pb2.ForwardRequest, _raft_pb2.ForwardResponse]  # type: ignore[assignment]
     """Forward sends commands and reads of clients from a follower to the leader. Many calls share a
-    stream and are answered in any order.
+    stream, and the leader responds to them in any order.
     """
     Identify: _aio.UnaryUnaryMultiCallable[_raft_pb2.IdentifyRequest, _raft_pb2.IdentifyResponse]  # type: ignore[assignment]
-    """Identify returns the identity of a peer and whether it holds data. A new cluster is created
+    """Identify returns the identity of a peer and whether it has data. A new cluster is created
     only if every listed peer is empty and has the same list.
     """
 
@@ -117,7 +117,7 @@ class RaftServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_raft_pb2.RequestVoteResponse, _abc.Awaitable[_raft_pb2.RequestVoteResponse]]:
         """RequestVote asks for a vote (Raft section 5.2) or, with `pre_vote`, whether it would be granted
-        (thesis section 9.6). The answer leaves only after the vote is on disk.
+        (thesis section 9.6). The voter responds only after its vote is on disk.
         """
 
     def AppendEntries(
@@ -126,7 +126,7 @@ class RaftServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_abc.Iterator[_raft_pb2.AppendEntriesResponse], _abc.AsyncIterator[_raft_pb2.AppendEntriesResponse]]:
         """AppendEntries replicates the log (Raft section 5.3). The leader opens one stream to each
-        follower and sends without waiting for answers; without entries a frame is a heartbeat.
+        follower and sends without waiting for responses. A frame without entries is a heartbeat.
         """
 
     def InstallSnapshot(
@@ -149,7 +149,7 @@ class RaftServiceServicer:
         request: _raft_pb2.TimeoutNowRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_raft_pb2.TimeoutNowResponse, _abc.Awaitable[_raft_pb2.TimeoutNowResponse]]:
-        """TimeoutNow tells the receiver to start an election at once (thesis section 3.10)."""
+        """TimeoutNow tells the receiver to start an election immediately (thesis section 3.10)."""
 
     def Forward(
         self,
@@ -157,7 +157,7 @@ class RaftServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_abc.Iterator[_raft_pb2.ForwardResponse], _abc.AsyncIterator[_raft_pb2.ForwardResponse]]:
         """Forward sends commands and reads of clients from a follower to the leader. Many calls share a
-        stream and are answered in any order.
+        stream, and the leader responds to them in any order.
         """
 
     def Identify(
@@ -165,15 +165,15 @@ class RaftServiceServicer:
         request: _raft_pb2.IdentifyRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_raft_pb2.IdentifyResponse, _abc.Awaitable[_raft_pb2.IdentifyResponse]]:
-        """Identify returns the identity of a peer and whether it holds data. A new cluster is created
+        """Identify returns the identity of a peer and whether it has data. A new cluster is created
         only if every listed peer is empty and has the same list.
         """
 
 def add_RaftServiceServicer_to_server(servicer: RaftServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...
 
 class RecoveryServiceStub:
-    """RecoveryService is for whoever may read the files of a secure peer. It is on the peer port, and
-    answers only a caller with the certificate of the answering peer itself.
+    """RecoveryService is for an operator who can read the files of a secure peer. It is on the peer
+    port, and accepts only a caller that presents the peer's own certificate.
     """
 
     @_typing.overload
@@ -181,21 +181,21 @@ class RecoveryServiceStub:
     @_typing.overload
     def __new__(cls, channel: _aio.Channel) -> RecoveryServiceAsyncStub: ...
     AppointOperator: _grpc.UnaryUnaryMultiCallable[_raft_pb2.AppointOperatorRequest, _raft_pb2.AppointOperatorResponse]
-    """AppointOperator gives an operator a new token, also if nobody has one any more."""
+    """AppointOperator gives an operator a new token, even if no operator has a token left."""
 
 @_typing.type_check_only
 class RecoveryServiceAsyncStub(RecoveryServiceStub):
-    """RecoveryService is for whoever may read the files of a secure peer. It is on the peer port, and
-    answers only a caller with the certificate of the answering peer itself.
+    """RecoveryService is for an operator who can read the files of a secure peer. It is on the peer
+    port, and accepts only a caller that presents the peer's own certificate.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
     AppointOperator: _aio.UnaryUnaryMultiCallable[_raft_pb2.AppointOperatorRequest, _raft_pb2.AppointOperatorResponse]  # type: ignore[assignment]
-    """AppointOperator gives an operator a new token, also if nobody has one any more."""
+    """AppointOperator gives an operator a new token, even if no operator has a token left."""
 
 class RecoveryServiceServicer:
-    """RecoveryService is for whoever may read the files of a secure peer. It is on the peer port, and
-    answers only a caller with the certificate of the answering peer itself.
+    """RecoveryService is for an operator who can read the files of a secure peer. It is on the peer
+    port, and accepts only a caller that presents the peer's own certificate.
     """
 
     def AppointOperator(
@@ -203,6 +203,6 @@ class RecoveryServiceServicer:
         request: _raft_pb2.AppointOperatorRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_raft_pb2.AppointOperatorResponse, _abc.Awaitable[_raft_pb2.AppointOperatorResponse]]:
-        """AppointOperator gives an operator a new token, also if nobody has one any more."""
+        """AppointOperator gives an operator a new token, even if no operator has a token left."""
 
 def add_RecoveryServiceServicer_to_server(servicer: RecoveryServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...
