@@ -111,7 +111,7 @@ function Cell({ cell: [kind, right, outOf, unmarked], href }) {
     score,
     partly_marked: html`${score} <mark>${words.toMarkCount(unmarked)}</mark>`,
     unmarked: html`<mark>${words.cells.unmarked}</mark>`,
-    never_marked: html`${score} ${words.neverMarkedCount(unmarked)}`,
+    never_marked: html`${score} <div>${words.neverMarkedCount(unmarked)}</div>`,
   };
   const content = contents[kind] ?? words.cells[kind];
   return html`<td class=${kind}><a href=${href}>${content}</a></td>`;
