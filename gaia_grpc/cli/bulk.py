@@ -21,10 +21,10 @@ from gaia_grpc.errors import ConfigError, GaiaError, UnavailableError
 COUNT_TIMEOUT_S = 60.0
 DONE = {"cancel": "cancelled", "requeue": "requeued", "delete": "deleted"}
 
-TypeOption = Annotated[str, typer.Option("--type", help="Only tasks of this type.")]
-StateOption = Annotated[str, typer.Option("--state", help="Only tasks in this state.")]
+TypeOption = Annotated[str | None, typer.Option("--type", help="Only tasks of this type.")]
+StateOption = Annotated[str | None, typer.Option("--state", help="Only tasks in this state.")]
 ErrorTypeOption = Annotated[
-    str, typer.Option("--error-type", help="Only tasks whose last error has this type.")
+    str | None, typer.Option("--error-type", help="Only tasks whose last error has this type.")
 ]
 OlderOption = Annotated[
     str | None, typer.Option("--older-than", help="Only tasks created longer ago, e.g. 2h.")
@@ -32,29 +32,34 @@ OlderOption = Annotated[
 NewerOption = Annotated[
     str | None, typer.Option("--newer-than", help="Only tasks created within this time.")
 ]
-AccountOption = Annotated[str, typer.Option("--account", help="Only tasks of this account.")]
-FairKeyOption = Annotated[str, typer.Option("--fair-key", help="Only tasks with this fair key.")]
+AccountOption = Annotated[str | None, typer.Option("--account", help="Only tasks of this account.")]
+FairKeyOption = Annotated[str | None, typer.Option("--fair-key", help="Only this fair key.")]
 DryRunOption = Annotated[bool, typer.Option("--dry-run", help="Only count the matching tasks.")]
 YesOption = Annotated[bool, typer.Option("--yes", help="Do not ask before acting on a filter.")]
 
 
 def make_filter(
-    task_type: str,
-    state: str,
-    error_type: str,
+    task_type: str | None,
+    state: str | None,
+    error_type: str | None,
     older_than: str | None,
     newer_than: str | None,
-    account: str,
-    fair_key: str,
+    account: str | None,
+    fair_key: str | None,
+    task_id: str | None = None,
 ) -> task_pb2.TaskFilter:
+    # An unset shell variable would otherwise widen the filter.
+    if "" in (task_type, state, error_type, account, fair_key, task_id):
+        raise ConfigError("a value of the filter is empty: fill it in, or leave its option out")
     return task_pb2.TaskFilter(
-        task_type=task_type,
-        state=parse_state(state),
-        error_type=error_type,
+        task_type=task_type or "",
+        state=parse_state(state or ""),
+        error_type=error_type or "",
         older_than=parse_duration("--older-than", older_than),
         newer_than=parse_duration("--newer-than", newer_than),
-        account=account,
-        fair_key=fair_key,
+        account=account or "",
+        fair_key=fair_key or "",
+        task_id=task_id or "",
     )
 
 
@@ -77,7 +82,7 @@ def run_bulk(
     )
     done = ask(cluster, lambda peer: peer.tasks.BulkUpdateTasks, request, COUNT_TIMEOUT_S)
     if tasks.task_id and not done.count:
-        raise ConfigError(f"{tasks.task_id} is not a finished task that matches")
+        raise ConfigError(f"{tasks.task_id} is unfinished or unknown, or the options exclude it")
     matching = counted(done.count, "task")
     if not dry_run and done.count:
         if not yes and not sys.stdin.isatty():
@@ -92,6 +97,8 @@ def run_bulk(
         print(f"would {verb} {matching}")
     else:
         print(f"{DONE[verb]} {counted(done.count, 'task')}")
+    if not done.count and verb == "delete":
+        print_note("only finished tasks can be deleted: cancel unfinished ones first")
     if done.skipped:
         print_note(f"skipped {counted(done.skipped, 'task')}: requeue their dependencies first")
         raise typer.Exit(1)
@@ -117,22 +124,23 @@ async def _update(
 
 
 def delete_tasks(
-    task_id: Annotated[str, typer.Argument(metavar="[TASK_ID]")] = "",
-    task_type: TypeOption = "",
-    state: StateOption = "",
-    error_type: ErrorTypeOption = "",
+    task_id: Annotated[str | None, typer.Argument(metavar="[TASK_ID]")] = None,
+    task_type: TypeOption = None,
+    state: StateOption = None,
+    error_type: ErrorTypeOption = None,
     older_than: OlderOption = None,
     newer_than: NewerOption = None,
-    account: AccountOption = "",
-    fair_key: FairKeyOption = "",
+    account: AccountOption = None,
+    fair_key: FairKeyOption = None,
     dry_run: DryRunOption = False,
     yes: YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
     """Delete finished tasks, and erase their payloads, results and output from the disks."""
-    tasks = make_filter(task_type, state, error_type, older_than, newer_than, account, fair_key)
-    tasks.task_id = task_id
+    tasks = make_filter(
+        task_type, state, error_type, older_than, newer_than, account, fair_key, task_id
+    )
     done = run_bulk(cluster, "delete", tasks, dry_run=dry_run, yes=yes, json_output=json_output)
     if done.applied_index and (left := compact_all(cluster, done.applied_index)):
         raise UnavailableError(

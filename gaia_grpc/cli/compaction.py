@@ -31,7 +31,7 @@ def compact_all(cluster: str, through_index: int) -> list[str]:
 def _take_snapshot(address: str, through_index: int, deadline_s: float) -> str:
     """Repeats the request while the peer is behind; returns the reason of a failure, or nothing."""
     if not address:
-        return "it does not answer; add its client address to --cluster if it runs"
+        return "it does not answer; start it, or add its client address to --cluster if it runs"
     request = cluster_pb2.TakeSnapshotRequest()
     while (left_s := deadline_s - time.monotonic()) > 0:
         try:

@@ -34,8 +34,8 @@ from gaia_grpc.errors import ConfigError, DomainError
 
 
 def list_dead(
-    task_type: bulk.TypeOption = "",
-    error_type: bulk.ErrorTypeOption = "",
+    task_type: bulk.TypeOption = None,
+    error_type: bulk.ErrorTypeOption = None,
     limit: LimitOption = 100,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
@@ -44,7 +44,7 @@ def list_dead(
 
     `gaia tasks get ID` shows the history of one, `gaia tasks requeue --failed` tries them again.
     """
-    dead = run_async(_find_dead_letters(cluster, task_type, error_type, limit + 1))
+    dead = run_async(_find_dead_letters(cluster, task_type or "", error_type or "", limit + 1))
     shown = dead[:limit]
     if json_output:
         print_json(task_pb2.ListTasksResponse(tasks=shown))
@@ -73,8 +73,8 @@ def requeue_tasks(
     failed: Annotated[
         bool, typer.Option("--failed", help="All dead letters that match --type and --error-type.")
     ] = False,
-    task_type: bulk.TypeOption = "",
-    error_type: bulk.ErrorTypeOption = "",
+    task_type: bulk.TypeOption = None,
+    error_type: bulk.ErrorTypeOption = None,
     with_dependents: Annotated[
         bool,
         typer.Option(
@@ -82,11 +82,11 @@ def requeue_tasks(
             help="Also requeue the tasks that failed because they depend on these.",
         ),
     ] = False,
-    state: bulk.StateOption = "",
+    state: bulk.StateOption = None,
     older_than: bulk.OlderOption = None,
     newer_than: bulk.NewerOption = None,
-    account: bulk.AccountOption = "",
-    fair_key: bulk.FairKeyOption = "",
+    account: bulk.AccountOption = None,
+    fair_key: bulk.FairKeyOption = None,
     dry_run: bulk.DryRunOption = False,
     yes: bulk.YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -96,6 +96,10 @@ def requeue_tasks(
 
     If a task can't be requeued, the command says why, continues with the others and exits with 1.
     """
+    if failed and dry_run and not (task_ids or with_dependents):
+        failed, state = False, state or "failed"
+    if task_ids or failed:  # scripts for 0.5.0 may pass empty values
+        task_type, error_type = task_type or None, error_type or None
     tasks = bulk.make_filter(
         task_type, state, error_type, older_than, newer_than, account, fair_key
     )
@@ -107,7 +111,7 @@ def requeue_tasks(
     if task_ids and (tasks.ListFields() or dry_run):
         raise ConfigError("a filter and --dry-run do not go with ids of tasks")
     if state or older_than or newer_than or account or fair_key or dry_run:
-        raise ConfigError("only --type and --error-type go with --failed: use --state failed")
+        raise ConfigError("for these options, write --state failed instead of --failed")
     named = task_ids or []
     if len(named) == 1:
         request = task_pb2.RequeueTaskRequest(task_id=named[0], include_dependents=with_dependents)
@@ -117,7 +121,7 @@ def requeue_tasks(
             print(f"\nand {counted(answer.requeued_dependents, 'task')} that failed because it did")
         return
     refused = run_async(
-        _requeue(cluster, named, task_type, error_type, with_dependents, json_output)
+        _requeue(cluster, named, tasks.task_type, tasks.error_type, with_dependents, json_output)
     )
     if refused:
         raise typer.Exit(1)

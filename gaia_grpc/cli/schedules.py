@@ -7,6 +7,7 @@ from typing import Annotated
 import typer
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.cli import task_options
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import duration_text, parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
@@ -43,38 +44,28 @@ def list_schedules(
 def put_schedule(
     name: NameArgument,
     task_type: Annotated[str, typer.Option("--type", help="Type of its tasks.")],
-    every: Annotated[str | None, typer.Option("--every", help="Interval, e.g. 15m.")] = None,
+    every: Annotated[str | None, typer.Option("--every", help="Interval, 1s to 366d.")] = None,
     cron: Annotated[str, typer.Option("--cron", help="Times, e.g. '30 2 * * MON-FRI'.")] = "",
     time_zone: Annotated[
-        str, typer.Option("--time-zone", help="Of --cron, e.g. Europe/Berlin; by default UTC.")
+        str, typer.Option("--time-zone", help="Time zone of --cron, e.g. Europe/Berlin.")
     ] = "",
     allow_overlap: Annotated[
         bool, typer.Option("--allow-overlap", help="Run even if the last task is unfinished.")
     ] = False,
     missed_runs: Annotated[
-        str, typer.Option("--missed-runs", help="Make up the latest, all or none after an outage.")
+        str, typer.Option("--missed-runs", help="Runs to catch up on: `latest`, `all` or `none`.")
     ] = "latest",
-    payload: Annotated[str, typer.Option("--payload", help="Input of each task.")] = "",
-    affinity: Annotated[
-        str, typer.Option("--affinity", help="Prefer workers with this specialty.")
-    ] = "",
-    priority: Annotated[
-        int, typer.Option("--priority", help="Tasks with a higher priority are claimed first.")
-    ] = 0,
-    deadline: Annotated[
-        str | None, typer.Option("--deadline", help="Fail a task that is not done in time.")
-    ] = None,
-    max_retries: Annotated[
-        int | None, typer.Option("--max-retries", help="Retries before a task fails permanently.")
-    ] = None,
-    fair_key: Annotated[str, typer.Option("--fair-key", help="Line to wait in.")] = "",
-    account: Annotated[
-        str, typer.Option("--account", help="Account whose budget is charged.")
-    ] = "",
+    payload: task_options.Payload = "",
+    affinity: task_options.Affinity = "",
+    priority: task_options.Priority = 0,
+    deadline: task_options.Deadline = None,
+    max_retries: task_options.Retries = None,
+    fair_key: task_options.FairKey = "",
+    account: task_options.Account = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Create or replace a schedule. It runs for as long as you have a valid token."""
+    """Create or replace a schedule. In a secure cluster, it stops when your token expires."""
     task = task_pb2.NewTask(
         task_type=task_type,
         payload=payload.encode(),
@@ -102,7 +93,7 @@ def put_schedule(
 def pause_schedule(
     name: NameArgument, cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False
 ) -> None:
-    """Pause a schedule. Runs during the pause are not made up."""
+    """Pause a schedule. It does not catch up on the runs of the pause."""
     request = task_pb2.SetSchedulePausedRequest(name=name, paused=True)
     _show(ask(cluster, lambda peer: peer.tasks.SetSchedulePaused, request).schedule, json_output)
 

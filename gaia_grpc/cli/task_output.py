@@ -14,6 +14,7 @@ from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
 from gaia_grpc.cli.output import print_note, printable
 from gaia_grpc.client import OutputChunk
+from gaia_grpc.errors import GaiaError
 
 
 def show_output(
@@ -28,7 +29,8 @@ def show_output(
 ) -> None:
     """Print the output of a task. Characters that could control the terminal become spaces.
 
-    With --follow, it exits with 1 if the task fails or is cancelled.
+    With --follow, it exits with 1 if the task fails or is cancelled. With --raw, it also
+    does so if a new attempt replaces the output.
     """
 
     async def run() -> None:
@@ -39,6 +41,8 @@ def show_output(
         ):
             async for chunk in output:
                 if chunk.restarted and not json_output:
+                    if raw:
+                        raise GaiaError("a new attempt has replaced this output: run this again")
                     print(end=line_end, flush=True)
                     print_note("a new attempt has begun, and its output follows")
                 if json_output:

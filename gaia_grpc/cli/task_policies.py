@@ -19,6 +19,7 @@ from gaia_grpc.cli.output import (
     ListByDefault,
     print_cut_off,
     print_json,
+    print_note,
     print_table,
     printable,
 )
@@ -50,7 +51,7 @@ def list_policies(
     print_table(COLUMNS, map(_cells, found.policies), "no policies: the task settings apply")
     for policy in found.policies:
         if policy.HasField("pause"):
-            _show_pause(policy.pause)
+            show_pause(policy.pause)
     print_cut_off(found, len(found.policies), "")
 
 
@@ -140,7 +141,11 @@ def pause_type(
         task_type=task_type, reason=reason, duration=parse_duration("--for", length)
     )
     pause = ask(cluster, lambda peer: peer.tasks.PauseTaskType, request).pause
-    (print_json if json_output else _show_pause)(pause)
+    (print_json if json_output else show_pause)(pause)
+    by_type = task_pb2.GetQueueStatsRequest(by_type=True)
+    types = ask(cluster, lambda peer: peer.tasks.GetQueueStats, by_type).types
+    if all(each.task_type != task_type for each in types):
+        print_note("no task of this type was found: `gaia tasks stats` lists the types")
 
 
 def resume_type(
@@ -157,7 +162,7 @@ def resume_type(
         print(f"{pause.task_type} is resumed")
 
 
-def _show_pause(pause: task_pb2.TaskTypePause) -> None:
+def show_pause(pause: task_pb2.TaskTypePause) -> None:
     print(printable(f"{pause.task_type} is {pause_text(pause)}"))
 
 

@@ -95,6 +95,8 @@ def _optional_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
     if task.depends_on:
         open_ones = f" ({task.pending_dependencies} of {len(task.depends_on)} not completed)"
         rows.append(("depends on", " ".join(task.depends_on) + open_ones))
+    if task.idempotency_key:
+        rows.append(("idempotency key", task.idempotency_key))
     if task.fair_key:
         rows.append(("fair key", task.fair_key))
     if task.account:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import sys
+from operator import attrgetter
 from typing import Annotated
 
 import typer
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.cli import bulk, task_policies
+from gaia_grpc.cli import bulk, task_options, task_policies
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.dead_letters import list_dead, requeue_tasks
@@ -167,13 +168,9 @@ def get_task(
 @app.command("enqueue")
 def enqueue_task(
     task_type: Annotated[str, typer.Argument(metavar="TYPE")],
-    payload: Annotated[str, typer.Option("--payload", help="Input of the task.")] = "",
-    affinity: Annotated[
-        str, typer.Option("--affinity", help="Prefer workers with this specialty.")
-    ] = "",
-    priority: Annotated[
-        int, typer.Option("--priority", help="Tasks with a higher priority are claimed first.")
-    ] = 0,
+    payload: task_options.Payload = "",
+    affinity: task_options.Affinity = "",
+    priority: task_options.Priority = 0,
     key: Annotated[
         str,
         typer.Option(
@@ -183,27 +180,16 @@ def enqueue_task(
     delay: Annotated[
         str | None, typer.Option("--delay", help="Delay before a worker can claim it, e.g. 10m.")
     ] = None,
-    deadline: Annotated[
-        str | None, typer.Option("--deadline", help="Fail if it is not done in time, e.g. 10m.")
-    ] = None,
+    deadline: task_options.Deadline = None,
     after: Annotated[
         list[str] | None,
         typer.Option(
             "--after", metavar="TASK_ID", help="Run only after this task has completed; repeatable."
         ),
     ] = None,
-    max_retries: Annotated[
-        int | None, typer.Option("--max-retries", help="Retries before it fails permanently.")
-    ] = None,
-    fair_key: Annotated[
-        str,
-        typer.Option(
-            "--fair-key", help="Key for fair scheduling: tasks with different keys take turns."
-        ),
-    ] = "",
-    account: Annotated[
-        str, typer.Option("--account", help="Account whose budget is charged.")
-    ] = "",
+    max_retries: task_options.Retries = None,
+    fair_key: task_options.FairKey = "",
+    account: task_options.Account = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
@@ -230,15 +216,15 @@ def enqueue_task(
 
 @app.command("cancel")
 def cancel_task(
-    task_id: Annotated[str, typer.Argument(metavar="[TASK_ID]")] = "",
+    task_id: Annotated[str | None, typer.Argument(metavar="[TASK_ID]")] = None,
     reason: Annotated[str, typer.Option("--reason", help="The reason, as free text.")] = "",
-    task_type: bulk.TypeOption = "",
-    error_type: bulk.ErrorTypeOption = "",
-    state: bulk.StateOption = "",
+    task_type: bulk.TypeOption = None,
+    error_type: bulk.ErrorTypeOption = None,
+    state: bulk.StateOption = None,
     older_than: bulk.OlderOption = None,
     newer_than: bulk.NewerOption = None,
-    account: bulk.AccountOption = "",
-    fair_key: bulk.FairKeyOption = "",
+    account: bulk.AccountOption = None,
+    fair_key: bulk.FairKeyOption = None,
     dry_run: bulk.DryRunOption = False,
     yes: bulk.YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -248,7 +234,7 @@ def cancel_task(
     tasks = bulk.make_filter(
         task_type, state, error_type, older_than, newer_than, account, fair_key
     )
-    if not task_id:
+    if task_id is None:
         bulk.run_bulk(
             cluster,
             "cancel",
@@ -299,15 +285,23 @@ app.command("resume")(task_policies.resume_type)
 
 @app.command("stats")
 def queue_stats(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False) -> None:
-    """Count tasks by state."""
-    stats = ask(cluster, lambda peer: peer.tasks.GetQueueStats, task_pb2.GetQueueStatsRequest())
+    """Count tasks by state and by type, and show the paused types."""
+    request = task_pb2.GetQueueStatsRequest(by_type=True)
+    stats = ask(cluster, lambda peer: peer.tasks.GetQueueStats, request)
     if json_output:
         print_json(stats)
         return
     rows = {field.name: getattr(stats, field.name) for field in stats.DESCRIPTOR.fields}
-    del rows["pauses"]
+    del rows["types"], rows["pauses"]
     rows["usage_total"] = usage_text(stats.usage_total)
     print_table(("COUNT", "VALUE"), rows.items(), "")
+    if stats.types:
+        states = ("pending", "scheduled", "blocked", "claimed", "completed", "failed", "cancelled")
+        by_type = map(attrgetter("task_type", *states), stats.types)
+        print()
+        print_table(("TYPE", *map(str.upper, states)), by_type, "")
+    for pause in stats.pauses:
+        task_policies.show_pause(pause)
 
 
 def _watched_cells(task: task_pb2.Task) -> tuple[object, ...]:

@@ -16,27 +16,30 @@ from gaia_grpc.client.task_specs import TaskRef, optional_duration, task_id_of
 @names_bad_arguments
 def task_filter(
     *,
-    task_type: str = "",
+    task_type: str | None = None,
     state: task_pb2.TaskState.ValueType = task_pb2.TASK_STATE_UNSPECIFIED,
-    error_type: str = "",
+    error_type: str | None = None,
     older_than: Seconds | None = None,
     newer_than: Seconds | None = None,
-    account: str = "",
-    fair_key: str = "",
-    task_id: TaskRef = "",
+    account: str | None = None,
+    fair_key: str | None = None,
+    task_id: TaskRef | None = None,
 ) -> task_pb2.TaskFilter:
     """Returns a filter for `cancel_all`, `requeue_all` and `delete_all`.
 
-    A task must match all that is set. Its age counts from its creation.
+    A task must match all that is set. Its age counts from its creation. An empty string raises
+    `ValueError`, since it would silently widen the filter.
     """
+    if "" in (task_type, error_type, account, fair_key, task_id):
+        raise ValueError("a value of the filter is empty: fill it in, or leave it out")
     return task_pb2.TaskFilter(
-        task_type=task_type,
+        task_type=task_type or "",
         state=state,
-        error_type=error_type,
+        error_type=error_type or "",
         older_than=optional_duration(older_than),
         newer_than=optional_duration(newer_than),
-        account=account,
-        fair_key=fair_key,
+        account=account or "",
+        fair_key=fair_key or "",
         task_id=task_id_of(task_id) if task_id else "",
     )
 

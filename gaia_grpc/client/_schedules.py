@@ -50,7 +50,7 @@ class SchedulesApi:
             cron: minute, hour, day of month, month and day of week, like `30 2 * * MON-FRI`.
             time_zone: that of `cron`, like `Europe/Berlin`; by default UTC.
             allow_overlap: creates a task even if the last one is unfinished.
-            missed_runs: which runs are made up after an outage.
+            missed_runs: which runs it catches up on after an outage.
             request_id: makes a repeated call of yours safe; by default a new one.
             timeout: seconds for the whole call.
         """
@@ -71,7 +71,7 @@ class SchedulesApi:
     async def pause(
         self, name: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> task_pb2.SetSchedulePausedResponse:
-        """Pauses a schedule. Runs during the pause are not made up."""
+        """Pauses a schedule. It does not catch up on the runs of the pause."""
         request = task_pb2.SetSchedulePausedRequest(name=name, paused=True, request_id=request_id)
         return await self._connection.call(
             lambda peer: peer.tasks.SetSchedulePaused, request, timeout=timeout

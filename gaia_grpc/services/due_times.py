@@ -39,7 +39,7 @@ TIMES_PER_TURN = 50
 
 def check_times(schedule: task_pb2.Schedule) -> Iterator[FieldViolation]:
     if schedule.HasField("interval") == bool(schedule.cron):
-        yield FieldViolation("schedule.cron", "or else interval must be set, but not both")
+        yield FieldViolation("schedule.cron", "or an interval is required, but not both")
     elif schedule.cron and (wrong := _cron_error(ALIASES.get(schedule.cron, schedule.cron))):
         yield FieldViolation("schedule.cron", f"{wrong}; {EXAMPLE}")
     if schedule.time_zone and not schedule.cron:
@@ -47,7 +47,9 @@ def check_times(schedule: task_pb2.Schedule) -> Iterator[FieldViolation]:
     try:
         _zone(schedule.time_zone)
     except (KeyError, ValueError, OSError):
-        yield FieldViolation("schedule.time_zone", "is not a known time zone like Europe/Berlin")
+        yield FieldViolation(
+            "schedule.time_zone", "is unknown; write it exactly as in Europe/Berlin"
+        )
 
 
 def _cron_error(expression: str) -> str:
@@ -59,7 +61,7 @@ def _cron_error(expression: str) -> str:
     except CronSimError as error:
         name = str(error).removeprefix("Bad ")
         word = words[FIELDS.index(name) if name in FIELDS else 0]
-        return f"has an invalid {name} `{word[0]}` at position {word.start() + 1}"
+        return f"has an invalid {name} `{word[0]}` at character {word.start() + 1}"
     return "" if first else "matches no date"
 
 

@@ -1,12 +1,15 @@
 """The commands for pauses, bulk actions, schedules and output, on real peers."""
 
+import asyncio
 import json
 import sys
+import threading
 
 import pytest
 
 from gaia_grpc.cli import bulk
-from gaia_grpc.client import connect_blocking, new_task
+from gaia_grpc.client import connect_blocking, new_task, task_filter
+from tests.support.local_cluster import until
 
 
 @pytest.fixture
@@ -18,7 +21,12 @@ def client(cluster3):
 def test_a_pause_is_shown_by_the_policies_the_explanation_and_the_doctor(gaia, client):
     task_id = client.tasks.enqueue("held").task.task_id
     assert "until" in gaia("tasks", "pause", "held", "--reason", "a bug", "--for", "2h")[1]
-    for command in (("tasks", "policy"), ("tasks", "explain", task_id), ("doctor",)):
+    for command in (
+        ("tasks", "policy"),
+        ("tasks", "stats"),
+        ("tasks", "explain", task_id),
+        ("doctor",),
+    ):
         assert "a bug" in gaia(*command)[1]
     assert gaia("tasks", "resume", "held")[:2] == (0, "held is resumed\n")
     assert "a bug" not in gaia("doctor")[1]
@@ -53,7 +61,11 @@ def test_a_bulk_action_asks_first_and_covers_only_what_it_has_counted(gaia, clie
         "requeue --yes",
         "cancel t-000000000001 --dry-run",
         "requeue t-000000000001 --dry-run",
-        "requeue --failed --account oak",
+        "requeue --failed --state cancelled",
+        "requeue --failed --with-dependents --dry-run",
+        "cancel --type essay --fair-key= --yes",
+        "delete --type= --state completed --dry-run",
+        "requeue --type essay --account= --dry-run",
         "delete t-000000099999",
     ],
 )
@@ -70,7 +82,7 @@ def test_a_requeue_says_what_it_has_skipped(gaia, client):
 
 def test_a_schedule_from_its_creation_to_its_deletion(gaia):
     put = ("schedules", "put", "job", "--type", "report", "--time-zone", "Asia/Tokyo", "--cron")
-    assert "position 3" in gaia(*put, "0 24 * * *")[2]
+    assert "character 3" in gaia(*put, "0 24 * * *")[2]
     assert "latest, all or none" in gaia(*put, "@yearly", "--missed-runs", "some")[2]
     assert "-12-31 15:00:00" in gaia(*put, "@yearly", "--missed-runs", "none")[1]
     task_id = gaia("schedules", "trigger", "job")[1].split()[0]
@@ -96,3 +108,49 @@ def test_output_can_not_control_the_terminal(gaia, client):
     assert json.loads(gaia(*show, "--json", "--offset", "2")[1])["offset"] == "2"
     cancelled = client.tasks.cancel(client.tasks.enqueue("never")).task.task_id
     assert [gaia("tasks", "output", cancelled, *more)[0] for more in ((), ("-f",))] == [0, 1]
+
+
+def test_raw_output_never_joins_two_attempts(gaia, client, monkeypatch):
+    printed = threading.Event()
+
+    def write(job):
+        job.write(f"attempt {job.task.retry_count}")
+        if not job.task.retry_count and printed.wait(30):
+            raise RuntimeError("once")
+
+    monkeypatch.setattr(sys.stdout, "flush", printed.set)
+    worker = client.worker(name="twice")
+    worker.task("twice")(write)
+    with worker:
+        task_id = client.tasks.enqueue("twice").task.task_id
+        assert gaia("tasks", "output", task_id, "--follow", "--raw")[:2] == (1, "attempt 0")
+
+
+def test_the_sdk_refuses_an_empty_value_in_a_filter():
+    with pytest.raises(ValueError, match="empty"):
+        task_filter(task_type="essay", fair_key="")
+
+
+def test_a_command_that_finds_no_task_says_why(gaia, client):
+    client.tasks.enqueue("waiting")
+    assert "cancel unfinished ones" in gaia("tasks", "delete", "--type", "waiting", "--yes")[2]
+    never = gaia("tasks", "cancel", "--older-than", "1h", "--newer-than", "5m", "--yes")
+    assert "longer than older_than" in never[2]
+    for task_type, is_unknown in (("waiting", False), ("wating", True)):
+        assert ("no task" in gaia("tasks", "pause", task_type, "--reason", "x")[2]) == is_unknown
+        gaia("tasks", "resume", task_type)
+    assert ["waiting", "1", *"000000"] in map(str.split, gaia("tasks", "stats")[1].splitlines())
+    dry = gaia("tasks", "requeue", "--failed", "--type", "waiting", "--dry-run")
+    assert dry[:2] == (0, "would requeue 0 tasks\n")
+
+
+def test_the_doctor_names_the_task_that_blocks_a_schedule(gaia, client):
+    client.schedules.put("typo", "reprot", every=1)
+    try:
+        asyncio.run(until(lambda: any(one.status.skipped_total for one in client.schedules.list())))
+        assert "typo skipped its last run" in gaia("doctor")[1]
+        task_id = next(iter(client.tasks.list(task_type="reprot"))).task_id
+        assert f"{task_id} was unfinished" in gaia("schedules")[1]
+        assert "typo@" in gaia("tasks", "get", task_id)[1]
+    finally:
+        client.schedules.delete("typo")

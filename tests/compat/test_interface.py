@@ -72,7 +72,12 @@ def lost_values(place: str, then: Parameter, now: Parameter | None) -> Iterator[
     ):
         yield f"{place}: takes {now['type']}, not {then['type']}"
     for name in ("opposites", "default", "variable"):
-        if name in then and then[name] != now.get(name):
+        # Both "" and None stand for an option that was not given.
+        if (
+            name in then
+            and then[name] != now.get(name)
+            and (then[name], now.get(name)) != ("", None)
+        ):
             yield f"{place}: {name} was {then[name]}, is {now.get(name)}"
     if now["required"] and not then["required"]:
         yield f"{place}: is required"

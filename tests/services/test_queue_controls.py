@@ -97,17 +97,17 @@ async def test_a_schedule_that_could_not_be_computed_is_tried_again(peer, client
 @pytest.mark.parametrize(
     ("fields", "field", "text"),
     [
-        ({"cron": "30  25 * * *"}, "cron", "hour `25` at position 5; for example, `30 2 * *"),
-        ({"cron": "0 0 30 2 *"}, "cron", "day-of-month `30` at position 5"),
-        ({"cron": "0 0 * * FUN"}, "cron", "day-of-week `FUN` at position 9"),
+        ({"cron": "30  25 * * *"}, "cron", "hour `25` at character 5; for example, `30 2 * *"),
+        ({"cron": "0 0 30 2 *"}, "cron", "day-of-month `30` at character 5"),
+        ({"cron": "0 0 * * FUN"}, "cron", "day-of-week `FUN` at character 9"),
         ({"cron": "* * * * * *"}, "cron", "has 6 fields, but needs 5"),
         ({"cron": "0 0 */20 * 1#2"}, "cron", "matches no date"),
-        ({}, "cron", "interval must be set"),
+        ({}, "cron", "an interval is required"),
         ({"cron": "@daily", "interval": {"seconds": 5}}, "cron", "not both"),
         ({"interval": {"nanos": 5}}, "interval", "must be 1s to"),
         ({"interval": {"seconds": 5}, "time_zone": "UTC"}, "time_zone", "only with cron"),
         *(
-            ({"cron": "@daily", "time_zone": zone}, "time_zone", "like Europe/Berlin")
+            ({"cron": "@daily", "time_zone": zone}, "time_zone", "as in Europe/Berlin")
             for zone in ("Mars/Base", "Europe", "../UTC", "localtime")
         ),
         ({"cron": "@daily", "name": "oak/job"}, "name", "must match"),

@@ -21,12 +21,17 @@ async def check_queue(addresses: Sequence[str], timeout_s: float) -> list[Findin
                 texts.append(f"{name} is {pause_text(pause)}; `gaia tasks resume {name}` ends that")
             with suppress(UnimplementedError):  # peers of an older version
                 async for each in client.schedules.list():
-                    name, why = each.name, each.status.stop_reason
+                    name, why, last = each.name, each.status.stop_reason, each.status.last_task_id
                     if why:
                         texts.append(f"the schedule {name} is stopped, as {why}: put or delete it")
                     elif each.status.paused:
                         texts.append(
                             f"the schedule {name} is paused: `gaia schedules resume {name}`"
+                        )
+                    elif last and last in each.status.last_skip_reason:
+                        texts.append(
+                            f"the schedule {name} skipped its last run, because {last} was "
+                            f"unfinished: see `gaia tasks explain {last}`, or cancel that task"
                         )
     except GaiaError as error:
         texts.append(f"not checked: {error.message}")

@@ -5,7 +5,7 @@ alert at a time. episodes.py decides its severity. An alert ends when its patter
 `alert.exit_after`, unless the model rates it MEDIUM or above.
 
 If the student's app names another classroom, the alert is closed in the former one and opened anew
-in the other, from feature level 5 on. So the lists of both classrooms are right, and the alert goes
+in the other, from feature level 6 on. So the lists of both classrooms are right, and the alert goes
 to a teacher of the student's classroom like any new one. In a secure cluster it is only closed,
 from level 14 on, because its figures are those of the former classroom.
 """

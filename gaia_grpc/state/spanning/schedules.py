@@ -194,11 +194,9 @@ class ScheduleTable:
         return "its school has left" if school_id and not self._schools.is_open(school_id) else ""
 
     def _overlap(self, record: ScheduleRecord) -> str:
-        last = self._tasks.find(record.schedule.status.last_task_id)
+        last = self._tasks.find(task_id := record.schedule.status.last_task_id)
         is_open = last is not None and last.state in OPEN_STATES
-        return (
-            "its last task was unfinished" if is_open and not record.schedule.allow_overlap else ""
-        )
+        return f"{task_id} was unfinished" if is_open and not record.schedule.allow_overlap else ""
 
     # --- queries
 

@@ -113,6 +113,12 @@ class BulkActions:
         if body.filter.state and body.filter.state not in states:
             names = ", ".join(map(state_name, states))
             raise refusal.invalid("filter.state", f"this action applies only to the states {names}")
+        older, newer = (
+            body.filter.older_than.ToMilliseconds(),
+            body.filter.newer_than.ToMilliseconds(),
+        )
+        if body.filter.HasField("newer_than") and newer <= older:
+            raise refusal.invalid("filter.newer_than", "newer_than must be longer than older_than")
         if body.page_token:
             numbers = _RANGE.fullmatch(page_tokens.decode(_selection(body), body.page_token))
             if numbers is None:

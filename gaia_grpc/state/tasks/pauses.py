@@ -56,7 +56,8 @@ class TypePauses:
     def resume(self, body: task_pb2.ResumeTaskTypeRequest) -> command_pb2.CommandResult:
         pause = self._remove(body.task_type)
         if pause is None:
-            raise refusal.not_found("pause", body.task_type)
+            message = f"the type {body.task_type!r} is not paused"
+            raise refusal.refused(refusal.NOT_FOUND, "NOT_FOUND", message)
         self.on_resume(body.task_type)
         return command_pb2.CommandResult(type_pause=pause)
 
