@@ -60,7 +60,9 @@ RoomAddress = Annotated[
         "--room-address", metavar="HOST", help="Like --room, but with this address of this machine."
     ),
 ]
-RESTART_HINT = "to start it again, stop with Ctrl-C and run `gaia up` (or `gaia up --restart`)"
+RESTART_HINT = (
+    "to start it again, stop with Ctrl-C and run `gaia up`; --restart would do it for you"
+)
 
 
 def up(

@@ -688,7 +688,7 @@ def test_classrooms_are_put_listed_shown_and_lose_a_student(gaia: Gaia, cluster3
     assert code == 0, err
     assert out.splitlines() == [
         f"deleted {student}: 1 window, 0 records of history, 1 alert, 1 lesson, "
-        "0 written answers, 1 membership",
+        "0 written answers, 0 older results, 1 membership",
         "every peer has taken a snapshot and cleans its disk, except an audit log; "
         "delete old backups yourself",
     ]

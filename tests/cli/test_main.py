@@ -82,7 +82,8 @@ def test_the_help_has_each_command_with_its_own_words(capsys: pytest.CaptureFixt
     }
     shown = run(capsys, "--help")[1]
     assert all(
-        re.search(rf"^  {name} +{line}", shown, re.M) for name, (_, line) in COMMANDS.items()
+        re.search(rf"^  {name} +{re.escape(line)}", shown, re.M)
+        for name, (_, line) in COMMANDS.items()
     )
 
 

@@ -64,3 +64,11 @@ def test_the_level_of_the_cluster_is_enough_to_know_the_second_release():
     answer.ClearField("peers")
     assert versions(answer).well
     assert "0.2.0" in versions(answer).text
+
+
+@pytest.mark.parametrize("behind", [0, 1])
+def test_the_doctor_warns_of_a_level_that_is_still_pinned(behind):
+    answer = status("n1", {"n1": ("0.6.0", 26 - behind)})
+    answer.software_feature_level = 26
+    finding = versions(answer)
+    assert (finding.well, finding.warning) == (True, bool(behind))

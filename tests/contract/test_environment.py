@@ -249,3 +249,8 @@ def test_child_processes_count_no_lines_after_a_pause_of_the_counting(when: str)
     """Peers that count need three times the time, and do not start as forks."""
     program = "import sys; sys.exit('coverage' in sys.modules)"
     assert subprocess.run([sys.executable, "-c", program], check=False).returncode == 0
+
+
+def test_pytest_prints_its_help():
+    command = [sys.executable, "-m", "pytest", "--help"]
+    assert "--all" in subprocess.check_output(command, cwd=ROOT, text=True)

@@ -12,6 +12,7 @@ from gaia.cluster.v1 import cluster_pb2
 from gaia_grpc import __version__
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.raft.effects import RoleName
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.support.served_peer import TIMEOUT_S, ServedPeer, failure_of
 
 
@@ -34,6 +35,7 @@ async def test_the_status_is_that_of_the_peer(peer: ServedPeer) -> None:
     assert len(status.state_hash) == 32
     assert (status.cluster_id, status.peer_uuid) == ("c-test", "uuid-1")
     assert status.software_version == __version__
+    assert status.software_feature_level == FEATURE_LEVEL
     assert status.writable
     assert [(known.node_id, known.client_address) for known in status.peers] == [
         (f"n{number}", f"127.0.0.1:{5000 + number}") for number in (1, 2, 3)

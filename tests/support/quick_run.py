@@ -96,6 +96,8 @@ def is_quick(config):
 def pytest_cmdline_main(config):
     """Uses several processes, unless the user has chosen tests or `-n`, or needs the terminal."""
     option = config.option
+    if option.help:  # pytest has stopped parsing, so the other options are missing
+        return (yield)
     needs_terminal = option.capture == "no" or option.usepdb or option.trace
     is_open = config.getoption("numprocesses", 0) is None and not hasattr(config, "workerinput")
     if is_open and not needs_terminal and not names_tests(config):

@@ -400,3 +400,4 @@ def _print_result(
     _print_contents(found)
     if found.cluster_id != found.source_cluster_id:
         print(f"the new cluster is {found.cluster_id}")
+        print("the entry and the hash differ from the backup's, as they include the restore itself")

@@ -52,7 +52,7 @@ def advise_after_restore(contents: Contents, valid: Sequence[Principal]) -> str:
             "    gaia access recover --data-dir DIR > operator.json",
         ]
     lines += [
-        "Ids from after the backup are NOT_FOUND, and no new id or token repeats one.",
+        "Ids that were created after the backup no longer exist, and will not be reused.",
         (
             "Tokens expire on their original dates. History is kept for its remaining "
             "retention time."

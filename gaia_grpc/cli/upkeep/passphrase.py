@@ -21,7 +21,7 @@ PassphraseOption = Annotated[
     typer.Option(
         "--passphrase-file",
         metavar="P",
-        help="Encrypt the backup with the passphrase in the file P, or open such a backup.",
+        help="File with the passphrase that encrypts or decrypts the backup.",
     ),
 ]
 

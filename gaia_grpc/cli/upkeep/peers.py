@@ -194,6 +194,14 @@ def _check_versions(living: Living) -> Finding:
                 release = release_of(member.software_version, member.feature_level)
                 found.setdefault(member.node_id, release)
     versions = sorted(set(found.values()))
+    level = max((answer.feature_level for answer in living), default=0)
+    highest = min((answer.software_feature_level for answer in living), default=0)
+    if len(versions) == 1 and level < highest:
+        text = (
+            f"all peers run {versions[0]}, but the feature level is {level} of {highest}: to "
+            "finish the upgrade, remove GAIA_CONSENSUS_MAX_FEATURE_LEVEL and restart each peer"
+        )
+        return Finding("versions", True, text, warning=True)
     if len(versions) == 1:
         return Finding("versions", True, f"all peers run {versions[0]}")
     shown = ", ".join(f"{name} {version}" for name, version in sorted(found.items()))

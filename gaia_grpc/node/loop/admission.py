@@ -91,6 +91,7 @@ class Admission:
         kind = command_pb2.Command.FromString(command).WhichOneof("body")
         if kind is not None and COMMANDS[kind].level > level:
             raise FailedPreconditionError(
-                f"not every member knows this yet: the cluster has feature level {level}",
+                f"this call needs feature level {COMMANDS[kind].level}, but the cluster is at "
+                f"{level}: upgrade all peers, and remove any GAIA_CONSENSUS_MAX_FEATURE_LEVEL",
                 reason="FEATURE_LEVEL",
             )

@@ -34,7 +34,7 @@ class Joiner:
             return f"{own.node_id} with {own.peer_uuid} waits to be added to a cluster"
         if not self._cluster_id.done():
             self._cluster_id.set_result(hello.cluster_id)
-        return f"{own.node_id} is joining, in a moment"
+        return f"{own.node_id} is still joining; the caller will retry"
 
     async def run(self) -> None:
         """Returns once the directory belongs to a cluster."""

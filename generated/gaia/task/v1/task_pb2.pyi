@@ -3185,7 +3185,7 @@ class Schedule(_message.Message):
     allow_overlap: _builtins.bool
     """Creates a task even if the last one is unfinished. Otherwise that run is skipped."""
     missed_runs: Global___MissedRuns.ValueType
-    """Which runs are made up after an outage."""
+    """Which runs it catches up on after an outage."""
     @_builtins.property
     def task(self) -> Global___NewTask:
         """Template of its tasks, without idempotency_key and depends_on. Readers don't get the payload."""
