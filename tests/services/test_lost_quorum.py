@@ -150,3 +150,18 @@ async def test_a_leader_with_a_full_disk_serves_streams():
         call = peer.call("WatchTasks", AT_ONCE)
         await peer.stay(1, writable=False, role=RoleName.LEADER)
         assert (call.done(), len(peer.sent)) == (False, 1)
+
+
+@pytest.mark.parametrize("method", WAITS)
+@in_virtual_time
+async def test_a_long_poll_that_arrives_just_before_the_loss_is_noticed_ends_too(method):
+    async with running_peer() as peer:
+        fields = {**await peer.waiting_request(method), "wait": {"seconds": 20}}
+        peer.node.propose = peer.node.read = lambda *_, **__: asyncio.Future()
+        hasty, patient = peer.call(method, AT_ONCE, **fields), peer.call(method, **fields)
+        await peer.stay(0.9, writable=False)
+        assert not hasty.done()
+        await peer.stay(0.2, writable=False)
+        assert (hasty.done(), patient.done()) == (True, False)
+        reason = "NO_QUORUM" if method.startswith("Get") else "OUTCOME_UNKNOWN"
+        assert hasty.exception().wire.reason == reason

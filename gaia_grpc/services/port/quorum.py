@@ -11,7 +11,7 @@ from contextlib import asynccontextmanager, contextmanager
 
 from gaia_grpc.common.channels import REQUIRE_LEADER
 from gaia_grpc.config import ConsensusConfig
-from gaia_grpc.errors import UnavailableError
+from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
 from gaia_grpc.node.api import NodeStatus, ReplicatedLog, RoleName
 from gaia_grpc.services.port.deadlines import Context, log_timeout_s
 
@@ -20,6 +20,14 @@ def no_quorum() -> UnavailableError:
     return UnavailableError(
         "this peer has no quorum, is behind the others, or can't store; continue at another one"
     )
+
+
+def no_outcome() -> OutcomeUnknownError:
+    return OutcomeUnknownError("this peer has lost its quorum; repeat with the same request_id")
+
+
+def _requires_leader(context: Context) -> bool:
+    return REQUIRE_LEADER in map(tuple, context.invocation_metadata() or ())
 
 
 class Quorum:
@@ -62,8 +70,16 @@ class Quorum:
 
     def check(self, context: Context) -> None:
         """Refuses a caller who would rather ask another peer than wait for a leader."""
-        if self.is_lost and REQUIRE_LEADER in map(tuple, context.invocation_metadata() or ()):
+        if self.is_lost and _requires_leader(context):
             raise no_quorum()
+
+    def ends_early(self, context: Context, timeout_s: float) -> bool:
+        """Whether a call to the log is `required`, so that it fails when the quorum is lost.
+
+        A call passes `check` just after a partition has begun. With the deadline of a long poll,
+        it would then wait for a minute. A short deadline frees its caller soon enough.
+        """
+        return timeout_s * 1000 > self._consensus.default_timeout_ms and _requires_leader(context)
 
     async def wait(self, context: Context) -> None:
         """Lets a new stream wait for a leader as long as a write would."""
@@ -86,13 +102,13 @@ class Quorum:
             self._on_loss.discard(end)
 
     @asynccontextmanager
-    async def required(self) -> AsyncIterator[None]:
-        """Ends a block that only waits, with `UnavailableError`."""
+    async def required(self, error: Callable[[], GaiaError] = no_quorum) -> AsyncIterator[None]:
+        """Ends a block that only waits, with the `error`."""
         try:
             async with asyncio.timeout(None) as scope:
                 with self.on_loss(lambda: scope.reschedule(0)):
                     yield
         except TimeoutError:
             if scope.expired():
-                raise no_quorum() from None
+                raise error() from None
             raise
