@@ -102,18 +102,26 @@ StudentOption = Annotated[
 ExpiresOption = Annotated[
     str | None, typer.Option("--expires", metavar="TIME", help="Token lifetime, e.g. 12h or 30d.")
 ]
+TeacherOption = Annotated[
+    str,
+    typer.Option("--teacher", metavar="ID", help="The teacher's id in rosters; by default NAME."),
+]
+CountOption = Annotated[
+    int | None,
+    typer.Option(
+        "--count",
+        min=1,
+        max=1_000,
+        help="Add this many accounts, named NAME-01, NAME-02 and so on.",
+    ),
+]
 
 
 @app.command("add")
 def add(
     name: NameArgument,
     role: Annotated[str, typer.Option("--role", help=f"One of {', '.join(ROLES)}.")],
-    teacher: Annotated[
-        str,
-        typer.Option(
-            "--teacher", metavar="ID", help="The teacher's id in rosters; by default NAME."
-        ),
-    ] = "",
+    teacher: TeacherOption = "",
     classrooms: ClassroomsOption = None,
     all_classrooms: AllClassroomsOption = False,
     prefixes: PrefixesOption = None,
@@ -123,15 +131,7 @@ def add(
         str, typer.Option("--label", help="A label for the token, such as the name of its device.")
     ] = "",
     expires: ExpiresOption = None,
-    count: Annotated[
-        int | None,
-        typer.Option(
-            "--count",
-            min=1,
-            max=1_000,
-            help="Add this many accounts, named NAME-01, NAME-02 and so on.",
-        ),
-    ] = None,
+    count: CountOption = None,
     folder: FolderOption = None,
     link: LinkOption = False,
     pages: PagesOption = PAGES,

@@ -17,11 +17,14 @@ def _tell(name: str) -> None:
     print(f"measuring {name} ...", file=sys.stderr, flush=True)
 
 
+OnlyOption = Annotated[
+    list[str] | None, typer.Option("--only", help="Run only this case; repeatable.")
+]
+
+
 def bench(
     context: typer.Context,
-    only: Annotated[
-        list[str] | None, typer.Option("--only", help="Run only this case; repeatable.")
-    ] = None,
+    only: OnlyOption = None,
     out: Annotated[
         Path, typer.Option("--out", metavar="DIR", help="Directory of the report.")
     ] = Path("report"),

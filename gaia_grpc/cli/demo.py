@@ -28,6 +28,10 @@ if TYPE_CHECKING:
     from gaia_grpc.testing.cluster import Cluster
 
 KILL_ADVICE = "try `kill -9` with one of the pids during class: no number may be wrong"
+WebOption = Annotated[
+    bool,
+    typer.Option("--web", help="Serve the web pages of a simulated school instead, until Ctrl-C."),
+]
 
 
 def demo(
@@ -42,12 +46,7 @@ def demo(
         float, typer.Option("--speed", min=0.1, help="Speed, as a multiple of real time.")
     ] = 60.0,
     seed: Annotated[int, typer.Option("--seed", help="Random seed of the class.")] = 1,
-    web: Annotated[
-        bool,
-        typer.Option(
-            "--web", help="Serve the web pages of a simulated school instead, until Ctrl-C."
-        ),
-    ] = False,
+    web: WebOption = False,
     secure: Annotated[
         bool, typer.Option("--secure", help="Use TLS, and a credential for each teacher and app.")
     ] = False,

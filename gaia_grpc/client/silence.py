@@ -32,7 +32,7 @@ from gaia_grpc.client.peer import Peer
 FIRST_LOOK_S = 0.4
 """Nearly every answer is faster. An election takes about this long."""
 LOOK_TIMEOUT_S = 0.25
-MAX_PAUSE_S = 4.0
+LONGEST_PAUSE_S = 4.0
 """The checks become less frequent up to this pause, for calls that wait on purpose (claims)."""
 SLOW_LINE_BYTES_PER_S = 500_000
 """A check would wait behind its own large request, so that gets the time of such a line first."""
@@ -75,7 +75,7 @@ class SilenceWatch:
         self._request = request
         self._first_s = FIRST_LOOK_S * 2**left
         if len(peer.node_ids) > 1:  # any attempt may reach the same lost peer
-            self._first_s = min(self._first_s, MAX_PAUSE_S / 2)
+            self._first_s = min(self._first_s, LONGEST_PAUSE_S / 2)
         self._began_s = loop.time()
         self._done: asyncio.Future[bool] = loop.create_future()
         attempt.add_done_callback(lambda _: self._end(answered=True))
@@ -121,7 +121,7 @@ class SilenceWatch:
             await asyncio.sleep(self._request.ByteSize() / SLOW_LINE_BYTES_PER_S)
         pause_s = FIRST_LOOK_S
         while not await self._is_silent():
-            pause_s = min(2 * pause_s, MAX_PAUSE_S)
+            pause_s = min(2 * pause_s, LONGEST_PAUSE_S)
             await asyncio.sleep(pause_s)
         self._end(answered=False)
 
@@ -149,7 +149,7 @@ class _WaitingReads:
 
     async def _check(self) -> None:
         while True:
-            await asyncio.sleep(MAX_PAUSE_S / 2)
+            await asyncio.sleep(LONGEST_PAUSE_S / 2)
             oldest = min(self._watches, key=lambda watch: watch._began_s)
             if not await oldest._is_silent():
                 continue

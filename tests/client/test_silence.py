@@ -216,7 +216,7 @@ async def test_reads_that_wait_share_one_check_and_all_leave_a_silent_peer(
     peers, connect, monkeypatch
 ):
     stopped, other = peers
-    monkeypatch.setattr(silence, "MAX_PAUSE_S", 0.02)
+    monkeypatch.setattr(silence, "LONGEST_PAUSE_S", 0.02)
     client = await connect(stopped, other, attempt_timeout=300.0)
     checks, is_silent = [], asyncio.Event()
 

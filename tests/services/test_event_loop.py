@@ -3,9 +3,9 @@
 import asyncio
 import select
 import socket
-import time
 
 import grpc
+import pytest
 
 from gaia_grpc.common import event_loop
 
@@ -38,23 +38,20 @@ def test_grpcio_gets_exactly_its_one_byte():
 
 
 def test_a_completion_for_a_closed_loop_does_not_lose_the_later_ones():
-    async def watch_idle_channel():
-        channel = grpc.aio.insecure_channel("127.0.0.1:1")
-        changed = asyncio.create_task(channel.wait_for_state_change(channel.get_state()))
-        await asyncio.sleep(0)
-        return channel, changed
+    reading, writing = socket.socketpair()
+    completions, handled = ["of a closed loop", "second", "third"], []
 
-    def connect_while_the_loop_is_blocked(*channels):
-        for channel in channels:
-            channel.get_state(try_to_connect=True)
-            time.sleep(0.1)
+    def handle_as_grpcio_does():
+        reading.recv(1)
+        while completions:
+            if (completion := completions.pop(0)) == "of a closed loop":
+                raise RuntimeError("Event loop is closed")
+            handled.append(completion)
 
-    with asyncio.Runner(loop_factory=event_loop.new_busy_event_loop) as runner:
-        abandoned, _ = runner.run(watch_idle_channel())
-    with asyncio.Runner(loop_factory=event_loop.new_busy_event_loop) as runner:
-        channel, changed = runner.run(watch_idle_channel())
-        connect_while_the_loop_is_blocked(abandoned, channel)
-        done, _ = runner.run(asyncio.wait([changed], timeout=10))
-        for each in (abandoned, channel):
-            runner.run(each.close())
-    assert done == {changed}
+    with reading, writing:
+        writing.send(b"1" * len(completions))
+        with pytest.raises(RuntimeError):
+            event_loop._handle(reading, handle_as_grpcio_does)
+        event_loop._handle(reading, handle_as_grpcio_does)
+        assert handled == ["second", "third"]
+        assert not select.select([reading], [], [], 0)[0]

@@ -23,7 +23,7 @@ from gaia.batch.v1 import batch_pb2
 from gaia_grpc.client.calls._series import Series
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.rpc_errors import DETAILS_KEY, LEADER_KEY, UNREACHABLE, to_gaia_error
-from gaia_grpc.client.silence import FIRST_LOOK_S, MAX_PAUSE_S, SLOW_LINE_BYTES_PER_S
+from gaia_grpc.client.silence import FIRST_LOOK_S, LONGEST_PAUSE_S, SLOW_LINE_BYTES_PER_S
 from gaia_grpc.errors import (
     DrainingError,
     OutcomeUnknownError,
@@ -351,7 +351,7 @@ class CallStream:
         self._give_up_gathered(now_s, "is busy")
         calls = (*self._gathered, *self._sent.values())
         if slow := [call for call in calls if call.look_s <= now_s]:
-            self._look_pause_s = min(2 * self._look_pause_s, MAX_PAUSE_S)
+            self._look_pause_s = min(2 * self._look_pause_s, LONGEST_PAUSE_S)
             for call in slow:
                 call.look_s = now_s + self._look_pause_s
             if self._looking is None:
