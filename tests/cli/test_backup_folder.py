@@ -7,15 +7,16 @@ import os
 import re
 import tarfile
 import tempfile
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from gaia.command.v1 import snapshot_pb2
 
 from gaia_grpc.cli.main import main
-from gaia_grpc.cli.upkeep import backups, contents
-from gaia_grpc.cli.upkeep.backup_order import LAST_CLUSTER, Stored, read_folder
+from gaia_grpc.cli.upkeep import backup, backups, contents
+from gaia_grpc.cli.upkeep.backup_order import LAST_CLUSTER, Stored, new_file, read_folder
 from gaia_grpc.cli.upkeep.rotation import choose_old
 from gaia_grpc.cli.upkeep.setup_copy import (
     PassphraseNeededError,
@@ -371,3 +372,13 @@ def test_each_command_takes_a_recovery_key_as_typed_from_paper(gaia, tmp_path, s
     assert gaia("restore", str(tmp_path), "--copies-to", str(root / "back"), *key)[0] == 0
     assert f"{name(1)} holds" in gaia("doctor", "--backups", str(tmp_path), *key)[1]
     assert verify_backup(Path(json.loads(gaia(*keep, *key, "--json")[1])["file"]), printed.encode())
+
+
+def test_two_backups_in_one_second_both_succeed(gaia, tmp_path):
+    now = datetime.now(UTC)
+    new_file(tmp_path, now).touch()
+    frozen = iter([now, now + timedelta(seconds=1)])
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(backup, "datetime", SimpleNamespace(now=lambda zone: next(frozen, now)))
+        assert gaia("backup", str(tmp_path), "--keep", "14")[0] == 0
+    assert len(list(tmp_path.glob("*.backup"))) == 2

@@ -259,6 +259,8 @@ def renew_while_running(school):
 def upgrade_with_a_roll_back(school, url, *, early_init=False):
     first = school.first
     prepare, replace, _ = blocks("Replace the peers")
+    # Older releases refuse a second backup within the same second.
+    first.wait_for(f"! ls {BACKUPS}/gaia-$(date -u +%Y%m%dT%H%M%S)Z.backup")
     school.type(first, prepare)
     old = school.status()
     school.words["N"] = str(old["featureLevel"])

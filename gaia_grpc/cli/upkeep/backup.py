@@ -81,6 +81,8 @@ def backup(
     if keep is not None:
         if not folder.is_dir():
             raise ConfigError(f"--keep: {folder} is not a directory")
+        if backup_order.new_file(folder, datetime.now(UTC)).exists():
+            time.sleep(1)  # the names differ by the second
         file = backup_order.new_file(folder, datetime.now(UTC))
     if file.exists() and not force:
         raise ConfigError(f"{file} exists; --force replaces it")
