@@ -22,7 +22,7 @@ class Clocked(Quiz):
 
     def __init__(self, *settings, **level):
         retention = ("alert.retention", "20d"), ("lesson.retention", "20d")
-        super().__init__(*retention, *settings, **level)
+        super().__init__(("answer.retention", "7d"), *retention, *settings, **level)
         self.secure()
         self.learn()
         self.publish([("keypress", 1, 5)], timeline_id="replay", sent_at_ms=5)

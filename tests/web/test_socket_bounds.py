@@ -49,7 +49,7 @@ async def test_too_much_is_refused_before_any_work(names, field, value):
     for name in names.split():
         request = Request({**IDS, "do": name, "verdict": "wrong", field: value})
         with pytest.raises(InvalidArgumentError, match=f"{field}.* at most"):
-            await actions.act(NoCluster(), KIM, request, Names())
+            await actions.act(NoCluster(), KIM, request, Names(), None)
 
 
 def test_the_largest_set_is_within_the_bounds():
@@ -79,7 +79,7 @@ async def test_an_export_waits_only_for_those_of_its_own_visitor(monkeypatch):
         assert json.loads(text)["type"] == "done"
 
     monkeypatch.setitem(actions.READINGS, "export_set", export)
-    site = SimpleNamespace(cells=NoCluster(), names=Names(), shares=Shares())
+    site = SimpleNamespace(cells=NoCluster(), names=Names(), shares=Shares(), config=None)
     line = SimpleNamespace(application_state=socket.WebSocketState.CONNECTED, send_text=send_text)
     talks = {who: socket._Conversation(site, line) for who in ("kim", "lee")}
     async with asyncio.TaskGroup() as group:

@@ -74,6 +74,7 @@ async def title_of(client: Client, classroom_id: str) -> str:
 async def _read_answers(client: Client, request: Request, names: Names) -> AnswerTables:
     classroom_id, set_id = subject_of(request)
     words = request.texts_by_key("words")
+    request.texts("order")  # refuses too long a list before the answers are read
     found = await client.sets.get(classroom_id, set_id)
     tries: dict[tuple[str, str], list[answer_pb2.Answer]] = {}
     for question_id in found.set.question_ids:

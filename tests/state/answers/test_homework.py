@@ -190,3 +190,9 @@ def test_unsent_text_needs_the_teachers_word_unless_the_device_is_remembered(roo
     assert room.work(key="next").waits == room.member().waits == (not has_answers)
     room.confirm(room.member())
     assert not room.work(key="next").waits
+
+
+def test_overdue_homework_takes_no_answer_while_its_timer_is_late(room):
+    room.assign(due_ms=room.now_ms + DAY_MS)
+    room.now_ms += DAY_MS
+    assert (room.hand_in("1"), room.stored_set().state) == ("SET_CLOSED", OPEN)

@@ -128,10 +128,14 @@ def share_of(tries):
     return f"{percent(tries)} of {sum(marks(tries))} tries"
 
 
-async def check_groups(page, ledger, day):
+async def check_groups(page, ledger, day, *, roster_is_newer=False):
     there = ledger.workers(day=day)
     away = [name for name in ledger.names if name not in there]
-    titles = [f"Not visited {len(there)}", f"No work on record {len(away)}"]
+    maybe_new = ", or not yet in the class" * roster_is_newer
+    titles = [
+        f"Not visited {len(there)}",
+        f"No work on record{maybe_new} {len(away)}",
+    ]
     await shows(page, ".summary h2", titles)
     await shows(page, ".summary section > p", [", ".join(there), ", ".join(away)])
 
@@ -150,7 +154,7 @@ async def check_summaries(school):
         await expect_rows(page, "ways", rows)
         tiles = [f"{len(rows)} of {size} students", share_of(ledger.tries(day=day)), 0, 0]
         await shows(page, ".tiles dd", tiles)
-        await check_groups(page, ledger, day)
+        await check_groups(page, ledger, day, roster_is_newer="Amelie" not in ledger.names)
         await check_file_of_lessons(page, rows)
 
 

@@ -155,9 +155,11 @@ async def first_lesson(school):
     cluster, ledger, code = school.doors.cluster, school.ledger, await school.show_code()
     await each_of(FIRST_DAY, lambda name: school.devices[name].join(code, name))
     await school.work("Lena")
+    grid = await school.show("sets", school.set.set_id)
+    # Places are reported once a second, so a page that closes sooner never counts as offline.
+    await expect(grid.locator(".sheet tbody tr", has_text="Lena")).to_contain_text("question")
     await school.devices["Lena"].switch_off()  # and she never finds it again
     ledger.at["Lena"] = None
-    await school.show("sets", school.set.set_id)
     leader = await cluster.aio.leader(PATIENCE_S)
 
     async def work(name):
