@@ -9,9 +9,11 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Collection
+from contextlib import aclosing
 
 import grpc
 
+from gaia_grpc.client._hedging import HEDGE_DELAY_S, hedged_results
 from gaia_grpc.client._statuses import Status, ask_and_close, lost_members
 from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
@@ -22,9 +24,6 @@ from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
 
 TRIES_FOR_A_MEMBER = 10
 """A balancer that chooses at random misses one of three peers this often in 5 of a million runs."""
-MAX_HEDGE_S = 1.0
-"""A balancer without health checks also gives calls to a frozen peer. So the next attempt starts
-after this time, and the silent one continues, since it may only be slow."""
 HEDGES = 20
 """At least so many attempts fit into a timeout."""
 SEARCHES = 5
@@ -48,41 +47,29 @@ async def call_peer(
             return await rpc(request, timeout=timeout_s, metadata=connection.metadata)
         except grpc.aio.AioRpcError as error:
             raise to_gaia_error(error) from error
-    now_s, metadata = asyncio.get_running_loop().time, (*connection.metadata, (PEER_KEY, node_id))
-    until_s, hedge_s = now_s() + timeout_s, min(MAX_HEDGE_S, timeout_s / HEDGES)
+    metadata = (*connection.metadata, (PEER_KEY, node_id))
 
-    async def attempt() -> Response | GaiaError:
+    async def attempt(left_s: float) -> Response | GaiaError:
         peer = peers.connect(address)
         try:
-            return await method(peer)(request, timeout=until_s - now_s(), metadata=metadata)
+            return await method(peer)(request, timeout=left_s, metadata=metadata)
         except grpc.aio.AioRpcError as error:
             return to_gaia_error(error)
         finally:
             await peer.channel.close()
 
     failure: GaiaError | None = None
-    left = TRIES_FOR_A_MEMBER * max(peers.members, 3)
-    running: set[asyncio.Task[Response | GaiaError]] = set()
-    try:
-        while (may_start := left > 0 and now_s() < until_s) or running:
-            if may_start:
-                left -= 1
-                running.add(asyncio.create_task(attempt()))
-            done, running = await asyncio.wait(
-                running, timeout=hedge_s, return_when=asyncio.FIRST_COMPLETED
-            )
-            for outcome in (each.result() for each in done):
-                if not isinstance(outcome, GaiaError):
-                    return outcome
-                if outcome.instance_reason == WRONG_PEER:
-                    continue
-                if not isinstance(outcome, UnavailableError | OutcomeUnknownError):
-                    raise outcome
-                failure = outcome
-    finally:
-        for task in running:
-            task.cancel()
-        await asyncio.gather(*running, return_exceptions=True)
+    delay_s = min(HEDGE_DELAY_S, timeout_s / HEDGES)
+    max_attempts = TRIES_FOR_A_MEMBER * max(peers.members, 3)
+    async with aclosing(hedged_results(attempt, timeout_s, delay_s, max_attempts)) as outcomes:
+        async for outcome in outcomes:
+            if not isinstance(outcome, GaiaError):
+                return outcome
+            if outcome.instance_reason == WRONG_PEER:
+                continue
+            if not isinstance(outcome, UnavailableError | OutcomeUnknownError):
+                raise outcome
+            failure = outcome
     raise failure or UnavailableError(
         f"{address} does not lead to {node_id}: use the client address of {node_id} itself"
     )

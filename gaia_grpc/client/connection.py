@@ -21,6 +21,7 @@ import grpc
 from gaia.cluster.v1 import cluster_pb2
 from google.protobuf.message import Message
 
+from gaia_grpc.client._hedging import hedged
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.calls._carrier import METHODS, TRACING, WITH_REQUEST_ID, Carrier, may_wait
 from gaia_grpc.client.calls._series import OWN_ID
@@ -240,12 +241,12 @@ class Connection:
     async def _ask_status(
         self, peer: Peer, timeout: float, failures: dict[str, str]
     ) -> cluster_pb2.GetStatusResponse | None:
+        async def ask(left_s: float) -> cluster_pb2.GetStatusResponse:
+            request = cluster_pb2.GetStatusRequest()
+            return await peer.cluster.GetStatus(request, timeout=left_s, metadata=self.metadata)
+
         try:
-            status = await peer.cluster.GetStatus(
-                cluster_pb2.GetStatusRequest(),
-                timeout=min(timeout, self.attempt_timeout),
-                metadata=self.metadata,
-            )
+            status = await hedged(ask, min(timeout, self.attempt_timeout))
         except grpc.aio.AioRpcError as error:
             failures[peer.address] = to_gaia_error(error).message
             return None

@@ -1,0 +1,53 @@
+"""Repeats a call that gets no response, while its earlier attempts continue.
+
+A load balancer without health checks also sends calls to a frozen peer. An attempt that is silent
+may also just be slow, so it is not cancelled. The call must be safe to repeat.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import AsyncGenerator, Awaitable, Callable
+from contextlib import aclosing
+from typing import TypeVar
+
+T = TypeVar("T")
+
+HEDGE_DELAY_S = 1.0
+
+
+async def hedged_results(
+    attempt: Callable[[float], Awaitable[T]],
+    timeout_s: float,
+    delay_s: float,
+    max_attempts: float = math.inf,
+) -> AsyncGenerator[T, None]:
+    """Yields the result of each attempt. `attempt` gets the remaining time as its timeout.
+
+    The next attempt starts when one has ended, or after `delay_s`. Closing cancels all of them.
+    """
+    now_s = asyncio.get_running_loop().time
+    until_s, started = now_s() + timeout_s, 1
+    running = {asyncio.ensure_future(attempt(timeout_s))}
+    try:
+        while running:
+            done, _ = await asyncio.wait(
+                running, timeout=delay_s, return_when=asyncio.FIRST_COMPLETED
+            )
+            for each in done:
+                running.remove(each)
+                yield each.result()
+            if started < max_attempts and (left_s := until_s - now_s()) > 0:
+                started += 1
+                running.add(asyncio.ensure_future(attempt(left_s)))
+    finally:
+        for each in running:
+            each.cancel()
+        await asyncio.gather(*running, return_exceptions=True)
+
+
+async def hedged(attempt: Callable[[float], Awaitable[T]], timeout_s: float) -> T:
+    """Returns the result, or raises the error, of the attempt that ends first."""
+    async with aclosing(hedged_results(attempt, timeout_s, HEDGE_DELAY_S)) as results:
+        return await anext(results)
