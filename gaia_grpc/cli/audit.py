@@ -9,7 +9,7 @@ from typing import Annotated
 import typer
 from gaia.access.v1 import access_pb2
 
-from gaia_grpc.cli.connect import STATUS_TIMEOUT_S, ask_statuses, connect
+from gaia_grpc.cli.connect import STATUS_TIMEOUT_S, ask_statuses, connect, running_peers
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption, run_async
 from gaia_grpc.cli.output import LOG_TIME, print_json, print_note, print_table, time_text
 from gaia_grpc.client import Client
@@ -75,13 +75,14 @@ async def collect_events(
     """Returns each peer's events by its name, and the addresses of those that did not answer."""
     async with connect(cluster) as client:
         statuses = await ask_statuses(client, STATUS_TIMEOUT_S)
-        living = {address: status for address, status in statuses.items() if status}
+        living = running_peers(statuses)
         # The real time: if log time is ahead, yesterday's lines would seem months old.
         now_ms = max((s.elapsed_ms - s.clock.ahead_ms for s in living.values()), default=0)
         request.start_time.FromMilliseconds(max(now_ms - since_ms, 0))
         found = await asyncio.gather(*(_read(client, each, request, limit) for each in living))
     names = [status.node_id for status in living.values()]
-    return dict(zip(names, found, strict=True)), sorted(statuses.keys() - living.keys())
+    silent = sorted(address for address, status in statuses.items() if not status)
+    return dict(zip(names, found, strict=True)), silent
 
 
 async def _read(

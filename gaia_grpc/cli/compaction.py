@@ -7,7 +7,7 @@ import time
 from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.ask import ask_peer
-from gaia_grpc.cli.connect import cell_addresses, peer_statuses
+from gaia_grpc.cli.connect import cell_addresses, peer_statuses, running_peers
 from gaia_grpc.errors import GaiaError
 
 REACH_TIMEOUT_S = 5.0
@@ -17,9 +17,9 @@ PAUSE_S = 0.1
 
 def compact_all(cluster: str, through_index: int) -> list[str]:
     """Makes every member take a snapshot at or after an entry; returns the failures."""
-    answers = peer_statuses(cell_addresses(cluster), REACH_TIMEOUT_S)
-    members = {member.node_id for answer in answers.values() if answer for member in answer.peers}
-    addresses = {answer.node_id: address for address, answer in answers.items() if answer}
+    answers = running_peers(peer_statuses(cell_addresses(cluster), REACH_TIMEOUT_S))
+    members = {member.node_id for answer in answers.values() for member in answer.peers}
+    addresses = {answer.node_id: address for address, answer in answers.items()}
     deadline_s = time.monotonic() + COMPACT_TIMEOUT_S
     found = [
         (node_id, _take_snapshot(addresses.get(node_id, ""), through_index, deadline_s))

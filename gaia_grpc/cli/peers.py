@@ -11,7 +11,7 @@ import typer
 from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.ask import ask, ask_peer
-from gaia_grpc.cli.connect import peer_statuses, require_peer
+from gaia_grpc.cli.connect import is_leader, peer_statuses, require_peer, running_peers
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, parse_cluster
 from gaia_grpc.cli.output import ListByDefault, counted, print_json, print_table
 from gaia_grpc.cli.upkeep.peers import release_of
@@ -37,7 +37,7 @@ def list_peers(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption
         print_json(status)
     else:
         _print_members(status)
-    if not _leads(status):
+    if not is_leader(status):
         raise UnavailableError(f"{NO_LEADER}; this is what {status.node_id or 'a peer'} knows")
 
 
@@ -76,11 +76,10 @@ def move_peers(
     moves = dict(map(_parse_peer, peers))
     addresses = parse_cluster(cluster)
     require_peer(addresses)
-    for address, status in peer_statuses(addresses, 2.0).items():
-        if status is not None:
-            _redirect(address, moves)
+    for target in running_peers(peer_statuses(addresses, 2.0)):
+        _redirect(target, moves)
     until_s = time.monotonic() + ELECTION_TIMEOUT_S
-    while not _leads(_leader_status(cluster)):
+    while not is_leader(_leader_status(cluster)):
         if time.monotonic() > until_s:
             raise UnavailableError(
                 f"{NO_LEADER}, so the addresses were not stored: name every peer that has moved, "
@@ -197,16 +196,12 @@ def _find_leader(cluster: str) -> tuple[str, cluster_pb2.GetStatusResponse]:
     if not found:
         require_peer(addresses)
         raise UnavailableError("no peer responded in time, but one does now: try again")
-    return max(found, key=lambda each: (_leads(each[1]), len(each[1].peers)))
-
-
-def _leads(status: cluster_pb2.GetStatusResponse) -> bool:
-    return bool(status.leader_id) and status.leader_id == status.node_id and status.writable
+    return max(found, key=lambda each: (is_leader(each[1]), len(each[1].peers)))
 
 
 def _require_leader(status: cluster_pb2.GetStatusResponse) -> None:
     """Raises `UnavailableError` without a leader, so that no command waits in vain for one."""
-    if not _leads(status):
+    if not is_leader(status):
         raise UnavailableError(f"{NO_LEADER}; nothing was changed; `gaia status` shows the peers")
 
 

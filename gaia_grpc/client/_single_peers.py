@@ -10,6 +10,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Collection
 from contextlib import aclosing
+from itertools import count
 
 import grpc
 
@@ -24,11 +25,21 @@ from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
 
 TRIES_FOR_A_MEMBER = 10
 """A balancer that chooses at random misses one of three peers this often in 5 of a million runs."""
+IMMEDIATE_TRIES = 10
+RETRY_DELAY_S = 0.2
 HEDGES = 20
 """At least so many attempts fit into a timeout."""
 SEARCHES = 5
 
 Found = dict[str, Status | Exception]
+
+
+def retry_delay_s(tries: int) -> float:
+    """Returns the delay after so many tries that did not reach the peer.
+
+    After an election, a balancer leaves a peer out until its next health check has passed.
+    """
+    return 0 if tries < IMMEDIATE_TRIES else RETRY_DELAY_S
 
 
 async def call_peer(
@@ -47,12 +58,13 @@ async def call_peer(
             return await rpc(request, timeout=timeout_s, metadata=connection.metadata)
         except grpc.aio.AioRpcError as error:
             raise to_gaia_error(error) from error
-    metadata = (*connection.metadata, (PEER_KEY, node_id))
+    metadata, tries = (*connection.metadata, (PEER_KEY, node_id)), count()
 
     async def attempt(left_s: float) -> Response | GaiaError:
+        await asyncio.sleep(wait_s := min(retry_delay_s(next(tries)), left_s / 2))
         peer = peers.connect(address)
         try:
-            return await method(peer)(request, timeout=left_s, metadata=metadata)
+            return await method(peer)(request, timeout=left_s - wait_s, metadata=metadata)
         except grpc.aio.AioRpcError as error:
             return to_gaia_error(error)
         finally:

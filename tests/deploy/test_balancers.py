@@ -96,5 +96,5 @@ async def test_a_worker_alerts_and_a_backup_outlast_each_fault(proxy, secure, tr
             saved, warnings = await gaia(variables, "backup", tmp_path / fault)
             assert saved["counts"]["tasks"] == number
             # The proxy may drop the injured peer between its status and the report.
-            assert set(re.findall(r"(\w+) was not told", warnings)) <= {victim}, warnings
+            assert set(re.findall(r"(\w+) could not record", warnings)) <= {victim}, warnings
             await cluster.aio.heal()

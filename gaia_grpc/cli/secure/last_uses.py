@@ -7,7 +7,7 @@ import asyncio
 from gaia.access.v1 import access_pb2
 from gaia.common.v1 import common_pb2
 
-from gaia_grpc.cli.connect import ask_statuses
+from gaia_grpc.cli.connect import ask_statuses, running_peers
 from gaia_grpc.client import Client
 from gaia_grpc.errors import GaiaError
 
@@ -36,5 +36,5 @@ async def add_last_uses(client: Client, principal: access_pb2.Principal) -> list
             if newest is not None and each.last_use_time.ToNanoseconds() > newest.ToNanoseconds():
                 newest.CopyFrom(each.last_use_time)
 
-    await asyncio.gather(*(ask(address) for address, status in statuses.items() if status))
+    await asyncio.gather(*(ask(address) for address in running_peers(statuses)))
     return sorted(silent)

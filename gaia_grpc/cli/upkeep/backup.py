@@ -22,7 +22,7 @@ from gaia_grpc.cli.options import (
 from gaia_grpc.cli.output import counted, print_note, print_plain_json, printable
 from gaia_grpc.cli.serve import Engine, EngineCredentials
 from gaia_grpc.cli.upkeep import backup_order, backups, contents, rotation
-from gaia_grpc.cli.upkeep.download import download_backup
+from gaia_grpc.cli.upkeep.download import Running, download_backup, find_peers
 from gaia_grpc.cli.upkeep.drill import run_drill
 from gaia_grpc.cli.upkeep.passphrase import PassphraseOption, read_passphrase
 from gaia_grpc.cli.upkeep.sealing import seal_folder
@@ -31,12 +31,9 @@ from gaia_grpc.common.addresses import split_address
 from gaia_grpc.errors import ConfigError, GaiaError, StorageDamagedError, UnimplementedError
 
 if TYPE_CHECKING:
-    from gaia_grpc.cli.upkeep.peers import Answers
     from gaia_grpc.recovery import CellTarget, Recovered
 
 REPORT_TIMEOUT_S = 10.0
-REPORT_PAUSE_S = 2.0
-"""A load balancer leaves a peer out for a moment after an election."""
 
 AlsoOption = Annotated[
     list[Path] | None,
@@ -89,13 +86,13 @@ def backup(
     if not file.absolute().parent.is_dir():
         raise ConfigError(f"{file.absolute().parent} is not a directory")
     passphrase = read_passphrase(passphrase_file, folder if keep else None)
-    peers: Answers = {}
+    peers: Running = {}
     if data_dir is not None:
         from gaia_grpc.recovery import back_up_directory
 
         found = back_up_directory(data_dir, file.absolute(), passphrase)
     else:
-        peers = _find_peers(parse_cluster(cluster))
+        peers = find_peers(parse_cluster(cluster))
         found = download_backup(peers, parse_cluster(cluster), file.absolute(), passphrase)
     _print_result("backup", found, file, json_output)
     if keep is not None:
@@ -131,31 +128,20 @@ def _tidy(new: Path, found: Recovered, keep: int, also: list[Path], passphrase: 
     _warn(each.text for each in backups.check_dates(folder, datetime.now(UTC)))
 
 
-def _report(peers: Answers, cluster_id: str) -> Iterator[str]:
+def _report(peers: Running, cluster_id: str) -> Iterator[str]:
     """Tells each peer of the backup, for its Prometheus metric; yields who was not told."""
-    for target, status in peers.items():
-        if status is not None and status.cluster_id == cluster_id and (error := _tell(target)):
-            yield f"{target} could not record the backup in its metrics: {error.message}"
-
-
-def _tell(target: str) -> GaiaError | None:
-    """Returns the last error if no attempt has reached the peer."""
     from gaia.cluster.v1 import cluster_pb2
 
     from gaia_grpc.cli.ask import ask_peer
 
-    request, failure = cluster_pb2.ReportBackupRequest(), None
-    for _ in range(2 if "/" in target else 1):
-        time.sleep(REPORT_PAUSE_S if failure else 0)
+    request = cluster_pb2.ReportBackupRequest()
+    for target in [target for target, status in peers.items() if status.cluster_id == cluster_id]:
         try:
             ask_peer(target, lambda peer: peer.cluster.ReportBackup, request, REPORT_TIMEOUT_S)
         except UnimplementedError:
-            return None  # an older release has no such metric
+            pass  # an older release has no such metric
         except GaiaError as error:
-            failure = error
-        else:
-            return None
-    return failure
+            yield f"{target} could not record the backup in its metrics: {error.message}"
 
 
 def _warn(troubles: Iterable[str]) -> None:
@@ -335,13 +321,6 @@ def _advise_on_damage() -> Iterator[None]:
             f"{what}; this backup can't be trusted and nothing was restored: use another copy of "
             "it, or an earlier backup"
         ) from error
-
-
-def _find_peers(addresses: list[str]) -> Answers:
-    from gaia_grpc.cli.connect import peer_statuses, require_peer
-
-    require_peer(addresses)
-    return peer_statuses(addresses, 2.0)
 
 
 def _try(file: Path, passphrase: bytes, json_output: bool) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -14,24 +15,43 @@ from gaia_grpc.errors import GaiaError, UnavailableError
 if TYPE_CHECKING:
     from gaia.cluster.v1 import cluster_pb2
 
-    from gaia_grpc.cli.upkeep.peers import Answers
     from gaia_grpc.recovery import Recovered
 
+Running = dict[str, "cluster_pb2.GetStatusResponse"]
+"""The result of `running_peers`."""
+
+ELECTION_WAIT_S = 10.0
+"""A scheduled backup must not fail because it starts during an election."""
+ELECTION_POLL_S = 0.5
 TIMEOUT_S = 600.0
 READ_TIMEOUT_S = 30.0
 MAX_DOWNLOADS = 30
 """A load balancer may give each call to another peer, which refuses it."""
 FIRST_MESSAGE_S = 2.0
-"""Without health checks it also gives calls to a frozen peer. Each timeout adds a second."""
+"""Without health checks it also gives calls to a frozen peer. Each timeout doubles it."""
+
+
+def find_peers(addresses: list[str]) -> Running:
+    """Returns the running peers, once one of them can be the source or the wait has ended."""
+    from gaia_grpc.cli.connect import peer_statuses, require_peer, running_peers
+
+    require_peer(addresses)
+    until_s = time.monotonic() + ELECTION_WAIT_S
+    while True:
+        peers = running_peers(peer_statuses(addresses))
+        if any(map(_is_source, peers.values())) or time.monotonic() >= until_s:
+            return peers
+        time.sleep(ELECTION_POLL_S)
 
 
 def download_backup(
-    answers: Answers, addresses: list[str], file: Path, passphrase: bytes
+    answers: Running, addresses: list[str], file: Path, passphrase: bytes
 ) -> Recovered:
     """Makes the leader take a snapshot, and saves it as a backup."""
     import grpc
 
     from gaia_grpc.cli.rpc import open_channel, to_command_error
+    from gaia_grpc.client._single_peers import retry_delay_s
     from gaia_grpc.recovery import save_backup
 
     target, status = _choose_source(answers, addresses)
@@ -40,7 +60,8 @@ def download_backup(
     refusal = _take_snapshot(target, status)
     address, behind = split_target(target)
     patience_s = FIRST_MESSAGE_S if behind else TIMEOUT_S
-    for _ in range(MAX_DOWNLOADS):
+    for number in range(MAX_DOWNLOADS):
+        time.sleep(retry_delay_s(number))
         with open_channel(address) as channel:
             try:
                 head, stream = _open_download(channel, status.node_id, patience_s)
@@ -50,7 +71,7 @@ def download_backup(
                     return save_backup(file, head.index, head.term, head.sha256, pieces, passphrase)
             except grpc.RpcError as error:
                 if error.code() is grpc.StatusCode.CANCELLED and patience_s < TIMEOUT_S:
-                    patience_s += 1
+                    patience_s *= 2
                 elif not _is_other_peer(error):
                     raise to_command_error(error) from error
     raise refusal or UnavailableError(
@@ -109,16 +130,23 @@ def _is_other_peer(error: Any) -> bool:
     return reason == WRONG_PEER or error.code().name == "NOT_FOUND"
 
 
-def _choose_source(answers: Answers, given: list[str]) -> tuple[str, cluster_pb2.GetStatusResponse]:
-    """Returns the leader. If a stream has failed, its replicas hold all that is left: then the
-    furthest of those that were given."""
+def _is_source(status: cluster_pb2.GetStatusResponse) -> bool:
     from gaia.cluster.v1 import cluster_pb2
 
-    living = [(address, answer) for address, answer in answers.items() if answer]
-    for address, answer in living:
-        if answer.writable and answer.leader_id == answer.node_id:
+    from gaia_grpc.cli.connect import is_leader
+
+    return is_leader(status) or status.role == cluster_pb2.PEER_ROLE_REPLICA
+
+
+def _choose_source(answers: Running, given: list[str]) -> tuple[str, cluster_pb2.GetStatusResponse]:
+    """Returns the leader. If a stream has failed, its replicas hold all that is left: then the
+    furthest of those that were given."""
+    from gaia_grpc.cli.connect import is_leader
+
+    for address, answer in answers.items():
+        if is_leader(answer):
             return address, answer
-    replicas = [each for each in living if each[1].role == cluster_pb2.PEER_ROLE_REPLICA]
+    replicas = [each for each in answers.items() if _is_source(each[1])]
     if not replicas:
         raise UnavailableError(
             "no leader with a majority of the peers answers here; if there is one, add its client "
