@@ -33,7 +33,10 @@ class AppendSession:
         counters: Counters,
         options: TransportOptions,
         requests: AsyncIterable[pb.AppendEntriesRequest],
+        routes: dict[NodeId, AppendSession],
     ) -> None:
+        """`routes` has the stream that gets the responses for each peer."""
+        self._routes = routes
         self.term = Term(0)
         self.closed_by_leader = False
         self._inbound = inbound
@@ -69,6 +72,8 @@ class AppendSession:
         envelope = append_request_from_proto(message, self._peer, self._node_id)
         self.term = max(self.term, envelope.term)
         self._counters.received += 1
+        # On every request: after a partition, an abandoned stream can arrive after the live one.
+        self._routes[self._peer] = self
         self._inbound.on_message(envelope)
 
     def _give(self) -> pb.AppendEntriesResponse | None:

@@ -109,7 +109,7 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
     # --- answers of the driver -----------------------------------------------------------------
 
     def answer_append(self, peer: NodeId, term: Term, payload: AppendResponse) -> bool:
-        """Puts an answer on the newest stream of `peer`; False if there is none."""
+        """Puts an answer on the stream of the last request of `peer`; False if it has ended."""
         stream = self._appends.get(peer)
         return stream is not None and stream.respond(term, payload)
 
@@ -195,8 +195,8 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
         peer = hello.from_node
         await context.send_initial_metadata(acceptance(inbound, hello))
         counters = self._counters.get(peer) or Counters()
-        self._appends[peer] = stream = AppendSession(
-            inbound, self._node_id, peer, counters, self._options, request_iterator
+        stream = AppendSession(
+            inbound, self._node_id, peer, counters, self._options, request_iterator, self._appends
         )
         writer = asyncio.create_task(stream.write(context), name=f"answers-to-{peer}")
         try:

@@ -252,6 +252,26 @@ async def test_an_old_stream_that_ends_late_takes_nothing_with_it(cluster: Clust
         assert await new.code() is grpc.StatusCode.OK
 
 
+@pytest.mark.parametrize("has_ended", [True, False])
+async def test_an_abandoned_stream_that_arrives_late_does_not_keep_the_responses(
+    cluster, has_ended
+):
+    """After a partition, a stream that the leader gave up can arrive after its replacement."""
+    a, b = await cluster(2)
+    a.append("b", round_number=1)
+    await a.recorder.until(lambda: len(a.recorder.payloads(AppendResponse)) == 1)
+    async with grpc.aio.insecure_channel(b.address) as channel:
+        late = raft_pb2_grpc.RaftServiceStub(channel).AppendEntries()
+        await late.write(pb.AppendEntriesRequest(hello=hello_to_proto(a.recorder.hello(B)), term=1))
+        await late.read()
+        if has_ended:
+            await late.done_writing()
+            assert await late.code() is grpc.StatusCode.OK
+        a.append("b", round_number=2)
+        await a.recorder.until(lambda: len(a.recorder.payloads(AppendResponse)) == 2)
+    assert [each.round for each in a.recorder.payloads(AppendResponse)] == [1, 2]
+
+
 async def test_a_used_port_is_refused(cluster: Cluster) -> None:
     (a,) = await cluster(1)
     second = grpc.aio.server(options=server_arguments(a.options))
