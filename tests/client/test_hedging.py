@@ -73,7 +73,6 @@ async def test_an_error_is_raised_without_another_attempt():
 
 async def test_no_attempt_starts_after_the_timeout():
     async def attempt(left_s):
-        await asyncio.sleep(left_s + 0.01)
-        return "too late"
+        return left_s
 
-    assert [each async for each in hedged_results(attempt, 0.01, delay_s=60)] == ["too late"]
+    assert [each async for each in hedged_results(attempt, 0, delay_s=60, max_attempts=2)] == [0]
