@@ -328,6 +328,8 @@ async def test_the_next_leader_takes_over_and_goes_on_where_the_first_was(trio: 
     trio.a.content, trio.a.before_read = CONTENT, gate.at_read
     trio.request(term=4, leader=A)
     await gate.wait()
+    # The gate shows only that the first chunk was sent.
+    await trio.b.until(lambda: trio.b.appended_size_bytes == CHUNK_SIZE_BYTES)
     trio.handlers[C].content = CONTENT
     trio.request(term=5, leader=C)
     assert await trio.reported(leader=C) == [True]
