@@ -99,7 +99,8 @@ class Liveness:
             groups.append(group)
             for client, wait in (await group.begin(stack, go)).items():
                 waits[client, node_id] = asyncio.create_task(_time_of(wait))
-        stack.push_async_callback(_cancel, waits.values())
+            # Also if the next group fails: a stream can't be closed while a task reads it.
+            stack.push_async_callback(_cancel, waits.values())
         async with asyncio.timeout(PATIENCE_S):
             while True:
                 if (await other.tasks.stats()).waiting_claims >= CLAIMS * len(groups):

@@ -5,7 +5,7 @@ the peer ends what it can't serve.
 """
 
 import asyncio
-from contextlib import aclosing
+from contextlib import AsyncExitStack, aclosing
 from itertools import cycle
 from uuid import uuid4
 
@@ -45,8 +45,8 @@ class WaitingClients:
             self._sessions[each] = (await other.sessions.register(each)).session.session_id
             self._locks.append((await other.locks.acquire(each, owner="first", lease=300)).lock)
         return {
-            **await self._begin_calls(stack, go),
             **await self._begin_streams(stack),
+            **await self._begin_calls(stack, go),
             "stub claim": self._repeat(self._claim, uuid4().hex),
             "stub lock": self._repeat(self._acquire, uuid4().hex),
             "stub work": self._repeat(self._get_work),
@@ -105,7 +105,7 @@ class WaitingClients:
             "work": work(),
         }
 
-    async def _begin_streams(self, stack):
+    async def _open_streams(self, stack):
         name, board = self._name, await self._connect(stack)
         alerts = await stack.enter_async_context(board.alerts.listen(classroom_id=name))
         tasks = await stack.enter_async_context(board.tasks.watch(task_type=name))
@@ -113,7 +113,19 @@ class WaitingClients:
         sets = await stack.enter_async_context(aclosing(board.sets.watch(name)))
         for stream in (tasks, windows, sets):
             await anext(stream)  # that there is nothing yet
-        assert alerts.address == tasks.address == self._addresses[0]
+        return alerts, tasks, windows, sets
+
+    async def _begin_streams(self, stack):
+        # The proxies between the peers run in this process. If it stalls, the peers lose their
+        # quorum for a moment, and the SDK opens a stream at another peer than the intended one.
+        async with asyncio.timeout(PATIENCE_S):
+            while True:
+                async with AsyncExitStack() as attempt:
+                    alerts, tasks, windows, sets = await self._open_streams(attempt)
+                    if alerts.address == tasks.address == self._addresses[0]:
+                        stack.push_async_exit(attempt.pop_all())
+                        break
+                await asyncio.sleep(0.2)
 
         async def until(stream, text):
             while text not in str(await anext(stream)):
@@ -121,7 +133,7 @@ class WaitingClients:
 
         return {
             "alerts": alerts.next(),
-            "watch": until(tasks, name),
+            "watch": until(tasks, self._name),
             "class windows": until(windows, "help"),
             "class sets": until(sets, "News"),
         }
