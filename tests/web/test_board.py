@@ -88,6 +88,29 @@ async def test_a_covered_page_names_nobody(site: Site) -> None:
         await expect(kim.page.locator(".next .first h2")).to_have_text("cleo")
 
 
+async def test_keys_and_title_are_ready_as_soon_as_the_page_changes(site: Site) -> None:
+    await put_class(site, "frame", "fay")
+    await raise_alert(site.client, "fay", "frame")
+    async with visit(site.browser, site.link("/class/frame"), "kim") as kim:
+        await expect(kim.page).to_have_title("(1) frame")
+        await kim.page.keyboard.press("p")
+        await expect(kim.page.locator(".cover")).to_be_visible()
+        # An observer runs before the browser paints, so it is earlier than any user.
+        await kim.page.add_init_script("""
+            new MutationObserver((_, observer) => {
+              if (!document.querySelector(".cover")) return;
+              observer.disconnect();
+              const key = { key: "p", bubbles: true, cancelable: true };
+              const handled = !document.body.dispatchEvent(new KeyboardEvent("keydown", key));
+              window.first = { title: document.title, handled };
+            }).observe(document, { childList: true, subtree: true });
+        """)
+        await kim.page.reload()
+        first = await kim.page.wait_for_function("() => window.first")
+        assert await first.json_value() == {"title": "frame", "handled": True}
+        await expect(kim.page.locator(".next .first h2")).to_have_text("fay")
+
+
 async def test_taps_without_a_server_are_kept(site: Site, tmp_path: Path) -> None:
     await put_class(site, "kept", "kai")
     await raise_alert(site.client, "kai", "kept")

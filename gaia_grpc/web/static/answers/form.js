@@ -1,5 +1,5 @@
 // The form for a new question, which also changes and deletes one.
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { html } from "../html.js";
 import { answers as words, board } from "../words.js";
 import { openOf } from "./data.js";
@@ -19,7 +19,7 @@ export function QuestionForm({ socket, classroomId, question, questions, onDone,
   const [count, setCount] = useState(question?.references.length ?? 1);
   const [step, setStep] = useState({});
   const form = useRef();
-  useEffect(() => form.current.querySelector("textarea:not([readonly])").focus(), []);
+  useLayoutEffect(() => form.current.querySelector("textarea:not([readonly])").focus(), []);
   const answers = question ? openOf(question) + (question.counts?.automatic ?? 0) + (question.counts?.byTeacher ?? 0) : 0;
   const act = (request, nextId) => {
     if (new Blob([JSON.stringify(request)]).size > MOST_BYTES) return setStep({ refusal: words.tooLong });

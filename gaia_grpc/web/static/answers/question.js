@@ -1,5 +1,5 @@
 // One question: what is open, what is marked, and the keys.
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { options } from "../board/data.js";
 import { html } from "../html.js";
 import { answers as words, board, common } from "../words.js";
@@ -82,7 +82,7 @@ function isInSight(element) {
 function useKeys(act) {
   const newest = useRef();
   newest.current = act;
-  useEffect(() => {
+  useLayoutEffect(() => {
     const press = (event) => {
       const { target, key, repeat } = event;
       if (event.ctrlKey || event.metaKey || event.altKey || target.closest("input, textarea, select, dialog")) return;
@@ -140,7 +140,7 @@ function Marked({ answers, byId, onMark }) {
 
 function HintForm({ card, onSave, onClose }) {
   const dialog = useRef();
-  useEffect(() => dialog.current.showModal(), []);
+  useLayoutEffect(() => dialog.current.showModal(), []);
   const save = (event) => {
     event.preventDefault();
     const hint = event.target.elements.hint.value.trim();

@@ -1,6 +1,6 @@
 // What the class may see: nothing of any single student.
 import { signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { html } from "../html.js";
 import { board as words, timeOf } from "../words.js";
 import { clock, moveTime, options, room } from "./data.js";
@@ -21,7 +21,7 @@ export function setCovered(next) {
 
 // For the pages beside the board: moves the cover's clock, and lets P cover and show the page.
 export function useCover(socket) {
-  useEffect(() => {
+  useLayoutEffect(() => {
     const timer = setInterval(() => moveTime(socket), 1000);
     const press = ({ key, target, ctrlKey, metaKey, altKey }) => {
       if (!options.value.keys || ctrlKey || metaKey || altKey || target.closest("input, textarea, select, dialog")) return;

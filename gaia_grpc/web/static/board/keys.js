@@ -1,6 +1,6 @@
 // Single keys, which can be switched off, and the field that finds a name.
 import { signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { classAddress, studentAddress } from "../cell.js";
 import { html } from "../html.js";
 import { board as words } from "../words.js";
@@ -38,7 +38,8 @@ function move([x, y]) {
 
 // `context` is what the page shows now: { socket, students, open, shown, dialog, classroomId, go }.
 export function useKeys(context) {
-  useEffect(() => {
+  // `useEffect` runs after the paint. Until then a key would be lost, or act on the previous page.
+  useLayoutEffect(() => {
     const press = (event) => {
       const { target, key } = event;
       if (event.ctrlKey || event.metaKey || event.altKey || target.closest("input, textarea, dialog")) return;

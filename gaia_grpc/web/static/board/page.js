@@ -82,7 +82,8 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
 
   const className = room.value?.classroom?.name || classroomId;
   const count = students.filter((each) => NEEDS.includes(each.state)).length;
-  useEffect(() => {
+  // Before the paint, so that the tab of a covered page never shows the count.
+  useLayoutEffect(() => {
     document.title = covered.value ? className : words.title(count, className);
   });
 

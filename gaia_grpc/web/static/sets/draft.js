@@ -1,5 +1,5 @@
 // A set as the editor holds it. Until it is saved it stays in this tab, also over a reload.
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { hasDecimalComma } from "../csv.js";
 import { CHOICE, FREE, NUMBER, questionsOf, TEXT } from "./data.js";
 
@@ -106,7 +106,7 @@ export function useDraft(found, set, key) {
         questions: questionsOf(found, set).map(toEdit),
       }
     : { title: "", decimalComma: hasDecimalComma, questions: [toEdit({ kind: CHOICE })] };
-  useEffect(() => {
+  useLayoutEffect(() => {
     /** @param {Event} event */
     const warn = (event) => own && event.preventDefault();
     addEventListener("beforeunload", warn);

@@ -117,7 +117,7 @@ export function Nameless({ found, classroomId }) {
 /** @param {{ title: string, dismiss?: string, onClose: () => void, children: Children }} props */
 export function Dialog({ title, dismiss = common.close, onClose, children }) {
   const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
-  useEffect(() => dialog.current?.showModal(), []);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
   return html`<dialog ref=${dialog} onClose=${onClose} aria-label=${title}>
     <header><h2>${title}</h2><button class="bare" onClick=${() => dialog.current?.close()}>${dismiss}</button></header>
     ${children}
