@@ -111,6 +111,21 @@ async def test_keys_and_title_are_ready_as_soon_as_the_page_changes(site: Site) 
         await expect(kim.page.locator(".next .first h2")).to_have_text("fay")
 
 
+async def test_the_list_of_keys_is_in_view_and_the_cover_key_works_there(site: Site) -> None:
+    await put_class(site, "keys", "kurt")
+    small = {"width": 375, "height": 667}
+    async with visit(site.browser, site.link("/class/keys"), "kim", viewport=small) as kim:
+        page = kim.page
+        await page.get_by_role("button", name="More").press("?")
+        await expect(page.locator("dialog dl")).to_be_in_viewport(ratio=0.9)
+        names = page.get_by_role("textbox", name="Names")
+        await names.clear()
+        await names.press("p")
+        await expect(names).to_have_value("p")
+        await page.get_by_role("button", name="Close").press("p")
+        await expect(page.locator(".cover h1")).to_have_text("keys")
+
+
 async def test_taps_without_a_server_are_kept(site: Site, tmp_path: Path) -> None:
     await put_class(site, "kept", "kai")
     await raise_alert(site.client, "kai", "kept")

@@ -77,6 +77,21 @@ async def test_homework_is_done_by_a_link_on_two_devices_and_a_lost_link_is_repl
                 each.errors.clear()
 
 
+async def test_the_cover_key_works_on_a_checkbox_and_in_a_dialog(school):
+    room = await make_room(school.client, "hide", ["Ana"], QUESTIONS[2:4])
+    async with school.teach(f"/sets/{room.classroom_id}/{room.set_id}", "hide") as kim:
+        page = kim.page
+        for control in (
+            page.get_by_label("Students see the right answers"),
+            page.get_by_role("button", name="Give as homework"),
+        ):
+            await control.click()
+            await page.keyboard.press("p")
+            await expect(page.locator(".cover")).to_be_visible()
+            await expect(page.locator("dialog[open]")).to_have_count(0)
+            await page.locator(".cover button").click()
+
+
 async def test_siblings_on_one_device_each_find_their_own_unsent_text(school):
     room = await make_room(school.client, "siblings", ["Ana", "Ben"], QUESTIONS[3:4])
     async with open_socket(school.web) as socket:

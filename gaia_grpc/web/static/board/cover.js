@@ -6,6 +6,8 @@ import { board as words, timeOf } from "../words.js";
 import { clock, moveTime, options, room } from "./data.js";
 
 const LEAST = 5; // a sum of fewer students could be told apart
+// In these fields a letter is input, not a shortcut.
+const TEXT_FIELDS = "textarea, select, input:not([type=checkbox], [type=radio], [type=date], [type=file])";
 
 // Where there is a second screen, the page opens covered until the teacher says who sees it. Only
 // some browsers tell.
@@ -14,18 +16,22 @@ const isShared = () => Boolean(screen.isExtended) && localStorage.getItem("gaia.
 export const covered = signal(localStorage.getItem("gaia.covered") === "1" || isShared());
 
 export function setCovered(next) {
+  // A hidden modal dialog would block the cover's button.
+  if (next) document.querySelectorAll("dialog[open]").forEach((dialog) => dialog.close());
   covered.value = next;
   localStorage.setItem("gaia.covered", next ? "1" : "0");
   if (!next) localStorage.setItem("gaia.mine", "1");
 }
 
-// For the pages beside the board: moves the cover's clock, and lets P cover and show the page.
+// Moves the page's clock, and lets P cover and show the page.
 export function useCover(socket) {
   useLayoutEffect(() => {
     const timer = setInterval(() => moveTime(socket), 1000);
-    const press = ({ key, target, ctrlKey, metaKey, altKey }) => {
-      if (!options.value.keys || ctrlKey || metaKey || altKey || target.closest("input, textarea, select, dialog")) return;
-      if (/^p$/i.test(key)) setCovered(!covered.value);
+    const press = (event) => {
+      const { key, target, ctrlKey, metaKey, altKey } = event;
+      if (!options.value.keys || ctrlKey || metaKey || altKey || !/^p$/i.test(key) || target.closest(TEXT_FIELDS)) return;
+      event.preventDefault();
+      setCovered(!covered.value);
     };
     addEventListener("keydown", press);
     return () => {

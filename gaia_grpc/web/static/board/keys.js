@@ -4,7 +4,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { classAddress, studentAddress } from "../cell.js";
 import { html } from "../html.js";
 import { board as words } from "../words.js";
-import { covered, setCovered } from "./cover.js";
+import { covered } from "./cover.js";
 import { me, options } from "./data.js";
 import { fullNameOf, nameOf } from "./names.js";
 import { go as visit, later, note } from "./visits.js";
@@ -51,13 +51,17 @@ export function useKeys(context) {
   });
 }
 
+function showKeys(dialog) {
+  dialog?.showModal();
+  dialog?.querySelector("dl").scrollIntoView({ block: "center" });
+}
+
 function act(key, { socket, students, open, shown, dialog, classroomId, go }) {
-  if (key === "p" || key === "P") return setCovered(!covered.value), true;
   if (covered.value) return false;
   if (STEPS[key]) return move(STEPS[key]), true;
   if (key === "Escape" && open) return go(classAddress(classroomId)), true;
   if (key === "/") return (finding.value = true);
-  if (key === "?") return dialog.current?.showModal(), true;
+  if (key === "?") return showKeys(dialog.current), true;
 
   // Whom a key is about: the open student, the seat with the focus, or the first of the list.
   const focused = document.activeElement?.dataset?.student;

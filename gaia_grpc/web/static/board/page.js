@@ -10,7 +10,7 @@ import { restraintsOf } from "../sets/lead.js";
 import { classLine, standingsOf, usesOwnPage } from "../sets/presence.js";
 import { hardQuestions, triesOf } from "../sets/progress.js";
 import { board as words, byName, common, exactTimeOf, sets, term, timeOf } from "../words.js";
-import { Cover, covered, setCovered } from "./cover.js";
+import { Cover, covered, setCovered, useCover } from "./cover.js";
 import {
   active, alerts, alertsKnown, classes, clock, followAlerts, followClasses, followRoom, going, groupBy, isAway, me,
   moveTime, ownerId, refused, room, time, wallOf,
@@ -39,14 +39,13 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   const shown = useRef([]); // the rows of "Who next"
   const isMine = classes.value?.has(classroomId) ?? null;
 
+  useCover(socket);
   useEffect(() => {
-    const timer = setInterval(() => moveTime(socket), 1000);
     const leave = () => sendNote(socket);
     const warn = (event) => sending.value.size && event.preventDefault();
     addEventListener("pagehide", leave);
     addEventListener("beforeunload", warn);
     return () => {
-      clearInterval(timer);
       removeEventListener("pagehide", leave);
       removeEventListener("beforeunload", warn);
     };
