@@ -72,5 +72,6 @@ async def ask_and_close(connections: Sequence[Peer], timeout: float) -> Statuses
     finally:
         for each in asks:
             each.cancel()
-        await asyncio.gather(*(each.channel.close() for each in connections))
-        await asyncio.wait(asks)
+        # `gather` would pass a cancellation on, and leave the connections open.
+        closing = [asyncio.create_task(each.channel.close()) for each in connections]
+        await asyncio.wait([*closing, *asks])

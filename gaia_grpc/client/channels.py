@@ -15,8 +15,9 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Iterable
+from collections.abc import Callable, Coroutine, Iterable
 from contextlib import suppress
+from typing import Any, TypeVar
 from weakref import WeakSet
 
 import grpc
@@ -49,6 +50,24 @@ HEALTH_CHECK_S = 5.0
 """For so long after the loss of a peer, a load balancer may still give it calls."""
 _OPEN = (grpc.ChannelConnectivity.READY, grpc.ChannelConnectivity.CONNECTING)
 
+_Key = TypeVar("_Key")
+_Look = tuple[float, asyncio.Task[Statuses]]
+
+
+def _share(
+    looks: dict[_Key, _Look],
+    key: _Key,
+    start: Callable[[], Coroutine[Any, Any, Statuses]],
+    max_age_s: float,
+) -> asyncio.Task[Statuses]:
+    """Returns the running or recent request under `key`, or starts one."""
+    now_s = asyncio.get_running_loop().time()
+    began_s, look = looks.get(key, (now_s, None))
+    if look is None or (look.done() and now_s - began_s >= max_age_s):
+        look = asyncio.create_task(start())
+        looks[key] = now_s, look
+    return look
+
 
 class PeerSet:
     """The known peers, in the order of discovery."""
@@ -80,8 +99,10 @@ class PeerSet:
         self._lost: set[str] = set()
         self._lost_at = -math.inf
         """The members that the leader does not reach, and when the latest of them was noticed."""
-        self._looks: dict[Peer, tuple[float, asyncio.Task[Statuses]]] = {}
+        self._looks: dict[Peer, _Look] = {}
         """The newest request for each peer's status, with the loop time of its start."""
+        self._looks_anew: dict[str, _Look] = {}
+        """The same for the requests on new connections, by address."""
         self._renewals: dict[str, tuple[float, asyncio.Task[None]]] = {}
         """The same for the attempts to replace a connection."""
         self._replaced: list[Peer] = []
@@ -281,8 +302,11 @@ class PeerSet:
                 self._looks.pop(each, None)
                 await each.channel.close()
 
-    async def look_anew(self, address: str) -> Statuses:
-        """Asks for the status on new connections, one for each peer that may be there."""
+    def look_anew(self, address: str, *, max_age_s: float) -> asyncio.Task[Statuses]:
+        """Like `look_at`, but on new connections: one for each peer that may be at the address."""
+        return _share(self._looks_anew, address, lambda: self._look_anew(address), max_age_s)
+
+    async def _look_anew(self, address: str) -> Statuses:
         count = self.members if self.is_shared(address) else 1
         found = await ask_and_close([self.connect(address) for _ in range(count)], NEW_CONNECTION_S)
         if address in self.given:
@@ -343,12 +367,7 @@ class PeerSet:
 
     def look_at(self, peer: Peer, timeout_s: float, *, max_age_s: float) -> asyncio.Task[Statuses]:
         """Returns a running or recent request for the peer's status, or starts one."""
-        now_s = asyncio.get_running_loop().time()
-        began_s, look = self._looks.get(peer, (now_s, None))
-        if look is None or (look.done() and now_s - began_s >= max_age_s):
-            look = asyncio.create_task(self._look(peer, timeout_s))
-            self._looks[peer] = now_s, look
-        return look
+        return _share(self._looks, peer, lambda: self._look(peer, timeout_s), max_age_s)
 
     async def _look(self, peer: Peer, timeout_s: float) -> Statuses:
         """Asks once for each member if a proxy may choose another peer for each call."""
@@ -363,7 +382,7 @@ class PeerSet:
 
     async def close(self) -> None:
         """Closes every channel, which cancels the calls on it."""
-        timed = (*self._looks.values(), *self._renewals.values())
+        timed = (*self._looks.values(), *self._looks_anew.values(), *self._renewals.values())
         checks = [*self._checks.values(), *(task for _, task in timed)]
         for check in checks:
             check.cancel()

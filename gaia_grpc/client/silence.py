@@ -185,7 +185,7 @@ async def is_silent(
         for other, look in zip(others, looks[1:], strict=True)
     )
     if is_large and all(each is None for each in own):
-        anew = await peers.look_anew(peer.address)
+        anew = await asyncio.shield(peers.look_anew(peer.address, max_age_s=FIRST_LOOK_S))
         return (has_other or any_writable(anew)) and peers.shows_failure(anew, since_s)
     if not has_other:
         peers.renew(peer)
