@@ -243,8 +243,9 @@ class Writer:
     async def _run(self) -> None:
         loop = asyncio.get_running_loop()
         last_s = loop.time()
-        attempts = 0
-        while not self._stop:
+        attempts, is_unknown = 0, False
+        # A write that failed may have been applied, so it is repeated even after `stop`.
+        while is_unknown or not self._stop:
             names = sorted(
                 name
                 for name, driver in self._cluster.drivers.items()
@@ -259,9 +260,11 @@ class Writer:
                     tasks=[command_pb2.TaskSpec(task_type="t", payload=self._payload)]
                 ),
             ).SerializeToString()
+            is_unknown = True
             with suppress(GaiaError):
                 await driver.propose(command, timeout_s=1.0)
                 self.acknowledged += 1
+                is_unknown = False
                 self.longest_gap_s = max(self.longest_gap_s, loop.time() - last_s)
                 last_s = loop.time()
 
@@ -275,7 +278,7 @@ class Writer:
     async def stop(self) -> int:
         """Stops writing; returns the number of tasks."""
         self._stop = True
-        await self._task
+        await asyncio.wait_for(self._task, PATIENCE_S)
         return self.acknowledged
 
 
@@ -289,7 +292,8 @@ async def writing(cluster: LocalCluster) -> AsyncIterator[Writer]:
         count = await writer.stop()
     await cluster.agree()
     for driver in cluster.drivers.values():
-        assert await count_tasks(driver) == count
+        stored = await count_tasks(driver)
+        assert stored == count, f"{stored} tasks are stored, {count} were acknowledged"
 
 
 async def count_tasks(driver: NodeDriver) -> int:
