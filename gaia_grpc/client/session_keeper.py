@@ -76,8 +76,8 @@ class SessionKeeper:
                 left_s = deadline - loop.time()
                 if left_s <= 0:
                     raise AlreadyExistsError(
-                        f"{error.message}: choose another name, or set name_wait to the "
-                        "seconds after which a session without heartbeats fails",
+                        f"{error.message}: choose another name, or set name_wait=40 to wait for "
+                        "it (by default, a session without heartbeats fails after 30 s)",
                         metadata=error.metadata,
                         reason=error.instance_reason,
                     ) from error

@@ -193,7 +193,7 @@ def test_no_peer_that_answers_is_one_line(
 ) -> None:
     code, out, err = run(capsys, *arguments, "--cluster", refused_address)
     assert code == 1
-    advice = "start it, or run `gaia up` for a local cluster"
+    advice = "start it, name another peer with --cluster, or run `gaia up` for a local cluster"
     assert err == f"error: no peer answers at {refused_address}; {advice}\n"
     assert out == ""
 

@@ -36,6 +36,7 @@ def test_a_set_goes_from_a_file_to_a_class_and_back(capsys, monkeypatch, tmp_pat
         assert "can't read absent" in run("sets import 5b absent", 2).err
         assert "line 21 is left out" in run("sets import 5b Ice.gift --dry-run").err
         assert run("sets list 5b").out == "no sets\n"
+        assert "gaia classrooms list" in run("sets results 'Class 5b'").err
 
         made = data("sets import 5b Ice.gift")
         first = made["set"]["setId"]

@@ -280,6 +280,11 @@ def show_results(
         return table, results, names
 
     table, results, names = _run(cluster, read)
+    if not (results or names):
+        print_note(
+            f"the classroom {classroom!r} has no students and no scores; "
+            "`gaia classrooms list` shows the ids of all classrooms"
+        )
     if json_output:
         print_json(answer_pb2.ListResultsResponse(results=results))
         return

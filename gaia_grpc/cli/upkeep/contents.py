@@ -40,6 +40,10 @@ def advise_after_restore(contents: Contents, valid: Sequence[Principal]) -> str:
         "- Students who were deleted since then are back. Delete each again:",
         "    gaia classrooms forget-student ID --yes",
         "- Rosters are those of that time. Import the newest ones again.",
+        "- All join codes and personal links are revoked. Teachers must hand out new ones.",
+        "- Schedules and pauses are those of that time. Before you start the workers, check:",
+        "    gaia schedules",
+        "    gaia tasks policy",
     ]
     if contents.principals:
         lines += [
