@@ -335,7 +335,7 @@ async def test_the_teacher_leads_and_typed_text_outlasts_each_of_her_steps(schoo
         await school.client.sets.put(room.id, "Ice", [kept], **same)
         await page.reload()
         await shows_her_text_with(f"no longer open.{TEXT.text}")
-        await press(page, "Keep for later")
+        await press(page, "Put it aside")
         await page.get_by_text("Not handed in (1)").click()
         await press(page, "Delete this text")
         assert "thought" not in await stored(page)

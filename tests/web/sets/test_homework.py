@@ -41,6 +41,7 @@ async def test_homework_is_done_by_a_link_on_two_devices_and_a_lost_link_is_repl
         await check_access(page)
         await press(page, "Open it until then")
         await expect(page.get_by_role("status")).to_contain_text("Homework until")
+        await expect(page.get_by_text("Each answer appears here")).to_have_count(0)
         await press(page, "Close the set")
         await expect(page.locator("dialog")).to_contain_text("Homework until")
         await press(page, "Not yet")
@@ -153,7 +154,7 @@ async def test_a_closed_set_shows_the_score_and_the_right_answers_once_allowed(s
         await expect(ana.locator(".score")).to_have_text(
             "0 of 2 right. One answer is not marked yet."
         )
-        await ana.get_by_text("Your texts will be deleted from").wait_for()
+        await ana.get_by_text("Your texts will be deleted on or after").wait_for()
         await kim.page.get_by_text("The scores will be deleted on").wait_for()
         await expect(ana.locator(".solution")).to_have_count(0)
         await kim.page.get_by_label("Students see the right answers").click()

@@ -76,7 +76,7 @@ export function Next({ socket, students, ended, stillAt, rowOf, inLine, hard, wo
 function First({ socket, student, row }) {
   if (student.state === "with") return html`<${Row} socket=${socket} student=${student} />`;
   const { wrong, earlier } = student;
-  const why = sentence([...atOf(student), ...reasons(student, time.value)]);
+  const why = [atOf(student), reasons(student, time.value)].map(sentence).filter(Boolean).join(". ");
   return html`<li class=${`first ${student.state}`}>
     <h2><${Name} id=${student.id} /></h2>
     <p>${words.urgency[student.state](time.value - student.at, row)}</p>

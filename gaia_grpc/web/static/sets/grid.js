@@ -119,7 +119,7 @@ function Grid(props) {
         ${
           openId && ids.includes(openId)
             ? html`<${Student} key=${openId} ...${props} id=${openId} questions=${questions} tries=${tries} isAsking=${asking.has(openId)} action=${action} />`
-            : html`<p class="soft">${hasBegun || !isOpen || !found.join.joinCodes ? words.gridHelp : words.joinHelp}</p>`
+            : html`<p class="soft">${hasBegun || !isOpen || set.dueMs || !found.join.joinCodes ? words.gridHelp : words.joinHelp}</p>`
         }
         <${Homework} ...${props} action=${action} />
         <p class="do links">

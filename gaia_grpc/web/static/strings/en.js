@@ -5,7 +5,7 @@ import { formats } from "./formats.js";
 const { amount, and, clipped, duration, minutes, money, number, percent, pick, plural, short, size, span, wait } = formats("en");
 const list = clipped((names, more) => `${names} and ${more} more`);
 const inMinutes = (ms) => (ms < 60000 ? "under a minute" : plural(minutes(ms), "minute", "minutes"));
-const place = (row, ms) => (row ? `Row ${row}, for ${inMinutes(ms)}.` : `For ${inMinutes(ms)}.`);
+const place = (row, ms) => (row ? `Row ${row}, began ${inMinutes(ms)} ago.` : `Began ${inMinutes(ms)} ago.`);
 const per = (byWeek) => (byWeek ? "by week" : "by day");
 const days = (ms) => (ms < 86400000 ? span(ms) : plural(Math.floor(ms / 86400000), "day", "days"));
 
@@ -46,7 +46,7 @@ export const home = {
   whoHelp: "The other teachers of a class see with whom you are.",
   otherId: "Another teacher id",
   go: "Continue",
-  me: (name) => `You are ${name}.`,
+  me: (name) => `Your name: ${name}`,
   change: "Change",
   signOut: "Sign out",
 };
@@ -69,7 +69,7 @@ export const board = {
   // Lines below the first name, and on the seats.
   urgency: {
     now: (forMs, row) => `May need help now. ${place(row, forMs)}`,
-    asked: (forMs, row) => `Asked for help. ${place(row, forMs)}`,
+    asked: (forMs, row) => `Asked for help ${inMinutes(forMs)} ago.${row ? ` Row ${row}.` : ""}`,
     soon: (forMs, row) => `May need help soon. ${place(row, forMs)}`,
     look: (forMs, row) => `Worth a look when you pass. ${place(row, forMs)}`,
   },
@@ -182,7 +182,7 @@ export const board = {
   last5: "Last 5 minutes",
   now: "now",
   wrongAnswers: "Wrong answers",
-  handIns: "Written answers handed in",
+  handIns: "Answers handed in",
   noneMarked: "none marked yet",
   wrongEarlier: "Wrong earlier this hour",
   noAnswers: "no answers",
@@ -620,7 +620,7 @@ export const answers = {
   edit: "Edit",
   parts: { correct: (count) => `${count} right`, wrong: (count) => `${count} wrong`, unmarked: (count) => `${count} to mark` },
   agreed: (count, all) => `The proposal agreed with you in ${count} of ${plural(all, "case", "cases")}.`,
-  notCompared: "You have checked no proposal yet.",
+  notCompared: "You have not checked any of the grader’s proposals yet.",
   onlyYou: "Only your marks count.",
 
   toMark: "To mark",
@@ -835,7 +835,7 @@ export const sets = {
   addQuestions: "Add the questions",
   imported: (count, left) => `${plural(count, "question was", "questions were")} imported${left ? `, and ${left} left out` : ""}.`,
   trueFalse: { true: "True", false: "False" },
-  lineLeftOut: (line, why) => `Line ${line} is left out: ${why}.`,
+  lineLeftOut: (line, why) => `The entry at line ${line} is left out: ${why}.`,
   lineNote: (line, why) => `${line ? `Line ${line}` : "Note"}: ${why}.`,
   // By the codes of files/questions/drafts.py.
   remarks: {
@@ -972,7 +972,7 @@ export const sets = {
   code: "Code",
   noCode: "Nobody can join now.",
   onlyHere: "This address works only on this computer. For the phones and tablets in the room, start GAIA with:",
-  codeUntil: (time, isWeek) => `The code works until ${time}. Who joins stays in for ${isWeek ? "7 days" : "this lesson"}.`,
+  codeUntil: (time, isWeek) => `The code works until ${time}. Students stay signed in for ${isWeek ? "7 days" : "this lesson"}.`,
   stayWeek: "Own devices: 7 days",
   stayLesson: "Only this lesson",
   stopJoining: "Stop joining",
@@ -997,7 +997,7 @@ export const sets = {
   closeAgain: "Close again",
   answersGo: (day) => `The texts of the answers will be deleted on ${day} or later.`,
   scoresGo: (day) => `The scores will be deleted on ${day}.`,
-  markSoon: (count, day) => `${plural(count, "answer is", "answers are")} not marked yet. Texts will be deleted from ${day}, and can’t be marked after that.`,
+  markSoon: (count, day) => `${plural(count, "answer is", "answers are")} not marked yet. Starting on ${day}, texts will be deleted and can no longer be marked.`,
   textDeleted: "text deleted",
   triesDeleted: (count) => `${plural(count, "try", "tries")}, text deleted`,
   neverMarked: "never marked",

@@ -68,7 +68,7 @@ const words = {
   notOpen: "Diese Frage ist nicht mehr offen.",
   onlyHere: "Dein Text ist auf diesem Gerät gespeichert. Deine Lehrkraft sieht ihn nicht.",
   handInAgain: "Diese Antwort wurde nicht abgegeben. Du kannst sie jetzt abgeben.",
-  keepForLater: "Für später aufheben",
+  keepForLater: "Beiseitelegen",
   keptTexts: (count) => `Nicht abgegeben (${count})`,
   discard: "Diesen Text löschen",
 

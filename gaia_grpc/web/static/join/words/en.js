@@ -66,7 +66,7 @@ const words = {
   notOpen: "This question is no longer open.",
   onlyHere: "Your text is saved on this device. Your teacher can’t see it.",
   handInAgain: "This answer was not handed in. You can hand it in now.",
-  keepForLater: "Keep for later",
+  keepForLater: "Put it aside",
   /** @param {number} count */
   keptTexts: (count) => `Not handed in (${count})`,
   discard: "Delete this text",
@@ -106,7 +106,7 @@ const words = {
   exampleAnswer: "A right answer:",
   textDeleted: "Your answer was deleted, because GAIA keeps answers only for some time.",
   /** @param {string} day */
-  answersGo: (day) => `Your texts will be deleted from ${day}.`,
+  answersGo: (day) => `Your texts will be deleted on or after ${day}.`,
   /** @param {string} day */
   marksGo: (day) => `Your marks will be deleted on ${day}.`,
   textHidden: "Text that was typed here earlier is hidden. Ask your teacher to show it.",

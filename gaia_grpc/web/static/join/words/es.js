@@ -66,7 +66,7 @@ const words = {
   notOpen: "Esta pregunta ya no está abierta.",
   onlyHere: "Tu texto está guardado en este dispositivo. Tu profe no lo ve.",
   handInAgain: "Esta respuesta no se entregó. Puedes entregarla ahora.",
-  keepForLater: "Guardar para después",
+  keepForLater: "Dejar a un lado",
   keptTexts: (count) => `Sin entregar (${count})`,
   discard: "Borrar este texto",
 
