@@ -188,6 +188,8 @@ def counted(monkeypatch):
 
 
 async def test_small_calls_need_no_task_or_timer_at_the_leader(tmp_path, monkeypatch):
+    # The health service's periodic timer would be counted if the calls take over a second.
+    monkeypatch.setattr("gaia_grpc.services.port.health.FOLLOW_INTERVAL_S", 3_600)
     async with running(LocalCluster(tmp_path, ("n1",))) as cluster:
         driver = cluster.drivers[await cluster.leader()]
         port = ClientPort(driver, peer_config(), None, None)
