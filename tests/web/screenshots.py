@@ -56,7 +56,7 @@ PICTURES = (
     Picture("board-phone", BOARD, width=390, height=844),
     Picture("student", f"{BOARD}/Ben"),
     Picture("cover", BOARD, key="p"),
-    Picture("told", BOARD, width=390, height=844, key="?"),
+    Picture("told", BOARD, width=390, height=844, button="More"),
     Picture("answers", f"{BOARD}/answers/q1"),
     Picture("cluster", "/cluster", height=1280),
 )

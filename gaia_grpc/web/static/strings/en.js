@@ -5,7 +5,7 @@ import { formats } from "./formats.js";
 const { amount, and, clipped, duration, minutes, money, number, percent, pick, plural, short, size, span, wait } = formats("en");
 const list = clipped((names, more) => `${names} and ${more} more`);
 const inMinutes = (ms) => (ms < 60000 ? "under a minute" : plural(minutes(ms), "minute", "minutes"));
-const place = (row, ms) => (row ? `Row ${row}, began ${inMinutes(ms)} ago.` : `Began ${inMinutes(ms)} ago.`);
+const place = (row, ms) => (row ? `Row ${row}, noticed ${inMinutes(ms)} ago.` : `Noticed ${inMinutes(ms)} ago.`);
 const per = (byWeek) => (byWeek ? "by week" : "by day");
 const days = (ms) => (ms < 86400000 ? span(ms) : plural(Math.floor(ms / 86400000), "day", "days"));
 
@@ -46,7 +46,7 @@ export const home = {
   whoHelp: "The other teachers of a class see with whom you are.",
   otherId: "Another teacher id",
   go: "Continue",
-  me: (name) => `Your name: ${name}`,
+  me: (name) => `Name: ${name}`,
   change: "Change",
   signOut: "Sign out",
 };
