@@ -1,7 +1,7 @@
 """Reads one xAPI statement: its metrics, its student and its time.
 
 `gaia replay` and the door `/xapi/` both use this. A statement may be any JSON value; whatever is
-missing or has the wrong type counts as not given. docs/reference/xapi.md lists the rules.
+missing or has the wrong type counts as not given. docs/apps/xapi.md lists the rules.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """/xapi/: takes xAPI 1.0.3 statements, and publishes the answers among them as metrics.
 
-GAIA listens and is no LRS: it keeps no statement and no document. See docs/reference/xapi.md.
+GAIA listens and is no LRS: it keeps no statement and no document. See docs/apps/xapi.md.
 """
 
 from __future__ import annotations
