@@ -87,6 +87,19 @@ def test_the_help_has_each_command_with_its_own_words(capsys: pytest.CaptureFixt
     )
 
 
+def test_the_help_lists_each_command_in_one_group_within_80_columns(capsys, monkeypatch):
+    monkeypatch.setenv("COLUMNS", "80")
+    shown = run(capsys, "--help")[1]
+    groups = {
+        heading: [line.split()[0] for line in lines.splitlines()]
+        for heading, lines in re.findall(r"^(\w.*):\n((?:  \w.*\n)+)", shown, re.M)
+    }
+    assert next(iter(groups)) == "Get started"
+    assert "locks" in groups["Tasks and workers"]
+    assert sorted(name for names in groups.values() for name in names) == sorted(NAMES)
+    assert max(map(len, shown.splitlines())) <= 80
+
+
 @pytest.mark.parametrize("arguments", [["--help"], ["serve", "--help"]])
 def test_help_does_not_load_grpc(arguments: list[str]) -> None:
     code = (
