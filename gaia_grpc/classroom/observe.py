@@ -116,6 +116,6 @@ class LeaderMonitor:
         now = (leader.term, leader.node_id)
         if self._seen is not None and now != self._seen:
             progress.failovers += 1
-            progress.tell(f"{leader.node_id} leads now, term {leader.term}")
+            progress.tell(f"{leader.node_id} was elected leader (term {leader.term})")
         self._seen = now
         progress.leader, progress.term = leader.node_id, leader.term

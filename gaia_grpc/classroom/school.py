@@ -152,7 +152,7 @@ class School:
         desk = await self._desk(people, clock)
         grading = await self._grading(client, people, clock)
         teachers = await self._teachers(client, people)
-        self.progress.phase = "registering sessions"
+        self.progress.phase = "starting workers"
         for manager in managers:
             await manager.register()
         await grading.hire(stack, people)
@@ -177,7 +177,7 @@ class School:
             self.progress.phase = "waiting for the last answers"
             await grading.wait_done()
             alerts = await self._settle_alerts(client, teachers)
-            self.progress.phase = "auditing"
+            self.progress.phase = "checking the results"
             sessions = await audit.audit_sessions(
                 client, self.run_id, MANAGERS + TEACHER_MANAGERS + GRADERS
             )
@@ -252,7 +252,7 @@ class School:
     async def _hold_class(
         self, clock: ClassClock, desk: Desk, grading: Grading, report: ClassReport
     ) -> None:
-        self.progress.phase = "class"
+        self.progress.phase = "lesson"
         begin_s = time.perf_counter()
         clock.start()
         async with asyncio.TaskGroup() as group:

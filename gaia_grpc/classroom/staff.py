@@ -109,7 +109,7 @@ class Grading:
                     self.room, name, topic.question, [topic.reference], hint=topic.hint
                 )
         except (FailedPreconditionError, UnimplementedError):
-            self.progress.tell("no papers: the cluster keeps answers once all peers are upgraded")
+            self.progress.tell("no written answers: they need all peers to be upgraded")
             self.papers = ()
         for number in range(1, GRADERS + 1):
             client = await people.admit(f"grader-{number}", WORKER)
@@ -224,8 +224,9 @@ def describe(event: alert_pb2.AlertEvent) -> str:
     """Returns one line about the event, for people."""
     alert = event.alert
     change = alert_pb2.AlertChange.Name(event.change).removeprefix("ALERT_CHANGE_").lower()
+    change = {"severity_raised": "worsened", "pushed": "sent to a teacher"}.get(change, change)
     severity = alert_pb2.Severity.Name(alert.severity).removeprefix("SEVERITY_").lower()
     return (
         f"alert {change.replace('_', ' ')}: {alert.student_id} in {alert.app_name}, "
-        f"{alert.pattern} ({severity})"
+        f"{alert.pattern.replace('_', ' ')} ({severity})"
     )

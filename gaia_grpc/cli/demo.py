@@ -12,6 +12,7 @@ import typer
 
 from gaia_grpc.classroom.school import ClassOptions, ClassReport, School
 from gaia_grpc.cli.connect import require_cluster
+from gaia_grpc.cli.demo_report import print_report
 from gaia_grpc.cli.options import (
     JsonOption,
     OwnClusterOption,
@@ -20,14 +21,15 @@ from gaia_grpc.cli.options import (
     run_async,
     use_transport,
 )
-from gaia_grpc.cli.output import console, print_peers, print_plain_json
+from gaia_grpc.cli.output import counted, print_peers, print_plain_json
 from gaia_grpc.cli.secure.credentials import use_none
 from gaia_grpc.errors import ConfigError
 
 if TYPE_CHECKING:
     from gaia_grpc.testing.cluster import Cluster
 
-KILL_ADVICE = "try `kill -9` with one of the pids during class: no number may be wrong"
+KILL_ADVICE = "Try `kill -9` on one of these pids during the lesson: the checks still pass."
+WEB_ADVICE = "See a school in your browser: gaia demo --web"
 WebOption = Annotated[
     bool,
     typer.Option("--web", help="Serve the web pages of a simulated school instead, until Ctrl-C."),
@@ -90,7 +92,10 @@ def demo(
     if json_output:
         print_plain_json(_as_json(report))
     else:
-        _print_report(report, lasting=bool(cluster))
+        print_report(report)
+        print(WEB_ADVICE)
+        if cluster:
+            print(f"List the lesson's alerts: gaia alerts list --timeline {report.timeline_id}")
     return 0 if report.reconciled else 1
 
 
@@ -99,14 +104,15 @@ def _run_cells(options: ClassOptions, json_output: bool) -> int:
 
     use_none()
     if not json_output:
-        print("starting five peers and three NATS servers, then both classes ...", flush=True)
+        print("Starting five peers and three NATS servers, then both classes ...", flush=True)
     reports = run_async(hold_classes(options))
     if json_output:
         print_plain_json({name: _as_json(report) for name, report in reports.items()})
     else:
         for name, report in reports.items():
             print(f"\nCell {name}")
-            _print_report(report, lasting=False)
+            print_report(report)
+        print(WEB_ADVICE)
     return 0 if all(report.reconciled for report in reports.values()) else 1
 
 
@@ -122,7 +128,7 @@ async def _run_class(
             addresses: Sequence[str] = parse_cluster(cluster)
         else:
             if not quiet:
-                print("starting three peers ...", flush=True)
+                print("Starting a cluster of three peers (server processes) ...", flush=True)
             use_none()
             started = await stack.enter_async_context(Cluster(3, secure=secure))
             addresses = started.addresses
@@ -134,6 +140,14 @@ async def _run_class(
             school = School(addresses, options, operator=operator)
         except ValueError as error:
             raise ConfigError(str(error)) from error
+        if not quiet:
+            print(
+                f"\nSimulating a {options.minutes}-minute lesson of "
+                f"{counted(options.students, 'student')}, at up to {options.speed:g} times real "
+                "speed.\nTheir apps send metrics, workers grade their answers, and teachers get "
+                "alerts.\n",
+                flush=True,
+            )
         view = None if quiet else asyncio.create_task(LiveView(school.progress).run())
         try:
             return await school.run(lambda: _restart_killed(started, school.progress.tell))
@@ -152,53 +166,6 @@ async def _restart_killed(cluster: Cluster | None, tell: Callable[[str], None]) 
         tell(f"{node_id} was killed; started again for the check")
     if killed:
         await cluster.aio.heal()
-
-
-# --- the summary ----------------------------------------------------------------------------------
-
-
-def _figures(report: ClassReport) -> list[tuple[str, str]]:
-    return [
-        ("class took", f"{report.wall_s:.1f} s"),
-        ("metrics acknowledged", f"{report.metrics_per_s:,.0f} a second"),
-        ("papers graded", f"{report.tasks_per_s:,.1f} a second"),
-        ("urgent metric recorded to acknowledged", report.publish.text()),
-        ("paper handed in to stored", report.enqueue.text()),
-        ("paper handed in to graded", report.task_cycle.text()),
-        ("error recorded to alert received", report.alert.text()),
-        ("failovers seen", str(report.failovers)),
-        ("class time spent waiting for answers", f"{report.held_ms / 1_000:.1f} s of class"),
-    ]
-
-
-def _print_report(report: ClassReport, *, lasting: bool) -> None:
-    from rich.table import Table
-    from rich.text import Text
-
-    table = Table(title="Check of all numbers", title_justify="left")
-    for column in ("", "what", "expected", "found", "note"):
-        table.add_column(column, overflow="fold")
-    for row in report.rows:
-        mark = Text("ok", style="green") if row.ok else Text("MISMATCH", style="bold red")
-        table.add_row(mark, row.what, row.expected, row.found, row.note)
-    figures = Table(title="Figures", title_justify="left", show_header=False)
-    for name, value in _figures(report):
-        figures.add_row(name, value)
-    out = console()
-    out.print(table)
-    out.print(figures)
-    wrong = sum(not row.ok for row in report.rows)
-    if wrong:
-        out.print(
-            f"{wrong} of {len(report.rows)} rows {'is' if wrong == 1 else 'are'} wrong",
-            style="bold red",
-        )
-    else:
-        out.print(f"every number is right ({len(report.rows)} rows)", style="green")
-    print("see a school in your browser: gaia demo --web")
-    if lasting:
-        # Not through rich, which would break a line that people copy.
-        print(f"its alerts: gaia alerts list --timeline {report.timeline_id}")
 
 
 def _as_json(report: ClassReport) -> dict[str, object]:

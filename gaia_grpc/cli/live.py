@@ -5,9 +5,11 @@ from __future__ import annotations
 import asyncio
 import shutil
 import sys
+import textwrap
 import time
 from typing import TYPE_CHECKING
 
+from gaia_grpc.cli.demo_report import WIDTH
 from gaia_grpc.cli.output import counted
 
 if TYPE_CHECKING:
@@ -19,7 +21,7 @@ REFRESH_S = 0.12
 PLAIN_INTERVAL_S = 1.0
 EVENT_LINES = 10
 BAR_WIDTH = 40
-FACTS_WIDTH = 58
+FACTS_WIDTH = 62
 
 
 class LiveView:
@@ -55,9 +57,9 @@ class LiveView:
         try:
             while True:
                 self._print_new_events()
-                if time.monotonic() >= next_line_s and self._progress.phase == "class":
+                if time.monotonic() >= next_line_s and self._progress.phase == "lesson":
                     next_line_s = time.monotonic() + PLAIN_INTERVAL_S
-                    print(self._line(), flush=True)
+                    _print_wrapped(self._line())
                 await asyncio.sleep(REFRESH_S)
         finally:
             self._print_new_events()
@@ -65,16 +67,15 @@ class LiveView:
     def _print_new_events(self) -> None:
         events = self._progress.events
         for text in events[self._events_printed :]:
-            print(text, flush=True)
+            _print_wrapped(text)
         self._events_printed = len(events)
 
     def _line(self) -> str:
         progress = self._progress
         return (
-            f"{_clock(progress.class_ms)}  metrics {progress.metrics_acknowledged:,} of "
-            f"{progress.metrics_planned:,} acknowledged  papers {progress.tasks_completed} of "
-            f"{progress.tasks_planned} graded  leader {progress.leader or '-'} "
-            f"term {progress.term}  {progress.peers_up} of {progress.peers} peers"
+            f"{_clock(progress.class_ms)}  {progress.metrics_acknowledged:,} metrics stored, "
+            f"{counted(progress.tasks_completed, 'answer')} graded, "
+            f"{progress.peers_up} of {progress.peers} peers up, leader {progress.leader or 'none'}"
         )
 
     def _panel(self) -> RenderableType:
@@ -86,17 +87,17 @@ class LiveView:
         progress = self._progress
         self._measure_rate()
         facts = Table.grid(padding=(0, 2))
-        facts.add_row("class", _bar(progress.class_ms, progress.length_ms),
+        facts.add_row("lesson", _bar(progress.class_ms, progress.length_ms),
                       f"{_clock(progress.class_ms)} of {_clock(progress.length_ms)}")  # fmt: skip
         facts.add_row("metrics", _bar(progress.metrics_acknowledged, progress.metrics_planned),
                       f"{progress.metrics_acknowledged:,} of {progress.metrics_planned:,} "
-                      f"acknowledged, {self._rate:,.0f}/s")  # fmt: skip
-        facts.add_row("papers", _bar(progress.tasks_completed, progress.tasks_planned),
+                      f"stored, {self._rate:,.0f}/s")  # fmt: skip
+        facts.add_row("answers", _bar(progress.tasks_completed, progress.tasks_planned),
                       f"{progress.tasks_completed} of {progress.tasks_planned} graded")  # fmt: skip
         leader = progress.leader or "none"
         facts.add_row("cluster", "", Text(
-            f"leader {leader}, term {progress.term}, {progress.peers_up} of {progress.peers} "
-            f"peers, {counted(progress.failovers, 'failover')}",
+            f"leader {leader}, {progress.peers_up} of {progress.peers} peers up, "
+            f"{counted(progress.failovers, 'leader change')}",
             style="" if progress.leader else "bold red",
         ))  # fmt: skip
         lines = progress.events[-EVENT_LINES:]
@@ -104,7 +105,7 @@ class LiveView:
         events = Text(
             "\n".join(lines + [""] * (EVENT_LINES - len(lines))), no_wrap=True, overflow="ellipsis"
         )
-        return Panel(Group(facts, Text(""), events), title=f"GAIA class: {progress.phase}")
+        return Panel(Group(facts, Text(""), events), title=f"GAIA demo: {progress.phase}")
 
     def _measure_rate(self) -> None:
         now_s, done = time.monotonic(), self._progress.metrics_acknowledged
@@ -112,6 +113,10 @@ class LiveView:
         if now_s - since_s >= 1.0:
             self._rate = (done - before) / (now_s - since_s)
             self._rate_from = (now_s, done)
+
+
+def _print_wrapped(text: str) -> None:
+    print(textwrap.fill(text, WIDTH, subsequent_indent=" " * 6), flush=True)
 
 
 def _bar(done: int, of: int) -> str:

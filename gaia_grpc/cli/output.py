@@ -15,11 +15,9 @@ import typer.core
 if TYPE_CHECKING:
     from google.protobuf.message import Message
     from google.protobuf.timestamp_pb2 import Timestamp
-    from rich.console import Console
 
     from gaia_grpc.testing.cluster import Cluster
 
-PLAIN_WIDTH = 240
 LAST_COLUMN_WIDTH = 16
 """A last column with line breaks has at least this width."""
 MAX_NOTE_LENGTH = 4_000
@@ -130,14 +128,6 @@ def error_line(text: str) -> str:
     lines = text.strip().splitlines() or [""]
     line = (lines[-1] if lines[0].startswith("Traceback ") else lines[0]).strip()
     return line if len(line) <= ERROR_WIDTH else line[: ERROR_WIDTH - 3] + "..."
-
-
-def console() -> Console:
-    """Returns standard output for rich; in a file or pipe it is wide enough for every table."""
-    from rich.console import Console
-
-    width = None if sys.stdout.isatty() else PLAIN_WIDTH
-    return Console(width=width, highlight=False, markup=False, emoji=False)
 
 
 def enum_word(name: Callable[[Any], str], value: int, prefix: str) -> str:

@@ -11,6 +11,7 @@ import pytest
 from gaia.access.v1 import access_pb2
 
 from gaia_grpc.classroom.school import ClassOptions, ClassReport, School
+from gaia_grpc.cli.demo_report import SECTIONS
 from gaia_grpc.cli.main import main
 from gaia_grpc.testing import Cluster
 
@@ -64,6 +65,9 @@ def test_the_demo_command_starts_its_own_peers(capsys: pytest.CaptureFixture[str
     report = json.loads(capsys.readouterr().out)
     assert report["reconciled"] is True
     assert {row["ok"] for row in report["rows"]} == {True}
+    assert {tuple(row) for row in report["rows"]} == {("what", "expected", "found", "ok", "note")}
+    labelled = [what for labels in SECTIONS.values() for what in labels]
+    assert [row["what"] for row in report["rows"]] == labelled
 
 
 @pytest.mark.uncounted
@@ -73,9 +77,10 @@ def test_the_demo_command_tells_what_it_does(
     arguments = ["--students", "6", "--minutes", "1", "--speed", "60"]
     assert main(["demo", *arguments, "--cluster", ",".join(cluster3.addresses)]) == 0
     printed = capsys.readouterr().out
-    assert "every number is right (21 rows)" in printed
+    assert "All 21 checks passed." in printed
     assert "alert opened: student-" in printed
-    assert "metrics 240 of 240 acknowledged" in printed or "240" in printed
+    assert "ok stored by the cluster 240 240" in " ".join(printed.split())
+    assert [line for line in printed.splitlines() if len(line) > 80] == []
 
 
 @pytest.mark.e2e
