@@ -9,6 +9,7 @@
     loop/           the event loop around Raft, the log writer, the applier
     members/        creating a cluster, joining it, changing its members
     snapshots/      taking, sending and restoring snapshots
+    stream/         the alternative log on NATS JetStream
     clock.py        the clocks, and log time
     resources.py    space, memory and write times of this process
     memory_limit.py how much memory this process may use

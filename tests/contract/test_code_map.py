@@ -50,5 +50,7 @@ def test_a_folders_map_lists_its_files_and_no_others(folder):
     here = {path.stem for path in (PACKAGE / folder).glob("*.py")}
     assert here - {"__init__", "__main__", *re.findall(r"\w+", text)} == set()
     assert set(re.findall(r"^ *(\w+)\.py", text, re.M)) - here == set()
+    below = {path.parent.name for path in (PACKAGE / folder).glob("*/__init__.py")}
+    assert below - set(re.findall(r"(\w+)/", text)) == set()
     anywhere = {path.name for path in PACKAGE.rglob("*.py")}
     assert set(FILE.findall(text)) - anywhere == set()

@@ -1,6 +1,7 @@
 """The event loop of one peer: takes messages, commands and ticks, and does Raft's work.
 
 engine.py        the loop itself, in turns
+turns.py         schedules those turns: after each input, and at each tick
 events.py        the events that the engine reports to `node/peer.py`
 host.py          the loop as snapshots and reports about members need it
 admission.py     checks commands before they enter the log
