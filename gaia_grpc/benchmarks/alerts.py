@@ -11,7 +11,7 @@ import grpc
 from gaia.alert.v1 import alert_pb2, alert_pb2_grpc
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure
 from gaia_grpc.benchmarks.stream import (
     BATCHES_PER_CALL,
@@ -29,7 +29,6 @@ STALLED = 50
 ROUNDS = 150
 MISSED_EVENTS = 1_000
 BURST = 40
-WAIT_S = 20.0
 STALL_S = 6.0
 """A little longer than a peer waits for a subscriber that does not read."""
 SMALL_WINDOW = (
@@ -97,7 +96,7 @@ async def _subscribers(
 
     tasks = [asyncio.create_task(subscribe(place, one)) for place, one in enumerate(filters)]
     try:
-        async with asyncio.timeout(WAIT_S):
+        async with asyncio.timeout(HANG_TIMEOUT_S):
             await all_ready.wait()
         yield
     finally:
@@ -123,7 +122,7 @@ async def _rounds(bed: Bed, names: Sequence[str], received: Received) -> list[fl
         begin_s = time.perf_counter()
         await bed.client.metrics.publish(error_batches(name, [f"{name}.student"], now_ms()))
         for _ in range(2):
-            async with asyncio.timeout(WAIT_S):
+            async with asyncio.timeout(HANG_TIMEOUT_S):
                 where, at_s = await received.get()
             invariant(where == name, f"an alert of {where} came instead of {name}")
             durations.append(at_s - begin_s)
@@ -208,7 +207,7 @@ async def _stalling(bed: Bed, after_sequence: int, count: int) -> AsyncIterator[
     ]
     tasks = [asyncio.create_task(stall(stubs[place % len(stubs)])) for place in range(count)]
     try:
-        async with asyncio.timeout(WAIT_S):
+        async with asyncio.timeout(HANG_TIMEOUT_S):
             for _ in range(count):
                 await started.acquire()
         yield
@@ -234,7 +233,7 @@ async def deliver(bed: Bed) -> list[Figure]:
         begin_s = time.perf_counter()
         students = [f"{name}.{number}" for number in range(burst)]
         await bed.client.metrics.publish(error_batches(name, students, now_ms()))
-        async with asyncio.timeout(WAIT_S):
+        async with asyncio.timeout(HANG_TIMEOUT_S):
             for _ in range(count * burst):
                 _, at_s = await received.get()
         took_s = at_s - begin_s
@@ -312,7 +311,7 @@ async def recover(bed: Bed) -> list[Figure]:
             classroom_id=classroom_id, after_sequence=begin
         ) as listener:
             for _ in range(count):
-                await listener.next(WAIT_S)
+                await listener.next(HANG_TIMEOUT_S)
         durations.append(time.perf_counter() - begin_s)
     return [
         Figure.of_durations(

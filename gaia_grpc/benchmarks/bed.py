@@ -15,6 +15,10 @@ from gaia_grpc.client import Client
 from gaia_grpc.testing.cluster import Cluster
 
 ENOUGH_LOG_ENTRIES = 20_000
+HANG_TIMEOUT_S = 240.0
+"""Stops a case that waits for something that never happens, but not one on a slow machine."""
+SESSION_TIMEOUTS = {"session.degraded_after": "1d", "session.failed_after": "2d"}
+"""Keeps sessions alive. Heartbeats would add to the measured load, and could be late under it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,10 +115,13 @@ class Bed:
 
 
 @asynccontextmanager
-async def make_bed(cluster: Cluster | None = None, *, quick: bool) -> AsyncIterator[Bed]:
+async def make_bed(
+    cluster: Cluster | None = None, *, quick: bool, transport: str | None = None
+) -> AsyncIterator[Bed]:
     """Starts a cluster, by default of three peers, and a client, and removes both at the end."""
     async with (
         cluster or Cluster(3) as cluster,
-        cluster.client(timeout=30.0) as client,
+        cluster.client(timeout=30.0, transport=transport) as client,
     ):
+        await client.cluster.update_settings(SESSION_TIMEOUTS)
         yield Bed(cluster, client, quick)

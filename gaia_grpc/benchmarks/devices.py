@@ -22,7 +22,6 @@ from gaia_grpc.benchmarks.metric_ages import MetricAges
 from gaia_grpc.benchmarks.simulated import Device, encode_metrics
 from gaia_grpc.client import Client
 from gaia_grpc.common.credentials import Credentials, read_credentials
-from gaia_grpc.common.open_files import raise_limit
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.testing._principals import keep_principal
 
@@ -128,7 +127,6 @@ async def _simulate(
     bed: Bed, count: int = DEVICES, *, is_late: bool = False
 ) -> AsyncIterator[list[Device]]:
     """Yields connected devices that have sent for a while; a third of them uses each peer."""
-    raise_limit()
     name, addresses = bed.name("device"), bed.cluster.addresses
     students = [f"{name}.{number}" for number in range(bed.scaled(count))]
     credentials = await _admit_apps(bed, students) if bed.cluster.credentials else {}
@@ -224,7 +222,6 @@ async def _measure_real_clients(bed: Bed) -> Figure:
 
         return send
 
-    raise_limit()
     name = bed.name("client")
     async with AsyncExitStack() as stack:
         senders = [await connect(f"{name}.{each}") for each in range(bed.scaled(REAL_DEVICES))]

@@ -7,7 +7,7 @@ import signal
 import time
 from collections.abc import Awaitable, Callable
 
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure
 
 CALL_TIMEOUT_S = 30.0
@@ -89,7 +89,7 @@ async def _measure(
         await bed.client.tasks.enqueue(TASK_TYPE, timeout=CALL_TIMEOUT_S)
         durations.append(time.perf_counter() - begin_s)
         await repair(leader)
-        await bed.cluster.aio.wait_applied_equal(CALL_TIMEOUT_S)
+        await bed.cluster.aio.wait_applied_equal(HANG_TIMEOUT_S)
     return Figure.of_durations(
         name,
         durations,

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import os
+import re
+import subprocess
 import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+PROC = Path("/proc")
 CLOCK_TICKS = os.sysconf("SC_CLK_TCK")
 PAGE_BYTES = os.sysconf("SC_PAGE_SIZE")
 SPREAD = (1, 5, 25, 50, 75, 95, 99, 100)
@@ -94,8 +97,10 @@ class Report:
 
 def cpu_seconds(pid: int) -> float:
     """Returns the CPU time of a process so far (user and system); 0 if it has ended."""
+    if not PROC.exists():
+        return _read_ps(pid)[0]
     try:
-        text = Path(f"/proc/{pid}/stat").read_text(encoding="ascii")
+        text = (PROC / f"{pid}/stat").read_text(encoding="ascii")
     except OSError:
         return 0.0
     # The name in parentheses may hold anything; the fields after it are numbers.
@@ -105,25 +110,42 @@ def cpu_seconds(pid: int) -> float:
 
 def resident_bytes(pid: int) -> int:
     """Returns the memory of a process (resident set); 0 if it has ended."""
+    if not PROC.exists():
+        return _read_ps(pid)[1]
     try:
-        text = Path(f"/proc/{pid}/statm").read_text(encoding="ascii")
+        text = (PROC / f"{pid}/statm").read_text(encoding="ascii")
     except OSError:
         return 0
     return int(text.split()[1]) * PAGE_BYTES
 
 
 def peak_resident_mb(pids: Sequence[int]) -> float:
-    """Returns the most memory that any of the processes has used so far."""
+    """Returns the highest peak memory of the processes; without /proc, their current memory."""
+    if not PROC.exists():
+        return max(map(resident_bytes, pids), default=0) / 2**20
     peak_kb = 0
     for pid in pids:
         try:
-            text = Path(f"/proc/{pid}/status").read_text(encoding="utf-8")
+            text = (PROC / f"{pid}/status").read_text(encoding="utf-8")
         except OSError:
             continue
         for line in text.splitlines():
             if line.startswith("VmHWM:"):
                 peak_kb = max(peak_kb, int(line.split()[1]))
     return peak_kb / 1_024.0
+
+
+def _read_ps(pid: int) -> tuple[float, int]:
+    """Returns the CPU seconds and resident bytes of a process; zeros if it has ended."""
+    command = ["ps", "-o", "time=", "-o", "rss=", "-p", str(pid)]
+    environment = {**os.environ, "LC_ALL": "C"}
+    fields = subprocess.run(command, env=environment, capture_output=True, text=True).stdout.split()
+    if not fields:
+        return 0.0, 0
+    parts = reversed(re.split("[-:]", fields[0]))  # [[days-]hours:]minutes:seconds
+    units_s = (1, 60, 3_600, 86_400)
+    seconds = sum(float(part) * unit for part, unit in zip(parts, units_s, strict=False))
+    return seconds, int(fields[1]) * 1_024
 
 
 def quantile(values: Sequence[float], percent: float) -> float:

@@ -5,8 +5,8 @@ from __future__ import annotations
 import asyncio
 import time
 
-from gaia_grpc.benchmarks.alerts import WAIT_S, error_batches
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.alerts import error_batches
+from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile, repeat_until
 from gaia_grpc.benchmarks.ingest import BUFFER, Feed
 from gaia_grpc.benchmarks.load import repeat
@@ -81,7 +81,7 @@ async def _alerts(bed: Bed, seconds: float) -> list[float]:
             student = f"{room}.{len(durations)}"
             begin_s = time.perf_counter()
             await bed.client.metrics.publish(error_batches(room, [student], now_ms()))
-            event = await alerts.next(WAIT_S)
+            event = await alerts.next(HANG_TIMEOUT_S)
             durations.append(time.perf_counter() - begin_s)
             invariant(event is not None and event.alert.student_id == student, "another alert came")
     return durations

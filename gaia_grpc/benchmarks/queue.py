@@ -31,7 +31,6 @@ async def idle(bed: Bed) -> list[Figure]:
     session_id = await register_session(bed)
     enqueues: list[float] = []
     claims: list[float] = []
-    # Not more rounds: the session sends no heartbeats and would fail before the last one.
     for _ in range(bed.scaled(400)):
         begin_s = time.perf_counter()
         await bed.client.tasks.enqueue(task_type, PAYLOAD)

@@ -43,6 +43,8 @@ from gaia_grpc.benchmarks.others.compare import ETCD, JETSTREAM, SYSTEMS, compar
 from gaia_grpc.benchmarks.others.lines import lines
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
 from gaia_grpc.benchmarks.web import browsers, capacity, grid, imports, pages, passes
+from gaia_grpc.client.process.systems import sync_file
+from gaia_grpc.common.open_files import raise_limit
 from gaia_grpc.errors import ConfigError, GaiaError
 from gaia_grpc.http2.choice import choose_peer_transport, choose_transport, describe_transports
 from gaia_grpc.testing.cluster import Cluster
@@ -161,6 +163,7 @@ async def run_benchmarks(
     unknown = [name for name in only if name not in known]
     if unknown:
         raise ConfigError(f"--only: no case {unknown[0]}; there are {', '.join(known)}")
+    raise_limit()
     report = Report(_describe_machine(), datetime.now(UTC).strftime("%Y-%m-%d %H:%M:%S UTC"))
     begin_s = time.perf_counter()
     chosen = [name for name in known if (name in only if only else name not in ONLY_WHEN_NAMED)]
@@ -243,13 +246,13 @@ async def _measure_ceilings(quick: bool) -> list[Figure]:
 
 
 def measure_sync(rounds: int) -> list[float]:
-    """Appends to a temporary file; returns the seconds of each append with its fdatasync."""
+    """Appends to a temporary file; returns the seconds of each append with its sync."""
     durations: list[float] = []
     with tempfile.TemporaryFile(buffering=0) as file:
         for _ in range(rounds):
             begin_s = time.perf_counter()
             file.write(b"x" * 200)
-            os.fdatasync(file.fileno())
+            sync_file(file.fileno())
             durations.append(time.perf_counter() - begin_s)
     return durations
 

@@ -8,12 +8,11 @@ from typing import Any
 
 from gaia.cluster.v1 import cluster_pb2
 
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile
 
 TASKS = 100_000
 BATCH = 1_000
-TIMEOUT_S = 120.0
 TASK_TYPE = "bench.snapshot"
 
 
@@ -61,7 +60,7 @@ async def snapshot(bed: Bed) -> list[Figure]:
 async def take_snapshot(bed: Bed, node_id: str) -> cluster_pb2.TakeSnapshotResponse:
     """Makes a peer take a snapshot now."""
     stub = bed.client.peer(bed.cluster.address(node_id)).cluster
-    return await stub.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=TIMEOUT_S)
+    return await stub.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=HANG_TIMEOUT_S)
 
 
 async def _write_until(bed: Bed, ending: asyncio.Task[Any]) -> list[float]:
@@ -81,5 +80,5 @@ async def restart_follower(bed: Bed) -> float:
     await bed.cluster.aio.kill(follower)
     begin_s = time.perf_counter()
     await bed.cluster.aio.restart(follower)
-    await bed.cluster.aio.wait_applied_equal(TIMEOUT_S)
+    await bed.cluster.aio.wait_applied_equal(HANG_TIMEOUT_S)
     return time.perf_counter() - begin_s

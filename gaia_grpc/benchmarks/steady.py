@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
-
 from gaia_grpc.benchmarks.bed import Bed
 from gaia_grpc.benchmarks.figures import Figure, resident_bytes
 from gaia_grpc.benchmarks.load import repeat
@@ -12,21 +10,18 @@ from gaia_grpc.benchmarks.queue import IN_FLIGHT, register_session, run_cycle
 PERIODS = 10
 STEPS = 12
 STEP_S = 5.0
-"""Time between two heartbeats, and two looks at the memory."""
+"""Time between two samples of the memory."""
 
 
 async def steady(bed: Bed) -> list[Figure]:
-    """Measures the memory of each minute, with the default settings. A refusal ends the case."""
+    """Measures the memory of each minute, with the default limits. A refusal ends the case."""
     session_id, task_type = await register_session(bed), bed.name("steady")
     figures = []
     for period in range(1, (1 if bed.quick else PERIODS) + 1):
         cycles, took_s, most_bytes = 0, 0.0, 0
         for _ in range(STEPS):
-            calls, _ = await asyncio.gather(
-                repeat(
-                    lambda: run_cycle(bed, session_id, task_type), bed.seconds(STEP_S), IN_FLIGHT
-                ),
-                bed.client.sessions.heartbeat(session_id),
+            calls = await repeat(
+                lambda: run_cycle(bed, session_id, task_type), bed.seconds(STEP_S), IN_FLIGHT
             )
             cycles, took_s = cycles + len(calls.durations), took_s + calls.seconds
             most_bytes = max(most_bytes, *map(resident_bytes, bed.pids))

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from gaia.task.v1 import task_pb2, task_pb2_grpc
 
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.bed import Bed, make_bed
 from gaia_grpc.benchmarks.echo import connect_echo
 from gaia_grpc.benchmarks.others.install import MissingError
 from gaia_grpc.benchmarks.others.system import PAYLOAD, System
@@ -26,11 +26,9 @@ async def _start_peers(transport: str) -> AsyncIterator[Bed]:
         choose_transport(transport)
     except ConfigError as error:
         raise MissingError(error.message) from error
-    async with (
-        Cluster(3, environment={VARIABLE: transport}) as cluster,
-        cluster.client(timeout=30.0, transport=transport) as client,
-    ):
-        yield Bed(cluster, client)
+    cluster = Cluster(3, environment={VARIABLE: transport})
+    async with make_bed(cluster, quick=False, transport=transport) as bed:
+        yield bed
 
 
 @asynccontextmanager

@@ -18,10 +18,9 @@ from typing import cast
 from gaia.access.v1 import access_pb2
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, resident_bytes
 from gaia_grpc.benchmarks.stream import now_ms
-from gaia_grpc.common.open_files import raise_limit
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.testing._principals import keep_principal
 from gaia_grpc.testing.web_process import SocketAlerts, WebProcess
@@ -33,7 +32,6 @@ ALERTS = 200
 CLASS_SIZE = 25
 AT_ONCE = 50
 """Browsers that get their passes, or connect, at the same time."""
-WAIT_S = 120.0
 TEACHER = "bench-teacher"
 PUBLISH = "/api/gaia.metrics.v1.MetricsService/PublishMetrics"
 HEAD = (
@@ -134,7 +132,6 @@ class _Lesson:
 
 async def browsers(bed: Bed) -> list[Figure]:
     """Measures what a call costs the web process and the peers, and how soon alerts arrive."""
-    raise_limit()
     count = bed.scaled(BROWSERS)
     students = [(f"student-{each}", f"class-{each // CLASS_SIZE}") for each in range(count)]
     async with AsyncExitStack() as stack:
@@ -195,7 +192,7 @@ async def open_browsers(
         await browser.publish(WORK)
         return browser
 
-    async with asyncio.timeout(WAIT_S):
+    async with asyncio.timeout(HANG_TIMEOUT_S):
         return await asyncio.gather(*(open_one(*each) for each in students))
 
 
@@ -226,11 +223,11 @@ async def _hold_lesson(bed: Bed, everybody: Sequence[Browser], board: SocketAler
             await browser.publish(STUCK if stuck else WORK)
             lesson.calls_s.append(time.perf_counter() - due_s)
 
-    async with asyncio.timeout(WAIT_S), asyncio.TaskGroup() as group:
+    async with asyncio.timeout(HANG_TIMEOUT_S), asyncio.TaskGroup() as group:
         for place, browser in enumerate(everybody):
             group.create_task(work(place, browser))
         while len(lesson.alerts_s) < alerts:
-            event = await board.next(WAIT_S)
+            event = await board.next(HANG_TIMEOUT_S)
             if event.change == alert_pb2.ALERT_CHANGE_OPENED:
                 due_s = lesson.stuck_at_s.pop(event.alert.student_id, None)
                 if due_s is not None:

@@ -17,13 +17,12 @@ from pathlib import Path
 
 from gaia.access.v1 import access_pb2
 
-from gaia_grpc.benchmarks.bed import Bed, make_bed
+from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed, make_bed
 from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, peak_resident_mb, quantile
 from gaia_grpc.benchmarks.simulated import Device
 from gaia_grpc.benchmarks.web.browsers import open_browsers
 from gaia_grpc.benchmarks.web.pages import open_board
 from gaia_grpc.common.credentials import read_credentials
-from gaia_grpc.common.open_files import raise_limit
 from gaia_grpc.testing._principals import keep_principal
 from gaia_grpc.testing.cluster import Cluster
 from gaia_grpc.testing.web_process import WebProcess
@@ -102,7 +101,7 @@ class _School:
             addresses[len(self.students) % len(addresses)], student_id, room, credentials
         )
         self.stack.push_async_callback(device.close)
-        async with asyncio.timeout(WAIT_S):
+        async with asyncio.timeout(HANG_TIMEOUT_S):
             await device.connect()
         return device.send
 
@@ -135,7 +134,6 @@ class _School:
 
 async def capacity(bed: Bed) -> list[Figure]:
     """Measures a school of simulated devices, and on another cluster one of browsers."""
-    raise_limit()
     figures = _figures(GRPC, await _grow(bed, GRPC))
     async with make_bed(Cluster(3, secure=True), quick=bed.quick) as other:
         return figures + _figures(BROWSERS, await _grow(other, BROWSERS))

@@ -16,11 +16,10 @@ from typing import Any
 
 from gaia.answer.v1 import answer_pb2
 
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile
 from gaia_grpc.benchmarks.web.browsers import CLASS_SIZE, TEACHER, Browser, found_school, stopwatch
 from gaia_grpc.benchmarks.web.pages import open_board
-from gaia_grpc.common.open_files import raise_limit
 from gaia_grpc.testing.web_process import WebProcess
 
 CLASSES = 20
@@ -31,7 +30,6 @@ ANSWERS = 4
 """Answers that each student hands in."""
 ANSWER_EVERY_S = 15.0
 READS_MARK_S = 1.0
-WAIT_S = 60.0
 API = "/api/gaia.answer.v1.AnswerService/"
 SWITCHES = {"classroom.join_codes": "on", "classroom.own_classes": "on"}
 
@@ -148,7 +146,6 @@ async def large_grid(bed: Bed) -> list[Figure]:
 
 async def grid(bed: Bed, classes: int = CLASSES, goal_ms: float = 200.0) -> list[Figure]:
     """Measures the time from a student's press to the grid, and a class that joins at once."""
-    raise_limit()
     classes, size, answers = (1, 5, 2) if bed.quick else (classes, CLASS_SIZE, ANSWERS)
     async with AsyncExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gaia-bench-")))
@@ -174,7 +171,7 @@ async def grid(bed: Bed, classes: int = CLASSES, goal_ms: float = 200.0) -> list
         await asyncio.gather(*(lesson.join(code, each) for each in range(rush)))
         joined_s = time.perf_counter() - begin_s
         await working
-        async with asyncio.timeout(WAIT_S):
+        async with asyncio.timeout(HANG_TIMEOUT_S):
             delays_s = [await lesson.delays_s.get() for _ in range(len(students) * answers)]
         web_s, *peers_s, _ = used()
     how = (

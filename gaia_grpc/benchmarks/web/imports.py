@@ -17,7 +17,7 @@ from typing import Any
 from gaia.access.v1 import access_pb2
 from gaia.answer.v1 import answer_pb2
 
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile
 from gaia_grpc.benchmarks.web.browsers import TEACHER, found_school
 from gaia_grpc.common.question_limits import MAX_SET_SIZE, MAX_TEXT_CHARACTERS
@@ -29,7 +29,6 @@ from gaia_grpc.testing.web_process import WebProcess
 STUDENTS = 40
 ROUNDS = 3
 LOAD_EVERY_S = 0.02
-WAIT_S = 240.0
 PART_CHARACTERS = 30_000
 
 
@@ -123,7 +122,7 @@ async def imports(bed: Bed) -> list[Figure]:
     students, questions = (2, 10) if bed.quick else (STUDENTS, MAX_SET_SIZE)
     files = [*costly_files().items()][:1] if bed.quick else [*costly_files().items()] * ROUNDS
     reads_s, exports_s, loads = list[float](), list[float](), []
-    async with AsyncExitStack() as stack, asyncio.timeout(WAIT_S):
+    async with AsyncExitStack() as stack, asyncio.timeout(HANG_TIMEOUT_S):
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gaia-bench-")))
         _, teacher = await found_school(bed, folder, [])
         put = access_pb2.PutPrincipalRequest(principal_id="importer", role=access_pb2.ROLE_TEACHER)

@@ -12,7 +12,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
 from gaia_grpc.benchmarks.alerts import error_batches
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, quantile
 from gaia_grpc.benchmarks.stream import now_ms
 from gaia_grpc.testing.process import PROGRAM, free_ports, peer_environment
@@ -21,7 +21,6 @@ from gaia_grpc.web.access import load_tokens
 PAGES = 100
 ALERTS = 50
 PAUSE_S = 0.2
-WAIT_S = 30.0
 
 
 @asynccontextmanager
@@ -38,7 +37,7 @@ async def _web_process(cluster: Sequence[str]) -> AsyncIterator[tuple[str, str, 
         )  # fmt: skip
         try:
             assert process.stdout is not None  # noqa: S101 - it is a pipe
-            async with asyncio.timeout(WAIT_S):
+            async with asyncio.timeout(HANG_TIMEOUT_S):
                 while b"ready" not in await process.stdout.readline():
                     continue
             yield f"ws://127.0.0.1:{port}/ws", load_tokens(secret_file).teacher, process.pid
@@ -77,7 +76,7 @@ async def open_board(
                 alerted.put_nowait((message["event"]["alert"]["studentId"], time.perf_counter()))
 
     stack.callback(asyncio.create_task(read()).cancel)
-    async with asyncio.timeout(WAIT_S):
+    async with asyncio.timeout(HANG_TIMEOUT_S):
         await ready.wait()
 
 
@@ -97,7 +96,7 @@ async def pages(bed: Bed) -> list[Figure]:
             begun[student] = time.perf_counter()
             await bed.client.metrics.publish(error_batches(classroom_id, [student], now_ms()))
             await asyncio.sleep(PAUSE_S)
-        async with asyncio.timeout(WAIT_S):
+        async with asyncio.timeout(HANG_TIMEOUT_S):
             arrivals = [await alerted.get() for _ in range(count * alerts)]
         busy = (cpu_seconds(pid) - cpu_s) / (time.perf_counter() - begin_s)
     durations = [at_s - begun[student] for student, at_s in arrivals]
@@ -116,7 +115,7 @@ async def open_weeks(bed: Bed, classroom_id: str) -> tuple[float, int]:
     async with (
         _web_process(bed.client.addresses) as (address, token, _),
         connect(address, subprotocols=[Subprotocol("gaia.v1")], proxy=None, max_size=None) as page,
-        asyncio.timeout(WAIT_S),
+        asyncio.timeout(HANG_TIMEOUT_S),
     ):
         await page.send(json.dumps({"type": "hello", "token": token}))
         await page.recv()

@@ -16,7 +16,7 @@ from gaia.alert.v1 import alert_pb2
 from gaia.lesson.v1 import lesson_pb2
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.benchmarks.bed import Bed
+from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile
 from gaia_grpc.benchmarks.stream import now_ms
 from gaia_grpc.benchmarks.web import costly
@@ -29,7 +29,6 @@ BUSY_REQUESTS = 1_200
 """Requests for help, each of another student, since a second one opens no alert."""
 INTERVAL_S = 0.1
 CONNECTIONS = 6
-WAIT_S = 60.0
 ROOM = "class-0"
 """The classroom of the ten."""
 TIMES_USUAL = 3.0
@@ -72,7 +71,7 @@ class _School:
             for each in enumerate(self._browsers):
                 group.create_task(ask(*each))
             while len(delays_s) < len(passes):
-                event = await self._board.next(WAIT_S)
+                event = await self._board.next(HANG_TIMEOUT_S)
                 if event.change == alert_pb2.ALERT_CHANGE_OPENED and event.alert.student_id in due:
                     delays_s.append(time.perf_counter() - due.pop(event.alert.student_id))
         return delays_s
@@ -108,7 +107,7 @@ async def passes(bed: Bed) -> list[Figure]:
         async with asyncio.TaskGroup() as group:
             loops = [group.create_task(page.run()) for page in pages.values()]
             busy_s = await school.ask_for_help(others[usual:])
-            async with asyncio.timeout(WAIT_S):
+            async with asyncio.timeout(HANG_TIMEOUT_S):
                 for page in pages.values():
                     await page.answered.wait()
             for each in loops:

@@ -47,10 +47,8 @@ def sync_file(file: int) -> None:
             fcntl.fcntl(file, fcntl.F_FULLFSYNC)  # `fsync` only reaches the drive's cache
         except OSError:  # not every file system has it, such as those of network drives
             os.fsync(file)
-    elif sys.platform == "win32":
-        os.fsync(file)
     else:
-        os.fdatasync(file)
+        getattr(os, "fdatasync", os.fsync)(file)
 
 
 def result_of(future: Future[Result]) -> Result:
