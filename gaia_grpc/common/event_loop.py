@@ -5,7 +5,7 @@ completions, but reads only one byte. So it spins once for each of the others. W
 hundred bytes the socket is full, and the thread blocks until the loop has read most of them. On a
 busy peer that held up all calls and streams for over a second.
 
-grpcio has no option for this. With a version that registers another reader, nothing changes.
+grpcio has no option for this, so its reader is wrapped, but only in tested versions.
 """
 
 from __future__ import annotations
@@ -16,6 +16,8 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from typing import Any
+
+from gaia_grpc.common import grpcio_versions
 
 HANDLER = "PollerCompletionQueue._handle_events"
 MAX_BYTES = 4_096
@@ -36,6 +38,8 @@ def new_busy_event_loop() -> asyncio.AbstractEventLoop:
     could take a wake-up whose completion neither loop has handled.
     """
     loop = new_event_loop()
+    if not grpcio_versions.is_tested():
+        return loop
     add_reader = loop.add_reader
 
     def add(source: Any, callback: Callable[..., object], *arguments: object) -> None:

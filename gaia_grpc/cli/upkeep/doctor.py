@@ -30,7 +30,12 @@ from gaia_grpc.cli.upkeep.backups import (
 )
 from gaia_grpc.cli.upkeep.certificates import check_certificates, find_misdated
 from gaia_grpc.cli.upkeep.finding import Finding
-from gaia_grpc.cli.upkeep.machine import check_directory, check_open_files, check_ports
+from gaia_grpc.cli.upkeep.machine import (
+    check_directory,
+    check_grpcio,
+    check_open_files,
+    check_ports,
+)
 from gaia_grpc.cli.upkeep.memory import check_memory
 from gaia_grpc.cli.upkeep.nats_config import check_nats
 from gaia_grpc.cli.upkeep.passphrase import PassphraseOption, read_passphrase
@@ -135,6 +140,7 @@ def _check_all(
     known = {address for each in answers.values() if each for address in _addresses(each.peers)}
     yield check_ports(known or addresses)
     yield check_open_files()
+    yield from check_grpcio()
     if data_dir is not None:
         yield check_directory(data_dir)
     yield check_backups(backups, now, passphrase)

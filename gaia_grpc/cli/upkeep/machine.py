@@ -7,12 +7,12 @@ import shutil
 import statistics
 import tempfile
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.peers import LEAST_FREE_BYTES, judge_writes
-from gaia_grpc.common import open_files
+from gaia_grpc.common import grpcio_versions, open_files
 from gaia_grpc.common.addresses import split_address
 from gaia_grpc.errors import ConfigError
 
@@ -33,6 +33,17 @@ def check_open_files() -> Finding:
         )
         return Finding("open files", False, text)
     return Finding("open files", True, f"room for {clients:,} clients")
+
+
+def check_grpcio() -> Iterator[Finding]:
+    """Warns if a peer started from here would run without the patches of grpcio."""
+    if not grpcio_versions.is_tested():
+        text = (
+            f"version {grpcio_versions.installed()} on this machine is untested, so GAIA runs "
+            "without its performance patches, and a busy peer is slower. Upgrade GAIA, or "
+            f"install it with 'grpcio=={grpcio_versions.TESTED[-1]}.*'"
+        )
+        yield Finding("grpcio", True, text, warning=True)
 
 
 def check_ports(addresses: Iterable[str], folder: Path = PORTS) -> Finding:

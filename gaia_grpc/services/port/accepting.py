@@ -4,8 +4,8 @@
 next. A busy peer runs a round of the log in between. So calls share no rounds, and queue where no
 limit sees them, until their clients give up and call again.
 
-grpcio has no option for this, so two private methods of it are overridden. With a version that
-lacks them, the server works the usual way.
+grpcio has no option for this, so two private methods of it are overridden. With an untested
+version, the server works the usual way.
 """
 
 from __future__ import annotations
@@ -18,6 +18,8 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Self
 
 import grpc
+
+from gaia_grpc.common import grpcio_versions
 
 CALLS_AHEAD = 64
 """So many calls are requested before they come."""
@@ -90,6 +92,8 @@ def create_server(
 ) -> grpc.aio.Server:
     """Returns a server that is used like one of `grpc.aio.server`."""
     create = functools.partial(grpc.aio.server, interceptors=(interceptor,), options=options)
+    if not grpcio_versions.is_tested():
+        return create()
     core: Any = sys.modules.get("grpc._cython.cygrpc")
     with _creating:
         usual: Any = getattr(core, "AioServer", None)

@@ -1,0 +1,25 @@
+"""The versions of grpcio whose internals GAIA patches.
+
+The patches in `event_loop.py` and `services/port/accepting.py` make a busy peer faster. If grpcio
+changed those internals, they could lose wake-ups or calls, so other versions run without them.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+TESTED: Final = ("1.80", "1.81", "1.82", "1.83", "1.84", "1.85", "1.86")
+"""Minor versions, each with its bug-fix releases. Add a new one to .ci/constraints.txt too."""
+
+
+def installed() -> str:
+    """Returns the version of grpcio in this process."""
+    import grpc  # slow to import, and not every command with an event loop needs it
+
+    return grpc.__version__
+
+
+def is_tested() -> bool:
+    """Returns whether the patches apply. A pre-release counts as untested."""
+    minor, _, patch = installed().rpartition(".")
+    return minor in TESTED and patch.isdigit()
