@@ -2,8 +2,8 @@
 # Each works in a new clone with only Python 3.11 (or newer) and make. The first one installs the
 # project into .venv, or into the active virtual environment if VIRTUAL_ENV is set.
 
-SHELL := bash
-.SHELLFLAGS := -euo pipefail -c
+# macOS has bash 3.2 and GNU make 3.81, which ignores .SHELLFLAGS.
+SHELL := /usr/bin/env bash -euo pipefail
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory --no-builtin-rules
 .SUFFIXES:
@@ -21,6 +21,8 @@ NEED_PYTHON = "$(PYTHON)" $(USABLE) || { echo "error: Python 3.11 or newer with 
   (Debian: apt install python3-venv; elsewhere: make PYTHON=/path/to/python3.11)" >&2; exit 2; }
 VENV := $(or $(VIRTUAL_ENV),.venv)
 PY := "$(VENV)/bin/python"
+# The latest release of a package may have no wheel for this machine, as cryptography for Intel Macs.
+PIP_INSTALL := $(PY) -m pip install --quiet --prefer-binary
 RUN := PATH="$(VENV)/bin:$$PATH"
 # An installation runs again only if this folder or pyproject.toml has changed.
 KEY := $(shell { cat pyproject.toml; pwd; } | cksum | tr -d ' ')
@@ -63,7 +65,7 @@ define INSTALL
     echo "creating $(VENV) ..."; "$(PYTHON)" -m venv "$(VENV)"; \
   fi; \
   echo "installing $(2) into $(VENV) (once) ..."; \
-  $(PY) -m pip install --quiet -e '.[$(1)]'; \
+  $(PIP_INSTALL) -e '.[$(1)]'; \
   find "$(VENV)" -maxdepth 1 -name '.gaia-setup-*' ! -name '.gaia-setup-$(KEY)-*' -delete; \
   touch "$(STAMP)-$@"; }
 @$(PY) -m compileall -q -j 0 gaia_grpc generated
@@ -126,7 +128,8 @@ test: ## run all checks and tests, as CI does (`pytest` runs the quick tests)
 	@$(MAKE) check
 	@$(MAKE) suite
 	@$(MAKE) gates
-	@$(MAKE) soak MINUTES=3 ARGS="--rate 1"
+	@if [ "$$(uname)" = Linux ]; then $(MAKE) soak MINUTES=3 ARGS="--rate 1"; \
+	  else echo "skipped: the soak test needs Linux"; fi
 	@tail -n 1 $(CACHE)/pytest.log
 
 check: setup js-tools ## check format, types, imports between folders, protos, the reference, js/ and examples/
@@ -155,14 +158,14 @@ suite: setup js-tools evaluation-tools # only the tests, with branch coverage
 gates: # coverage must reach 90 % of all code, and 95 % of raft/ and state/
 	@$(PY) -m coverage combine --quiet
 	@$(PY) -m coverage report --fail-under=90
-	@set -o pipefail; $(PY) -m coverage report --include='gaia_grpc/raft/*' --fail-under=95 --format=total | sed 's/^/raft %: /'
-	@set -o pipefail; $(PY) -m coverage report --include='gaia_grpc/state/*' --fail-under=95 --format=total | sed 's/^/state %: /'
+	@$(PY) -m coverage report --include='gaia_grpc/raft/*' --fail-under=95 --format=total | sed 's/^/raft %: /'
+	@$(PY) -m coverage report --include='gaia_grpc/state/*' --fail-under=95 --format=total | sed 's/^/state %: /'
 
 coverage: ## run the tests and show covered lines in htmlcov/
 	@$(MAKE) suite
 	@$(PY) -m coverage combine --quiet
 	@$(PY) -m coverage html --quiet
-	@set -o pipefail; $(PY) -m coverage report --format=total | sed 's/^/total %: /'
+	@$(PY) -m coverage report --format=total | sed 's/^/total %: /'
 	@echo "open htmlcov/index.html"
 
 race: setup ## run the tests in Python's debug mode, with very frequent thread switches (RACE_SEED=n)
@@ -183,7 +186,7 @@ soak: setup ## run real peers at their default settings under ordinary load, and
 	@$(PY) -m tests.soak --minutes $(MINUTES) $(ARGS)
 
 fuzz: setup ## search for input that breaks a reader of files, a door or the transport (MINUTES=n, ONLY=http2)
-	@$(PY) -c 'import atheris' 2>/dev/null || $(PY) -m pip install --quiet atheris
+	@$(PY) -c 'import atheris' 2>/dev/null || $(PIP_INSTALL) atheris
 	@MALLOC_ARENA_MAX=1 nice $(PY) -m tests.limits --minutes $(MINUTES) $(if $(ONLY),--only $(ONLY))
 
 mutants: setup ## put known bugs into the code, one at a time, and check that a test fails (ONLY=B4)
@@ -194,7 +197,7 @@ llama: setup ## grade through a real llama.cpp server while a worker and the lea
 	Install it by: micromamba create -y -p .cache/llama -c conda-forge 'llama.cpp=*=cpu*'; then run: \
 	make llama LLAMA_SERVER=.cache/llama/bin/llama-server" >&2; exit 2; }
 	@$(PY) -c 'import gguf, huggingface_hub' 2>/dev/null \
-	  || { echo "installing gguf and huggingface_hub (once) ..."; $(PY) -m pip install --quiet -e '.[llama]'; }
+	  || { echo "installing gguf and huggingface_hub (once) ..."; $(PIP_INSTALL) -e '.[llama]'; }
 	@LLAMA_SERVER="$${LLAMA_SERVER:-llama-server}" $(PY) -m pytest -q -rP tests/grading/test_llama.py $(ARGS)
 
 # --- figures ---------------------------------------------------------------------------------------
@@ -214,7 +217,7 @@ evaluate: setup evaluation-tools ## measure how well the detector works: build/e
 evaluation-tools: setup # only `fit`, `fit-grader`, `evaluate` and their tests need scikit-learn and matplotlib
 	@$(PY) -c 'import matplotlib, sklearn' 2>/dev/null \
 	  || { echo "installing scikit-learn and matplotlib (once) ..."; \
-	       $(PY) -m pip install --quiet -e '.[evaluate]'; }
+	       $(PIP_INSTALL) -e '.[evaluate]'; }
 
 screenshots: setup ## take the pictures of the web pages that the docs show (needs Chromium)
 	@$(PY) -m tests.web.screenshots

@@ -16,7 +16,8 @@ from tests.support.patience import PATIENCE_S
 
 @pytest.fixture
 def manager(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[socket.socket]:
-    path = str(tmp_path / "notify")
+    monkeypatch.chdir(tmp_path)  # on macOS the absolute path is too long for a socket
+    path = "notify"
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as listener:
         listener.bind(path)
         listener.settimeout(PATIENCE_S)

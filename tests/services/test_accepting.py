@@ -12,6 +12,9 @@ import pytest
 
 from gaia_grpc.services.port import accepting
 from tests.support.patience import PATIENCE_S
+from tests.support.skips import needs_tested_grpcio
+
+pytestmark = needs_tested_grpcio
 
 
 class Passing(grpc.aio.ServerInterceptor):

@@ -8,10 +8,12 @@ import grpc
 import pytest
 
 from gaia_grpc.common import event_loop
+from tests.support.skips import needs_tested_grpcio
 
 CALLS = 100
 
 
+@needs_tested_grpcio
 def test_the_reader_of_the_installed_grpcio_is_recognised(monkeypatch):
     handled, handle = [], event_loop._handle
 

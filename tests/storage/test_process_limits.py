@@ -68,7 +68,7 @@ def test_a_write_error_without_a_limit_is_fatal(directory: Path) -> None:
 @contextmanager
 def no_descriptor_left() -> Iterator[None]:
     """Lets this process open no further file."""
-    highest = max(map(int, os.listdir("/proc/self/fd")))
+    highest = max(map(int, os.listdir("/dev/fd")))
     held = [os.open(os.devnull, os.O_RDONLY)]
     while held[-1] < highest:  # descriptors below others may be free
         held.append(os.open(os.devnull, os.O_RDONLY))
