@@ -92,6 +92,16 @@ async def test_pings_are_free_after_the_interval_or_after_a_response(interval_s,
             assert (await wire.until(f.PING)).flags == f.ACK
 
 
+async def test_a_response_resets_the_count_of_early_pings():
+    async with serving(max_early_pings=2) as service, f.connected(service.address) as wire:
+        for number in f.numbers(3):
+            wire.send(f.call(number, "Unary"))
+            await wire.until(f.DATA)
+            for _ in range(3):  # the first after a response is not early
+                wire.send(f.ping())
+                assert (await wire.until(f.PING)).flags == f.ACK
+
+
 async def test_a_silent_client_gets_a_ping_and_then_loses_its_calls():
     async with (
         serving(keepalive_s=0.02, keepalive_timeout_s=500) as service,

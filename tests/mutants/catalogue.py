@@ -50,7 +50,10 @@ BUG_CLASSES: dict[str, str] = {
 }
 """Classes of bugs that other systems had. Each has a test `test_bNN_...` and a mutant."""
 
-LISTS = ("core", "disk", "peers", "above", "work", "model_work", "calls", "answers", "liveness")
+LISTS = (
+    "core", "disk", "peers", "above", "work", "model_work", "calls", "answers", "liveness",
+    "network", "students", "access",
+)  # fmt: skip
 """Modules of this folder that define `MUTANTS`."""
 
 DEFAULT_LIMIT_S = 60.0

@@ -51,6 +51,16 @@ def test_page_tokens_name_no_student_of_another_class_and_none_who_left():
             assert not last.next_page_token
 
 
+def test_a_teacher_gets_no_alert_events_of_a_student_who_is_not_on_the_roster():
+    school = with_class()
+    for student in ("ana", "zoe"):
+        school.errors(*FIVE, student=student)
+    assert {each.student_id for each in school.alerts()} == {"ana", "zoe"}
+    with school.caller("kim"):
+        events = school.ask(alert_events={}).alert_events.events
+    assert {each.alert.student_id for each in events} == {"ana"}
+
+
 @pytest.mark.parametrize("name", ["list_alerts", "list_interventions"])
 def test_a_page_token_without_a_number_is_refused(name):
     token = page_tokens.encode(getattr(query_pb2.Query(), name), "x")

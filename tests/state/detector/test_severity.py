@@ -52,6 +52,12 @@ def test_low_is_entered_at_once() -> None:
     assert after(0, Seen(0.15)) == LOW
 
 
+def test_the_thresholds_are_higher_in_an_app_whose_students_struggle_often() -> None:
+    # Half as many students as usual don't struggle, so 0.15 becomes 1 - 0.85 / 2 = 0.575.
+    assert after(0, Seen(0.57, base_rate=0.54)) == IDLE
+    assert after(0, Seen(0.58, base_rate=0.54)) == LOW
+
+
 def test_medium_needs_two_looks_10_s_apart() -> None:
     assert after(5, Seen(0.3)) == LOW
     assert after(10, Seen(0.3)) == MEDIUM
