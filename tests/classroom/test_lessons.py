@@ -14,8 +14,9 @@ from gaia_grpc.classroom.lessons import (
     plan_class,
     to_micro,
 )
+from tests.support.quick_run import few
 
-SEEDS = range(25)
+SEEDS = few(range(25), 5)
 
 
 def errors_by_key(plan: ClassPlan) -> dict[tuple[str, str], list[int]]:

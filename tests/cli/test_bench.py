@@ -89,6 +89,7 @@ def test_the_report_is_a_page_and_data(tmp_path: Path) -> None:
     assert "## Cost of one operation" not in markdown(Report("m", "s"))
 
 
+@pytest.mark.long
 @pytest.mark.benchmark
 @pytest.mark.uncounted
 def test_the_load_scenarios_lose_nothing_and_another_case_may_fail(
@@ -139,6 +140,7 @@ def test_a_measurement_that_starts_too_late_has_one_sample():
     assert len(list(repeat_until(0.0))) == 1
 
 
+@pytest.mark.long
 @pytest.mark.benchmark
 def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_path):
     only = ["--only", "worker", "--only", "devices"]
@@ -150,6 +152,7 @@ def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_pat
     assert figures[3]["value"] < devices.WAIT_S * 1000, "an alert did not come"
 
 
+@pytest.mark.long
 @pytest.mark.benchmark
 @pytest.mark.uncounted
 def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_path):
@@ -167,6 +170,7 @@ def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_pat
         assert "; 0 metrics were not stored" in alerts["how"]
 
 
+@pytest.mark.long
 @pytest.mark.benchmark
 def test_each_answer_gets_a_proposal_of_the_embedded_grader(tmp_path):
     assert main(["bench", "--quick", "--only", "grading", "--out", str(tmp_path)]) == 0
@@ -174,6 +178,7 @@ def test_each_answer_gets_a_proposal_of_the_embedded_grader(tmp_path):
     assert (figure["samples"], figure["guide"]) == (6, 250)
 
 
+@pytest.mark.long
 @pytest.mark.benchmark
 def test_each_browser_sends_its_batches_and_each_stuck_student_reaches_the_board(tmp_path):
     assert main(["bench", "--quick", "--only", "browsers", "--out", str(tmp_path)]) == 0
@@ -182,6 +187,7 @@ def test_each_browser_sends_its_batches_and_each_stuck_student_reaches_the_board
     assert [figure["samples"] for figure in figures] == [80, 80, 4, 80, 40]
 
 
+@pytest.mark.long
 @pytest.mark.benchmark
 def test_a_school_grows_and_each_new_students_alert_reaches_the_own_board(tmp_path):
     assert main(["bench", "--quick", "--only", "capacity", "--out", str(tmp_path)]) == 0
@@ -191,6 +197,7 @@ def test_a_school_grows_and_each_new_students_alert_reaches_the_own_board(tmp_pa
     assert ["2 students" in each["name"] for each in figures] == [True, False, False] * 2
 
 
+@pytest.mark.long
 @pytest.mark.benchmark
 @pytest.mark.uncounted
 def test_ten_expensive_passes_cost_no_request_for_help_no_leader_and_no_past_lesson(tmp_path):
@@ -200,6 +207,7 @@ def test_ten_expensive_passes_cost_no_request_for_help_no_leader_and_no_past_les
     assert "times 200" in figures[1]["how"]
 
 
+@pytest.mark.long
 @pytest.mark.benchmark
 def test_every_answer_of_a_class_that_has_joined_reaches_the_grid(tmp_path):
     assert main(["bench", "--quick", "--only", "grid", "--out", str(tmp_path)]) == 0
@@ -207,6 +215,7 @@ def test_every_answer_of_a_class_that_has_joined_reaches_the_grid(tmp_path):
     assert [figure["samples"] for figure in figures] == [10, 5, 10, 10]
 
 
+@pytest.mark.long
 @pytest.mark.benchmark
 def test_the_students_page_loads_during_imports_and_a_whole_export_in_parts(tmp_path):
     assert main(["bench", "--quick", "--only", "imports", "--out", str(tmp_path)]) == 0

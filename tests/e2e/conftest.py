@@ -1,7 +1,7 @@
 """Fixtures for tests on real peer processes. Some of the tests also run with another log.
 
 These are the modules marked `both_logs`, without the tests marked `embedded_only`, which need
-access to a process.
+access to a process. CI uses the other log only in `BOTH_LOGS_IN_CI`.
 """
 
 from __future__ import annotations
@@ -28,6 +28,7 @@ from tests.support.twin_cluster import Served, TwinCluster
 __all__ = ["_shared_clusters"]
 
 HERE = Path(__file__).parent
+BOTH_LOGS_IN_CI = ("test_locks.py",)
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -47,7 +48,9 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         definition = metafunc.definition
         both = definition.get_closest_marker("both_logs")
         only = definition.get_closest_marker("embedded_only")
-        metafunc.parametrize("log_name", ("raft", "twin") if both and not only else ("raft",))
+        marks = [] if definition.path.name in BOTH_LOGS_IN_CI else [pytest.mark.long]
+        twin = pytest.param("twin", marks=marks)
+        metafunc.parametrize("log_name", ("raft", twin) if both and not only else ("raft",))
 
 
 @pytest.fixture(scope="module", autouse=True, params=both_transports())

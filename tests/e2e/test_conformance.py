@@ -23,14 +23,9 @@ from tests.support.quick_run import few
 LANGUAGES = ("node", "go", "python")
 ROLES = ("worker", "subscriber", "sender")
 TIMEOUT_S = 900
-FIRST_FAULTS = ("lose-responses", "freeze-follower", "cut-leader", "kill-follower", "fail-session")
-FAULTS_OF = {
-    name: [
-        each for each in FAULTS if os.environ.get("GAIA_LONG") or (each in FIRST_FAULTS) == first
-    ]
-    for name, first in zip(TRANSPORTS, (True, False), strict=True)
-}
-"""A fault takes 20 s, so each meets only one transport, except in `make long`."""
+IS_LONG = bool(os.environ.get("GAIA_LONG"))
+CHOSEN_FAULTS = list(FAULTS) if IS_LONG else ["lose-responses", "freeze-follower"]
+"""A fault takes 20 s. These two make a program retry its calls and leave a silent peer."""
 NO_DEADLINES_OR_KEEPALIVE = {
     ", timeout=deadline_s": "",
     "list(OPTIONS.items())": '[("grpc.max_reconnect_backoff_ms", 1000)]',
@@ -76,13 +71,13 @@ def spoil(folder, role, changes):
     return shlex.join([sys.executable, str(folder / f"{role}.py")])
 
 
-def run_conformance(arguments, transport, faults=None):
+def run_conformance(arguments, transport, faults=CHOSEN_FAULTS):
     # One run could take the port of the other's restarting peer, so each has a share of its own.
     own, spare = os.environ.get("PYTEST_XDIST_WORKER", "gw0"), f"gw{PORT_SHARES - 1}"
     share = own if transport == TRANSPORTS[0] else spare
     variables = {"GAIA_PROTOS": str(ROOT / "protos"), "VIRTUAL_ENV": sys.prefix}
     arguments = [*arguments, "--transport", transport]
-    arguments += [f"--only={fault}" for fault in faults or FAULTS_OF[transport]]
+    arguments += [f"--only={fault}" for fault in faults]
     return subprocess.run(
         [sys.executable, "-m", "gaia_grpc", "conformance", "--json", *arguments],
         cwd=ROOT,
@@ -95,7 +90,7 @@ def run_conformance(arguments, transport, faults=None):
 
 
 @pytest.mark.timeout(2 * TIMEOUT_S)
-def test_the_examples_pass_on_both_transports_and_spoilt_ones_fail(tmp_path):
+def test_the_examples_pass_and_spoilt_ones_fail(tmp_path):
     need("node", "npm", "go", "protoc", "protoc-gen-go", "protoc-gen-go-grpc")
     for language in LANGUAGES:
         subprocess.run([EXAMPLES / "run", language, "build"], check=True)
@@ -105,7 +100,7 @@ def test_the_examples_pass_on_both_transports_and_spoilt_ones_fail(tmp_path):
         for rule, role, changes in few(SPOILT, 3)
     }
     # The rules are judged alike on each transport.
-    plans = dict(zip(TRANSPORTS, (expected | spoilt, expected), strict=True))
+    plans = dict(zip(few(TRANSPORTS, 1), (expected | spoilt, expected), strict=False))
     named = [[f"--{role}={command}" for role, command in plan] for plan in plans.values()]
     with ThreadPoolExecutor() as pool:  # most of a run is waiting
         runs = pool.map(run_conformance, named, plans)
@@ -119,24 +114,24 @@ def test_the_examples_pass_on_both_transports_and_spoilt_ones_fail(tmp_path):
         broken = {(each["role"], each["command"]): list(each["brokenRules"]) for each in programs}
         assert broken == expected, done.stderr
         assert ('broke the rule "failover": in freeze-' in done.stderr) == has_spoilt
-        assert list(programs[0]["pauseSeconds"]) == FAULTS_OF[transport]
+        assert list(programs[0]["pauseSeconds"]) == CHOSEN_FAULTS
 
 
 @pytest.mark.timeout(2 * TIMEOUT_S)
 def test_the_examples_and_the_sdk_need_only_a_balancer_and_a_slow_line(tmp_path):
     need("node", "npm", "go", "protoc", "protoc-gen-go", "protoc-gen-go-grpc")
-    is_long, expected = bool(os.environ.get("GAIA_LONG")), {}
-    for language in LANGUAGES:
+    expected = {}
+    for language in LANGUAGES if IS_LONG else ():
         subprocess.run([EXAMPLES / "run", language, "build"], check=True)
-        for role in ROLES if is_long else ROLES[:2]:
+        for role in ROLES:
             expected[role, f"examples/run {language} {role}"] = []
     for transport in TRANSPORTS:
         (program := tmp_path / f"{transport}.py").write_text(SDK_WORKER.format(transport=transport))
         expected["worker", shlex.join([sys.executable, str(program)])] = []
-    if is_long:
+    if IS_LONG:
         expected["worker", spoil(tmp_path / "impatient", *IMPATIENT[1:])] = ["patience"]
     named = [f"--{role}={command}" for role, command in expected]
-    faults = [*(FAULTS if is_long else ["cut-follower"]), SLOW_LINE]
+    faults = [*(FAULTS if IS_LONG else ["cut-follower"]), SLOW_LINE]
     done = run_conformance([*named, "--balanced"], TRANSPORTS[0], faults)
     assert done.stdout, done.stderr
     programs = json.loads(done.stdout)["programs"]

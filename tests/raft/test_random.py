@@ -18,6 +18,7 @@ from gaia_grpc.raft.types import Entry, Index, NodeId
 from tests.support.checkers import SafetyChecker
 from tests.support.cluster import Cluster, Peer, configuration, make_config, names
 from tests.support.memory_log import MemoryLog
+from tests.support.quick_run import few
 
 RUNS = 30
 STEPS = 400
@@ -215,7 +216,7 @@ class Run:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.parametrize("seed", range(RUNS))
+@pytest.mark.parametrize("seed", few(range(RUNS), 10))
 def test_a_random_run_is_safe_and_comes_to_rest(seed: int) -> None:
     run = Run(seed)
     for _ in range(STEPS):

@@ -2,13 +2,12 @@
 
 Services must not depend on the log underneath. So `peer` and `serve` use a simulated log in memory,
 the embedded Raft with its disk, and a log over the twin of an external stream. The clock is set by
-hand. Tests that change the simulated log itself are marked `twin_only`. A run of the whole suite
-without GAIA_LONG=1 uses the simulated log and one of the other two for each test.
+hand. Tests that change the simulated log itself are marked `twin_only`. CI uses only the simulated
+log, except in `ALL_LOGS_IN_CI`.
 """
 
 from __future__ import annotations
 
-import zlib
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
 from pathlib import Path
@@ -20,10 +19,11 @@ from gaia_grpc.config import limits
 from gaia_grpc.services.port import deadlines
 from tests.support.embedded_node import embedded_node, streamed_node
 from tests.support.fake_node import FakeNode
-from tests.support.quick_run import few, names_tests
 from tests.support.served_peer import Serve, ServedPeer, serve_peer
 
 LOGS = ("twin", "raft", "stream")
+ALL_LOGS_IN_CI = ("test_cluster.py", "test_watches.py")
+"""Together they write, read, wait for changes and read the status of the log."""
 HOUR_MS = 3_600_000
 
 
@@ -33,11 +33,9 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         only = metafunc.definition.get_closest_marker("twin_only")
         # The services run the same lines over each log, so one of them counts these.
         marks = [pytest.mark.uncounted, pytest.mark.slow]
-        real = LOGS[1:]
-        if not names_tests(metafunc.config):
-            turn = zlib.crc32(metafunc.definition.name.encode()) % 2
-            real = few(real[::-1] if turn else real, 1)
-        others = [pytest.param(name, marks=marks) for name in real]
+        if metafunc.definition.path.name not in ALL_LOGS_IN_CI:
+            marks.append(pytest.mark.long)
+        others = [pytest.param(name, marks=marks) for name in LOGS[1:]]
         metafunc.parametrize("log_name", LOGS[:1] if only else [LOGS[0], *others])
 
 

@@ -15,6 +15,7 @@ from tests.state.alerts.test_model import known_app, struggle
 from tests.state.harness import Log
 from tests.state.metrics.lessons import ROOM, Lesson
 from tests.state.snapshot_checks import check_frozen, check_restored, whole
+from tests.support.quick_run import few
 
 MINUTE_MS = 60_000
 
@@ -210,7 +211,7 @@ def test_the_risk_of_a_student_goes_with_the_classroom():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", few(range(4), 2))
 def test_deletions_amid_lessons_leave_a_state_that_snapshots_restore(seed):
     draw = random.Random(seed)
     lesson = Lesson(("alert.retained_events", "100"))

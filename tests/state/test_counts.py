@@ -14,6 +14,7 @@ from gaia.task.v1 import task_pb2
 from tests.state.harness import Log
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import busy_log
+from tests.support.quick_run import few
 
 SECOND_MS = 1_024
 
@@ -47,7 +48,7 @@ def test_alerts_are_counted_while_they_are_open() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", few(range(4), 2))
 def test_sessions_and_the_longest_wait_are_those_of_the_lists(seed: int) -> None:
     log = busy_log(seed)
     for number in range(3):

@@ -13,6 +13,7 @@ from gaia_grpc.state.base.snapshot_codec import SnapshotEncoder
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.restore import SnapshotDecoder
 from tests.state.harness import Log
+from tests.support.quick_run import few
 
 
 def enqueue(count: int, request_id: str = "r1") -> bytes:
@@ -140,7 +141,7 @@ def test_below_its_feature_level_a_piece_is_refused() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", few(range(20), 8))
 def test_whatever_happens_each_command_is_applied_once(seed: int) -> None:
     """Leaders change between pieces, callers repeat their requests, and a follower restarts from
     snapshots that hold some pieces."""

@@ -17,6 +17,7 @@ from tests.state.access.school import APP, School
 from tests.state.harness import Log
 from tests.state.metrics.lessons import ROOM, Lesson, counts
 from tests.state.snapshot_checks import check_frozen, check_restored, restored, whole
+from tests.support.quick_run import few
 
 WINDOW_IDLE_MS = 900_000
 
@@ -253,7 +254,7 @@ def busy(seed: int) -> Lesson:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", few(range(4), 2))
 def test_snapshots_around_deletions(seed: int) -> None:
     lesson = busy(seed)
     source = random.Random(seed)
@@ -263,7 +264,7 @@ def test_snapshots_around_deletions(seed: int) -> None:
 
 
 @pytest.mark.uncounted
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", few(range(4), 2))
 def test_a_restored_machine_knows_of_the_deletion(seed: int) -> None:
     lesson = busy(seed)
     assert lesson.machine.deletion_index > 0

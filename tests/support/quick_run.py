@@ -1,4 +1,7 @@
-"""A plain `pytest` runs the quick tests; one that names tests, or has `--all`, slow ones too."""
+"""The three tiers: `pytest` runs the quick tests, `--all` adds `slow` ones, `make long` the rest.
+
+A run that names tests includes those marked `slow` or `long`.
+"""
 
 from __future__ import annotations
 
@@ -80,6 +83,10 @@ def pytest_addoption(parser):
     parser.addoption("--all", action="store_true", help="run the slow tests too")
 
 
+def pytest_configure(config):
+    config.addinivalue_line("markers", "long: a repetition that `pytest --all` and CI leave out")
+
+
 def names_tests(config):
     """Returns whether the user has chosen tests, also by starting pytest in their folder."""
     option = config.option
@@ -90,6 +97,10 @@ def names_tests(config):
 
 def is_quick(config):
     return not config.option.all and not names_tests(config)
+
+
+def runs_repetitions(config):
+    return bool(os.environ.get("GAIA_LONG")) or names_tests(config)
 
 
 @pytest.hookimpl(wrapper=True)
@@ -143,8 +154,14 @@ def pytest_collection_modifyitems(config, items):
         if not SLOW.isdisjoint((item.path, *item.path.parents)):
             item.add_marker(pytest.mark.slow)
     if is_quick(config):
-        config.hook.pytest_deselected(items=[i for i in items if i.get_closest_marker("slow")])
-        items[:] = [item for item in items if not item.get_closest_marker("slow")]
+        deselect(config, items, lambda item: item.get_closest_marker("slow"))
+    if not runs_repetitions(config):
+        deselect(config, items, lambda item: item.get_closest_marker("long"))
+
+
+def deselect(config, items, is_left_out):
+    config.hook.pytest_deselected(items=[item for item in items if is_left_out(item)])
+    items[:] = [item for item in items if not is_left_out(item)]
 
 
 def category_lines(stats):

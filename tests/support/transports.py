@@ -4,6 +4,7 @@ The fixture `transport` sets GAIA_TRANSPORT, which the helpers of tests, real pe
 follow. If that variable is set for the whole run, each test runs once, on that transport.
 
 The other end-to-end tests run once, on peers of both transports; with GAIA_LONG=1 on each in turn.
+In services/ and e2e/, CI makes the second run only for `TRANSPORT_SPECIFIC`.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ import pytest
 
 from gaia_grpc.http2.choice import AUTO, GRPCIO, NGHTTP2, TRANSPORTS, VARIABLE, choose_transport
 from gaia_grpc.testing.process import PeerProcess
-from tests.support.quick_run import TESTS
+from tests.support.quick_run import TESTS, deselect, runs_repetitions
 
 FOLDERS = (TESTS / "services", TESTS / "transport")
 FIXTURES = {"log_name", "cluster"}
@@ -35,7 +36,14 @@ ONCE = (
     "test_a_copy_of_the_protos_compiles_alone", "test_the_examples_do_not_repeat_a_stored_refusal",
 )  # fmt: skip
 """These are costly, and about what the state or the manual says. Others make the same calls.
-The test of conformance runs both transports side by side."""
+The test of conformance chooses its own transports."""
+TRANSPORT_SPECIFIC = (
+    "e2e/test_hosts.py", "services/streams/test_stream.py", "services/test_binding.py",
+    "services/test_flat_path.py", "services/test_interceptor.py", "services/test_keepalive.py",
+    "services/test_limits.py", "services/test_renewal.py", "services/test_response_budget.py",
+    "services/test_trailers.py", "services/test_undelivered.py",
+)  # fmt: skip
+"""Each transport has its own code for what these test, so their second run is no repetition."""
 
 
 def is_mixed(path):
@@ -96,8 +104,19 @@ def is_needed(item):
     return given.get("log_name", log_name) == log_name and not any(at in item.nodeid for at in ONCE)
 
 
-def pytest_collection_modifyitems(items):
+def is_repetition(item):
+    name = item.nodeid.removeprefix("tests/")
+    return (
+        parameters(item).get("transport") == NGHTTP2
+        and name.startswith(("services/", "e2e/"))
+        and not name.startswith(TRANSPORT_SPECIFIC)
+    )
+
+
+def pytest_collection_modifyitems(config, items):
     items[:] = filter(is_needed, items)
+    if not runs_repetitions(config) and not os.environ.get(VARIABLE):
+        deselect(config, items, is_repetition)
 
 
 @pytest.fixture(autouse=True)

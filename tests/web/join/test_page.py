@@ -23,6 +23,7 @@ from gaia_grpc.web.access import load_tokens
 from gaia_grpc.web.doors.passes import Pass, Seal
 from gaia_grpc.web.join.codes import scan_path
 from tests.support.ports import free_port
+from tests.support.quick_run import few
 from tests.web.browser import find_violations, open_browser, visit
 from tests.web.join.room import FREE, NUMBER, ON, TEXT, WICKED, join_in, open_room, pick
 from tests.web.lesson import app_site, until
@@ -462,7 +463,7 @@ async def test_the_preview_and_the_old_practice_link_send_and_keep_nothing(schoo
         assert (calls, await stored(page)) == ([], "[{},{}]")
 
 
-@pytest.mark.parametrize("language", ["de", "en", "es"])
+@pytest.mark.parametrize("language", few(["de", "en", "es"], 2))
 async def test_everybody_can_use_each_screen_at_320_px(school, language):
     room = await open_room(school.client, names=["Ben", "Carla", "W" * 60])
     await school.client.joining.take(room.code, room.id, room.students["Carla"], "k" * 16)
