@@ -1,14 +1,10 @@
-"""Fixtures for all tests, and the settings of `make race`."""
+"""Fixtures for all tests."""
 
 from __future__ import annotations
 
-import asyncio
 import gc
 import os
-import random
-import sys
-from collections.abc import Callable, Generator, Mapping
-from typing import Any
+from collections.abc import Generator
 
 import coverage
 import hypothesis
@@ -20,6 +16,7 @@ pytest_plugins = [
     "tests.support.quick_run",
     "tests.support.forked_peers",
     "tests.support.loop_errors",
+    "tests.support.race_loop",
     "tests.support.skips",
     "tests.support.times",
     "tests.support.transports",
@@ -46,7 +43,6 @@ WARNING_FILTERS = (
     "ignore:coroutine '_handle_rpc' was never awaited:RuntimeWarning",
 )
 """In pyproject.toml they would stop a foreign pytest or plugin before it restarts in `.venv`."""
-RACE_SEED = os.environ.get("GAIA_RACE_SEED", "")
 
 
 @pytest.fixture(scope="module")
@@ -94,45 +90,3 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
     finally:
         if counting is not None:
             counting._collector.resume()
-
-
-# --- make race --------------------------------------------------------------------------------
-
-
-class ShuffledTasksLoop(asyncio.SelectorEventLoop):
-    """Runs the task steps that are ready in a seeded random order.
-
-    Only steps of tasks change places among themselves: the order of plain callbacks is promised by
-    asyncio (transports rely on it), the order of tasks is not, and code must not rely on it.
-    """
-
-    _ready: Any
-
-    def __init__(self, seed: str) -> None:
-        super().__init__()
-        self._order = random.Random(seed)
-
-    def _run_once(self) -> None:
-        ready = self._ready
-        # By position: grpc's threads append (call_soon_threadsafe) while this one looks.
-        places = [
-            place
-            for place in range(len(ready))
-            if isinstance(getattr(ready[place]._callback, "__self__", None), asyncio.Task)
-        ]
-        if len(places) > 1:
-            steps = [ready[place] for place in places]
-            self._order.shuffle(steps)
-            for place, step in zip(places, steps, strict=True):
-                ready[place] = step
-        super()._run_once()  # type: ignore[misc]  # private in typeshed; there is no public hook
-
-
-if RACE_SEED:
-    sys.setswitchinterval(1e-6)
-
-    def pytest_asyncio_loop_factories(
-        config: pytest.Config, item: pytest.Item
-    ) -> Mapping[str, Callable[[], asyncio.AbstractEventLoop]]:
-        """Each test's loop shuffles by the seed and the test's own name."""
-        return {"shuffled": lambda: ShuffledTasksLoop(f"{RACE_SEED}:{item.nodeid}")}

@@ -48,6 +48,11 @@ def follows_another(cluster: LocalCluster, name: str, than: str) -> bool:
     return cluster.drivers[name].status().leader_id not in ("", than)
 
 
+def leads(cluster: LocalCluster, name: str) -> bool:
+    status = cluster.drivers[name].status()
+    return status.role is RoleName.LEADER and status.writable
+
+
 def others(cluster: LocalCluster, *names: str) -> list[str]:
     return [name for name in sorted(cluster.drivers) if name not in names]
 
@@ -162,7 +167,9 @@ async def test_b25_no_change_before_the_leader_has_committed_in_its_term(tmp_pat
             await cluster.drivers[leader].remove_peer(second, timeout_s=1)
         with pytest.raises(GaiaError):
             await removing
-        # The others chose a new leader that never heard of it, so the old one takes it back.
+        # The others choose a new leader that never heard of it, so the old one takes it back.
+        # Elections count ticks, so the timeout above does not prove that they have done so.
+        await until(lambda: any(leads(cluster, name) for name in others(cluster, leader)))
         cluster.network.heal()
         await cluster.leader()
         await cluster.agree()

@@ -34,6 +34,14 @@ def taken() -> Iterator[socket.socket]:
         yield holder
 
 
+async def assert_served(host: str, port: int) -> None:
+    """Waits for the server's first byte. asyncio leaks a socket if its server stops before that."""
+    reader, writer = await asyncio.open_connection(host, port)
+    assert await reader.read(1)
+    writer.close()
+    await writer.wait_closed()
+
+
 @pytest.mark.parametrize("host", ["127.0.0.1", "localhost"])
 async def test_a_used_port_is_refused_whatever_its_name(
     server: grpc.aio.Server,
@@ -77,7 +85,7 @@ async def test_a_name_is_bound_by_all_addresses_that_the_machine_has(
     assert await bind(server, f"school:{port}", "client address") == port
     await server.start()
     for host in ("127.0.0.1", "127.0.0.2"):
-        socket.create_connection((host, port)).close()
+        await assert_served(host, port)
 
 
 async def test_a_free_port_is_the_same_for_all_addresses_of_a_name(
@@ -90,7 +98,7 @@ async def test_a_free_port_is_the_same_for_all_addresses_of_a_name(
     port = await bind(server, "school:0", "client address")
     await server.start()
     for host in ("127.0.0.1", "127.0.0.2"):
-        socket.create_connection((host, port)).close()
+        await assert_served(host, port)
 
 
 async def test_an_address_of_another_machine_is_refused_at_once(

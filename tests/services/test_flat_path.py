@@ -120,6 +120,7 @@ async def test_a_short_deadline_ends_no_other_call(early_answers):
         assert late in (CODE.UNKNOWN, CODE.DEADLINE_EXCEEDED)
 
 
+@pytest.mark.ordered_tasks
 async def test_calls_with_other_deadlines_keep_their_order():
     calls = [(enqueue(), {"timeout": TIMEOUT_S * (1 + number % 2)}) for number in range(8)]
     async with serve_peer() as peer:

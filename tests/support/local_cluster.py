@@ -132,9 +132,9 @@ class LocalCluster:
         """Ends one peer without notice to the others."""
         driver = self.drivers.pop(name)
         if driver.inbound.peer is not None:
-            await driver.inbound.peer.stop(1.0)
+            await driver.inbound.peer.stop(PATIENCE_S)
         await driver._transport.close()
-        await driver._disk.close(1.0)
+        await driver._disk.close(PATIENCE_S)
         self.directories.pop(name).close()
 
     async def close(self) -> None:

@@ -6,7 +6,7 @@ import pytest
 
 from gaia_grpc.tls.ports import PeerCredentials
 from gaia_grpc.transport.options import TransportOptions
-from tests.transport.peers import Cluster, Peer
+from tests.transport.peers import Cluster, Peer, options_with
 
 
 @pytest.fixture
@@ -21,7 +21,7 @@ async def cluster() -> AsyncIterator[Cluster]:
     ) -> list[Peer]:
         """`tls` returns the credentials of a peer with that uuid."""
         made = [
-            Peer(name, options or TransportOptions(), tls(f"uuid-{name}") if tls else None)
+            Peer(name, options or options_with(), tls(f"uuid-{name}") if tls else None)
             for name in "abcde"[:count]
         ]
         peers.extend(made)

@@ -37,6 +37,13 @@ from tests.support.patience import PATIENCE_S
 from tests.transport.snapshots import Snapshots
 
 WAIT_S = PATIENCE_S
+LONG_TIMEOUTS = ("vote", "connect", "closing", "keepalive", "snapshot_open", "snapshot_chunk")
+
+
+def options_with(**changes) -> TransportOptions:
+    """Returns options whose timeouts outlast a stalled machine, except those that a test sets."""
+    timeouts = {f"{name}_timeout_ms": int(WAIT_S * 1_000) for name in LONG_TIMEOUTS}
+    return TransportOptions(**(timeouts | changes))
 
 
 @dataclass(kw_only=True)

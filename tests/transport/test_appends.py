@@ -19,11 +19,11 @@ from gaia_grpc.raft.types import Index, NodeId, Term
 from gaia_grpc.transport import servicer
 from gaia_grpc.transport.api import PeerTransport
 from gaia_grpc.transport.links import end_task
-from gaia_grpc.transport.options import TransportOptions, server_arguments
+from gaia_grpc.transport.options import server_arguments
 from gaia_grpc.transport.port_probe import refuses_connections
 from gaia_grpc.transport.wire import hello_to_proto
 from tests.support.served_peer import eventually
-from tests.transport.peers import WAIT_S, Cluster, Peer
+from tests.transport.peers import WAIT_S, Cluster, Peer, options_with
 
 A, B = NodeId("a"), NodeId("b")
 
@@ -202,11 +202,7 @@ async def test_an_absent_follower_is_reported_and_old_frames_are_dropped(cluster
 
 
 async def test_a_full_queue_drops_and_counts(cluster: Cluster) -> None:
-    options = TransportOptions(
-        max_queue_frames=5,
-        max_queue_size_bytes=1_000,
-        connect_timeout_ms=int(WAIT_S * 1_000),  # a connection that fails empties the queue
-    )
+    options = options_with(max_queue_frames=5, max_queue_size_bytes=1_000)
     a, b, c = await cluster(3, options)
     for number in range(20):
         a.append("b", round_number=number)

@@ -21,8 +21,7 @@ from gaia_grpc.transport.api import (
     ForwardFailure,
     ReadIndexGrant,
 )
-from gaia_grpc.transport.options import TransportOptions
-from tests.transport.peers import WAIT_S, Cluster, Peer
+from tests.transport.peers import WAIT_S, Cluster, Peer, options_with
 
 B = NodeId("b")
 WAIT_MS = int(WAIT_S * 1_000)
@@ -46,7 +45,7 @@ async def test_commands_and_reads_are_answered(cluster: Cluster) -> None:
 
 
 async def test_answers_find_their_callers_in_any_order(cluster: Cluster) -> None:
-    a, b = await cluster(2, TransportOptions(max_frame_calls=7, max_frame_size_bytes=500))
+    a, b = await cluster(2, options_with(max_frame_calls=7, max_frame_size_bytes=500))
     gates = [asyncio.Event() for _ in range(100)]
 
     async def gated(call: ForwardedCall) -> ForwardedOutcome:
@@ -145,7 +144,7 @@ async def test_calls_of_a_follower_that_is_gone_are_cancelled(cluster: Cluster) 
 
 
 async def test_calls_in_flight_are_bounded_on_both_sides(cluster: Cluster) -> None:
-    a, b = await cluster(2, TransportOptions(max_forwards_in_flight=3))
+    a, b = await cluster(2, options_with(max_forwards_in_flight=3))
     b.recorder.on_call = never
     asked = [asyncio.create_task(ask(a, b"command")) for _ in range(5)]
     await b.recorder.until(lambda: len(b.recorder.calls) == 3)

@@ -19,11 +19,10 @@ from gaia_grpc.common.addresses import split_address
 from gaia_grpc.raft.messages import AppendResponse, Envelope, SnapshotRequest
 from gaia_grpc.raft.types import NodeId, Term
 from gaia_grpc.transport.links import ACCEPTED, reason_of
-from gaia_grpc.transport.options import TransportOptions
 from gaia_grpc.transport.snapshot_stream import STORED_KEY
 from gaia_grpc.transport.wire import hello_to_proto
 from gaia_grpc.transport.wire_calls import offer_to_proto
-from tests.transport.peers import WAIT_S, Cluster, Peer
+from tests.transport.peers import WAIT_S, Cluster, Peer, options_with
 from tests.transport.snapshots import META, Sink
 
 A, B = NodeId("a"), NodeId("b")
@@ -121,7 +120,7 @@ async def test_a_stranger_and_a_silent_caller_install_nothing(cluster: Cluster) 
 
 
 async def test_a_sender_that_falls_silent_is_given_up(cluster: Cluster) -> None:
-    a, b = await cluster(2, TransportOptions(snapshot_chunk_timeout_ms=50))
+    a, b = await cluster(2, options_with(snapshot_chunk_timeout_ms=50))
     async with grpc.aio.insecure_channel(b.address) as channel:
         call = raft_pb2_grpc.RaftServiceStub(channel).InstallSnapshot(timeout=WAIT_S)
         await call.write(offer(a))
@@ -153,7 +152,7 @@ def request(peer: Peer, term: int = 4) -> None:
 
 
 async def test_a_receiver_that_crashes_meanwhile_gets_the_rest_afterwards(cluster: Cluster) -> None:
-    a, b = await cluster(2, TransportOptions(snapshot_chunk_size_bytes=1_000))
+    a, b = await cluster(2, options_with(snapshot_chunk_size_bytes=1_000))
     a.recorder.content = Random(3).randbytes(20_500)
     reached = asyncio.Event()
 
@@ -180,7 +179,7 @@ async def test_a_receiver_that_crashes_meanwhile_gets_the_rest_afterwards(cluste
 
 async def test_a_slow_receiver_holds_the_sender_back(cluster: Cluster) -> None:
     """The sender stops a few MiB ahead, so the snapshot is never in memory as a whole."""
-    a, b = await cluster(2, TransportOptions(snapshot_chunk_timeout_ms=WAIT_S * 1000))  # type: ignore[arg-type]  # whole
+    a, b = await cluster(2)
     a.recorder.content = bytes(64 << 20)
     go_on = asyncio.Event()
 
@@ -203,13 +202,7 @@ async def test_a_slow_receiver_holds_the_sender_back(cluster: Cluster) -> None:
 
 @pytest.mark.slow
 async def test_a_snapshot_outlasts_a_link_that_delays_pings(cluster: Cluster) -> None:
-    options = TransportOptions(
-        keepalive_interval_ms=200,
-        keepalive_timeout_ms=200,
-        ping_timeout_ms=200,
-        snapshot_open_timeout_ms=60_000,
-        snapshot_chunk_timeout_ms=60_000,
-    )
+    options = options_with(keepalive_interval_ms=200, keepalive_timeout_ms=200, ping_timeout_ms=200)
     a, b = await cluster(2, options)
     flows, relays = asyncio.Event(), []
 
@@ -243,7 +236,7 @@ async def test_a_snapshot_outlasts_a_link_that_delays_pings(cluster: Cluster) ->
 async def test_entries_and_heartbeats_pass_a_snapshot(cluster: Cluster) -> None:
     """The receiver stores a chunk only after it has got an entry that was sent later. Meanwhile the
     sender fills the connection with the next chunks."""
-    a, b = await cluster(2, TransportOptions(snapshot_chunk_timeout_ms=WAIT_S * 1000))  # type: ignore[arg-type]  # whole
+    a, b = await cluster(2)
     a.recorder.content = bytes(24 << 20)
     passed = 0
 

@@ -14,15 +14,14 @@ from gaia_grpc.errors import SnapshotRefusedError, StorageFullError, Unavailable
 from gaia_grpc.raft.messages import Envelope, SnapshotRequest
 from gaia_grpc.raft.types import NodeId, SnapshotMeta, Term
 from gaia_grpc.transport.api import InboundHandler, PeerTransport
-from gaia_grpc.transport.options import TransportOptions
 from tests.support.memory_transport import MemoryHub, MemoryNetwork
-from tests.transport.peers import WAIT_S, Cluster, Recorder
+from tests.transport.peers import WAIT_S, Cluster, Recorder, options_with
 from tests.transport.snapshots import META, NEWER, Sink
 
 A, B, C = NodeId("a"), NodeId("b"), NodeId("c")
 CHUNK_SIZE_BYTES = 4_096
 CONTENT = Random(5).randbytes(3 * CHUNK_SIZE_BYTES + 100)
-OPTIONS = TransportOptions(snapshot_chunk_size_bytes=CHUNK_SIZE_BYTES)
+OPTIONS = options_with(snapshot_chunk_size_bytes=CHUNK_SIZE_BYTES)
 
 
 @dataclass

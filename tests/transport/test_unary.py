@@ -26,9 +26,8 @@ from gaia_grpc.raft.messages import (
 )
 from gaia_grpc.raft.types import Index, NodeId, Term
 from gaia_grpc.transport.api import ForwardedCall, IdentifyRequest
-from gaia_grpc.transport.options import TransportOptions
 from gaia_grpc.transport.wire import hello_to_proto
-from tests.transport.peers import WAIT_S, Cluster, Peer
+from tests.transport.peers import WAIT_S, Cluster, Peer, options_with
 
 A, B, C = NodeId("a"), NodeId("b"), NodeId("c")
 
@@ -61,13 +60,14 @@ async def test_votes_and_pre_votes_are_asked_and_answered(cluster: Cluster) -> N
 async def test_a_vote_that_is_not_answered_ends_and_a_late_answer_is_dropped(
     cluster: Cluster,
 ) -> None:
-    a, b = await cluster(2, TransportOptions(vote_timeout_ms=1_000))
+    a, b = await cluster(2, options_with(vote_timeout_ms=1_000))
     b.recorder.answering = False
-    send(a, B, 4, VoteRequest(Index(9), Term(3)))
-    await b.recorder.until(lambda: len(b.recorder.envelopes) == 1)
     assert a.transport is not None
     assert b.transport is not None
-    await a.transport._links[B].unary.join(WAIT_S)
+    async with asyncio.timeout(WAIT_S):
+        while not b.recorder.envelopes:  # on a stalled machine, a request expires before it arrives
+            send(a, B, 4, VoteRequest(Index(9), Term(3)))
+            await a.transport._links[B].unary.join(2 * WAIT_S)
     while not b.transport.stats()[A].dropped:  # b hears of the end a little later than a
         send(b, A, 4, VoteResponse(True))
         await asyncio.sleep(0.01)
@@ -85,7 +85,7 @@ async def test_an_answer_of_another_term_is_delivered_as_it_is(cluster: Cluster)
 
 
 async def test_a_peer_that_is_just_coming_up_still_votes(cluster: Cluster) -> None:
-    a, b = await cluster(2, TransportOptions(vote_timeout_ms=int(WAIT_S * 1_000)))
+    a, b = await cluster(2)
     await b.stop()
     send(a, B, 4, VoteRequest(Index(9), Term(3)))
     await asyncio.sleep(0.05)
@@ -95,9 +95,7 @@ async def test_a_peer_that_is_just_coming_up_still_votes(cluster: Cluster) -> No
 
 
 async def test_votes_in_flight_are_bounded(cluster: Cluster) -> None:
-    a, b = await cluster(
-        2, TransportOptions(max_votes_in_flight=3, vote_timeout_ms=int(WAIT_S * 1_000))
-    )
+    a, b = await cluster(2, options_with(max_votes_in_flight=3))
     b.recorder.answering = False
     for term in range(1, 11):
         send(a, B, term, VoteRequest(Index(9), Term(3)))

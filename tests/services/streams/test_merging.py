@@ -38,6 +38,9 @@ from tests.support.streamed_calls import (
     streaming,
 )
 
+# Which calls share a command, and in which order, follows from the order of their tasks.
+pytestmark = pytest.mark.ordered_tasks
+
 
 @pytest.fixture
 async def served() -> AsyncIterator[ServedPeer]:
