@@ -65,6 +65,8 @@ NEEDS_LINUX = (
             "client/test_systems.py::test_metrics_spool_and_worker_need_nothing",
             "http2/test_floods.py",
             "node/test_snapshots.py::test_download_that_is_given_up_while_it_begins",
+            "services/test_monitoring.py::test_the_page_has_what_the_peer_did",
+            "services/test_monitoring.py::test_the_rules_and_the_dashboard_ask_only",
             "testing/test_cluster.py::test_a_cluster_goes_away_with_everything",
             "testing/test_cluster.py::test_peers_do_not_outlive_a_killed_test_run",
             "testing/test_harness.py::test_the_first_test_of_the_manual_passes",
