@@ -57,6 +57,12 @@ class Peer:
                 plain["gaia-retry-after-ms"] = trailers["gaia-retry-after-ms"].isdecimal()
             return {"status": error.code().name, "reason": info.reason, "trailers": plain}
 
+    def expect_refusal(self, reason: str, method: str, request: dict[str, Any]) -> None:
+        """Causes a refusal, whose message is part of the state hash."""
+        found = self.attempt(method, request)
+        if found.get("reason") != reason:
+            raise ValueError(f"{method} was not refused with {reason}: {found}")
+
     def set(self, settings: dict[str, str]) -> None:
         changes = [{"name": name, "value": value} for name, value in settings.items()]
         self.ask("ClusterService/UpdateSettings", {"changes": changes})

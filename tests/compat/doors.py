@@ -4,8 +4,8 @@ doors.toml      the doors' file with every key, and the files that it names
 tokens.json     the secret file
 sdk             the built scripts, and index.ts with the exported types
 static          the scripts of the students' page
-doors.json      passes, a ticket for a name, the files of "Save as a table", and each request and
-                message of `doors_requests.py` with its answer
+doors.json      passes, a ticket for a name, printed personal links, the files of "Save as a table",
+                and each request and message of `doors_requests.py` with its answer
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from gaia_grpc.web.signin.config import load_doors
 from tests.compat import doors_requests
 from tests.compat.calls import Peer
 from tests.compat.interface import field_names, pack
-from tests.compat.releases import RestoredCluster, Stored, read_json
+from tests.compat.releases import RestoredCluster, SecureCluster, Stored, read_json
 from tests.compat.workload_sets import HOLD_KEY, QUESTIONS
 from tests.support.doors import fetch
 from tests.web.lesson import app_site
@@ -99,7 +99,7 @@ yet. `buf breaking` holds the names of the first."""
 
 @dataclass(frozen=True)
 class Doors:
-    """A web process on the files of a release, with a peer on its backup."""
+    """A web process on the files of a release, with peers on its backup or its directories."""
 
     cluster: Cluster
     web: WebProcess
@@ -119,6 +119,17 @@ class Doors:
         asked, headers = {**ids, "lifetimeS": 12 * 3_600}, {"Gaia-School": school}
         answer = await fetch(self.web, "/passes", asked, self.token("all-apps"), headers=headers)
         return answer.json["pass"]
+
+    async def print_links(self) -> dict[str, str]:
+        """Returns the personal link of each student, as the teacher's page prints it."""
+        action = {"type": "act", "do": "issue_links", "address": "https://gaia.oak.example"}
+        _, *printed = await self.talk([action | {"classroom_id": f"home-{run}"} for run in (1, 2)])
+        return {each["student_id"]: each["url"] for page in printed for each in page["links"]}
+
+    async def open_link(self, url: str) -> dict[str, Any]:
+        response = await fetch(self.web, "/join/link", {"link": url.partition("#link=")[2]})
+        assert response.status == 200, response.body
+        return response.json
 
     async def ask(self, request: dict[str, Any]) -> dict[str, Any]:
         """Returns what a client relies on in the answer to a request over HTTP."""
@@ -146,7 +157,9 @@ class Doors:
 
 
 @contextmanager
-def open_doors(stored: Stored, folder: Path) -> Iterator[Doors]:
+def open_doors(
+    stored: Stored, folder: Path, peers: type[SecureCluster] = RestoredCluster
+) -> Iterator[Doors]:
     """Starts the doors on a copy of `folder`. A local site stands in for provider and LMS."""
     with ExitStack() as stack:
         copy = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gaia-doors-")))
@@ -157,7 +170,7 @@ def open_doors(stored: Stored, folder: Path) -> Iterator[Doors]:
         served["/.well-known/openid-configuration"] = "application/json", json.dumps(discovery)
         file = copy / "doors.toml"
         file.write_text(file.read_text("utf-8").replace(OTHERS, origin), "utf-8")
-        cluster = stack.enter_context(RestoredCluster(stored, environment=stored.clock))
+        cluster = stack.enter_context(peers(stored, environment=stored.clock))
         # The stored file names the ports of the recording.
         door = read_json(stored.folder / "files" / "door.json")
         (copy / "door.json").write_text(json.dumps(door | {"addresses": cluster.addresses}))
@@ -206,6 +219,8 @@ def record_doors(stored: Stored, archive: Path) -> None:
             found = asyncio.run(_use(doors))
             for made in ("tokens.json", "own-key.pem"):
                 shutil.copy(doors.web.secret_file.with_name(made), kept)
+        with open_doors(stored, kept, SecureCluster) as doors:  # a restore revokes all links
+            found["links"] = asyncio.run(_use_links(doors))
         found["meaning"] = meaning_of(kept / "doors.toml")
         (kept / "doors.json").write_text(json.dumps(found, indent=1), "utf-8")
         pack(kept, archive)
@@ -236,6 +251,14 @@ async def _join(doors: Doors) -> dict[str, Any]:
     taking = {"ticket": ticket, "key": HOLD_KEY}
     taken = (await fetch(doors.web, "/join/take", taking)).json
     return {"hold": JOINER, "class": offer["class"], "taking": taking, "pass": taken["pass"]}
+
+
+async def _use_links(doors: Doors) -> dict[str, Any]:
+    """Returns each student's link, and what a device stores when it opens the link."""
+    return {
+        student_id: {"url": url, "opened": await doors.open_link(url)}
+        for student_id, url in (await doors.print_links()).items()
+    }
 
 
 async def _save_tables(doors: Doors) -> list[tuple[dict[str, Any], str]]:

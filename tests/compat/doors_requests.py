@@ -14,6 +14,7 @@ import gaia
 
 from tests.compat.calls import Peer
 from tests.compat.interface import GIFT, SET_FILE, TABLE, TABLE_FILE
+from tests.compat.workload_homework import DUE_AFTER_MS
 from tests.compat.workload_roles import LMS_SITE, UNUSED_SECRET
 from tests.compat.workload_sets import HOLD_KEY, OPEN_SET, QUESTIONS, own_classes
 
@@ -25,6 +26,7 @@ PAGES = (
     "/signin /signin/offered /signin/start /signin/done /xapi/about /lti/keys /lti/launch.js "
     "/lti/login?iss=https://moodle.oak.example&client_id=Xy12&login_hint=7 /lti/launch "
     "/join /sets/lab-2 /sets/lab-2/s-000000000007 /edit/lab-2 /projector/lab-2 /names /names/lab-2 "
+    "/results/home-2 /links/home-2 "
     f"/lti/board /lti/preview /lti/register/{UNUSED_SECRET} /lti/register/unknown "
     f"/lti/login?iss={LMS_SITE}&client_id=sakai&login_hint=7 "
     f"/lti/login?iss={LMS_SITE}&client_id=unknown&login_hint=7"
@@ -55,6 +57,7 @@ def requests() -> list[dict[str, Any]]:
         {"method": "POST", "path": "/join/names", "body": {"code": "BBBBBBBB"}},
         {"method": "POST", "path": "/join/names", "body": {"code": "B"}},
         {"method": "POST", "path": "/join/take", "body": {"ticket": "none", "key": HOLD_KEY}},
+        {"method": "POST", "path": "/join/link", "body": {"link": "WRONG.LINK"}},
         {"method": "POST", "path": "/join/place", "body": {"questionId": "q"}, "by": "all-apps"},
     ]
     for kind, empty in (("proto", ""), ("grpc-web+proto", "00" * 5)):
@@ -115,7 +118,8 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
     alerts = peer.ask("AlertService/ListAlerts", {"filter": live})["alerts"]
     alert = {"alert_id": alerts[-1]["alert_id"], **teacher}
     answer = peer.ask("AnswerService/ListAnswers", room)["answers"][0]
-    lab = {"classroom_id": "lab-2"}
+    lab, home = {"classroom_id": "lab-2"}, {"classroom_id": "home-2"}
+    past = peer.ask("AnswerService/ListSets", home)["sets"][0]
     first_set = peer.ask("AnswerService/ListSets", lab)["sets"][0]
     ice, first_question_id = {"set_id": first_set["set_id"], **lab}, first_set["question_ids"][0]
     topics = {
@@ -151,6 +155,11 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
             **teacher,
         },
         "export_set": ice,
+        "read_results": home,
+        "export_results": {"time_zone": "UTC", **home},
+        "issue_links": {"address": "https://gaia.oak.example", **home},
+        "find_copies": {"classroom_ids": ["workshop-2"], **ice},
+        "assign_set": {"due_ms": first_set["open_ms"] + DUE_AFTER_MS, **ice},
         "read_set": {"name": SET_FILE, "data": _encoded(GIFT)},
         "read_names": {"name": "names.txt", "data": _encoded("Ana Berg\nBen\n"), "others": ["Ben"]},
         "write_set": {"title": "Ice", "questions": QUESTIONS},
@@ -177,6 +186,7 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
     ]
     return [
         *({"type": "subscribe", "topic": name, **fields} for name, fields in topics.items()),
+        {"type": "subscribe", "topic": "set", "set_id": past["set_id"], **home},
         *(
             {"type": "act", "do": name, "request_id": name, **more}
             for name, more in (*other_forms, *actions.items())

@@ -58,6 +58,7 @@ TABLES = (
     "lessons student child-20",
     "questions list class-2",
     "answers list class-2",
+    "sets results home-1",
 )
 """Commands with --csv, whose headings are written down."""
 OUTPUTS = (
@@ -122,9 +123,9 @@ OUTPUTS = (
     "lessons end room-2",
     "questions put class-2 why Why? --reference Because. --point reason --hint Think. --app math",
     "answers submit class-2 why So. --student child-21 --app math --wait 0",
-    "answers mark class-2 correct w-000000000020",
+    "answers mark class-2 correct w-000000000023",
     "worker evaluate --classroom class-2",
-    "answers undo class-2 w-000000000020",
+    "answers undo class-2 w-000000000023",
     "questions delete class-2 why --yes",
     "classrooms show lab-1",
     "classrooms export-student learner-10",
@@ -135,10 +136,24 @@ OUTPUTS = (
     "sets list lab-1",
     *(f"sets {verb} lab-1 s-000000000001" for verb in ("show", "export", "close", "open", "copy")),
     "sets delete lab-1 s-000000000001 --yes",
+    f"sets import lab-1 {SET_FILE} --pick 1",
+    "sets list home-1",
+    "classrooms export-student moved-1",
+    "schedules list",
+    "schedules put nightly --type report --every 1d --payload term",
+    *(f"schedules {verb} nightly" for verb in ("pause", "resume", "trigger", "delete")),
+    "tasks pause report --reason holidays --for 1h",
+    "tasks resume report",
+    "tasks output t-000000000046",
+    "tasks cancel --type bulk-1 --dry-run",
+    "tasks cancel --type bulk-1 --yes",
+    "tasks requeue --type bulk-1 --state cancelled --yes",
+    "tasks delete --type bulk-2 --yes",
 )
 """Commands whose JSON is written down, in this order, on the restored backup of the folder."""
 ONLY_JSON = ("classrooms export-student",)
 """These have no --json."""
+CSV_BY_DEFAULT = ("sets results",)
 
 
 # --- the command line -----------------------------------------------------------------------------
@@ -216,7 +231,8 @@ def _fields_of_benchmark(command: str) -> list[str]:
 
 def heading_of(command: str, addresses: typing.Sequence[str]) -> list[str]:
     """Runs a command with --csv on a cluster."""
-    return next(csv.reader(_run([*command.split(), "--csv"], addresses).splitlines()))
+    flags = [] if command.startswith(CSV_BY_DEFAULT) else ["--csv"]
+    return next(csv.reader(_run([*command.split(), *flags], addresses).splitlines()))
 
 
 def _run(words: list[str], addresses: typing.Sequence[str]) -> str:
@@ -275,6 +291,7 @@ REPLICA = {
     "tls_cert": "own.pem",
     "tls_key": "own.key",
     "traces": True,
+    "transport": "grpcio",
 }
 """The keys that `PEER` lacks or excludes."""
 

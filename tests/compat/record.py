@@ -46,6 +46,8 @@ from tests.compat.releases import HERE, PEERS, Stored, lasting_certificates, shi
 from tests.compat.skips import DAY_MS, FIRST_DAY, skip_around
 from tests.compat.workload import LESSON_START_MS, Workload
 from tests.compat.workload_devices import Devices
+from tests.compat.workload_homework import Homework
+from tests.compat.workload_queue import Queue
 from tests.compat.workload_roles import Roles, copy_with_token
 from tests.compat.workload_sets import Sets
 
@@ -271,7 +273,7 @@ def work_and_ask(cluster: Cluster, backup: Path) -> dict[str, Any]:
         return {"refusals": refusals, **summary(cluster, questions(leader))}
 
 
-def ask_for_reads(peer: Peer, *parts: type[Sets | Devices]) -> list[dict[str, Any]]:
+def ask_for_reads(peer: Peer, *parts: type[Any]) -> list[dict[str, Any]]:
     return [
         {"method": method, "request": request, "answers": [peer.ask(method, request)]}
         for part in parts
@@ -282,7 +284,7 @@ def ask_for_reads(peer: Peer, *parts: type[Sets | Devices]) -> list[dict[str, An
 
 def questions(peer: Peer, *, secure: bool = False) -> list[dict[str, Any]]:
     """Asks for everything that can be read; returns each call with its answer."""
-    asked = ask_for_reads(peer, Sets, Devices)
+    asked = ask_for_reads(peer, Sets, Devices, Homework, Queue)
 
     def ask(method: str, **request: Any) -> dict[str, Any]:
         answer = peer.ask(method, request)

@@ -48,6 +48,8 @@ WITH_SETS = releases_with("skips.tar.xz")
 """The releases from 0.4.0 on, with sets, the students' page, sealed set-ups and all roles."""
 WITH_DEVICES = WITH_SETS[:-1]
 """The releases from 0.5.0 on, with remembered devices, places, trailers and the service config."""
+WITH_LINKS = WITH_DEVICES[:-1]
+"""The releases from 0.6.0 on, with schedules, pauses, output, results, homework and links."""
 
 
 def read_json(path: Path) -> Any:
@@ -138,7 +140,9 @@ class Stored:
                     continue
                 if restored and method == "SchoolService/ListSchools":
                     recorded = [{"schools": each["schools"]} for each in recorded]
-                # A restore ends all codes, holds and places.
+                # A restore ends all codes, holds, places and personal links.
+                if restored and method in ("JoinService/ListLinks", "JoinService/LookUpLink"):
+                    continue
                 if restored and call["request"].keys() & {"code", "hold_key", "with_places"}:
                     continue
                 if restored and method == "JoinService/GetJoin":
@@ -176,18 +180,25 @@ LASTING = {
     "LessonService/ListLessons": ("lessons", "classroom_id start_ms totals"),
     "AnswerService/ListQuestions": ("questions", "question_id text references rubric hint"),
     "AnswerService/ListAnswers": ("answers", "answer_id student_id text mark proposal"),
-    "AnswerService/ListSets": ("sets", "set_id title state question_ids decimal_comma"),
+    "AnswerService/ListSets": ("sets", "set_id title state question_ids decimal_comma due_ms"),
     "AnswerService/GetSet": ("questions", "question_id kind text choices references number hint"),
     "JoinService/GetJoin": ("members", "student_id name"),
     "AccessService/ListLms": ("systems", "lms_id registration"),
+    "AnswerService/ListResults": ("results", "set_id student_id score questions reopened"),
+    "TaskService/ListSchedules": ("schedules", "name task interval cron time_zone missed_runs"),
+    "TaskService/GetQueueStats": ("pauses", "task_type reason"),
+    "TaskService/WatchOutput": ("", "claim_token offset data"),
 }
-"""For some methods, the records in the answer and those of their fields that stay as they are."""
+"""For some methods, the records in the answer and those of their fields that stay as they are.
+
+Without a name, the response itself is the record."""
 
 
 def lasting(method: str, answer: dict[str, Any]) -> list[dict[str, Any]]:
     name, fields = LASTING[method]
-    records = answer[name] if isinstance(answer[name], list) else [answer[name]]
-    return [{field: record[field] for field in fields.split()} for record in records]
+    found = answer.get(name, []) if name else answer  # earlier releases lack some lists and fields
+    records = found if isinstance(found, list) else [found]
+    return [{field: each[field] for field in fields.split() if field in each} for each in records]
 
 
 def by_name(answer: dict[str, Any]) -> dict[str, Any]:

@@ -131,8 +131,9 @@ def test_more_than_before_is_no_loss() -> None:
 
 def test_every_released_configuration_file_and_variable_works(released: dict[str, Any]) -> None:
     for each in released["configurations"]:
-        config = load(each["file"], each["variables"])
-        if config["transport"] == AUTO:  # the client port has what it had; see transport.md
+        config, was = load(each["file"], each["variables"]), each["config"].get("transport")
+        # Before 0.6.0 the default was grpcio, which the client port still has; see transport.md.
+        if config["transport"] == AUTO and "transport" not in each["file"] and was == GRPCIO:
             config["transport"] = GRPCIO
         assert list(differences(each["config"], config)) == []
 

@@ -18,13 +18,22 @@ from playwright.async_api import expect
 
 from gaia_grpc.testing.proxy import Proxy
 from tests.compat.interface import unpack
-from tests.compat.releases import HERE, NEWEST, WITH_DEVICES, WITH_SETS, read_json, releases_with
+from tests.compat.releases import (
+    HERE,
+    NEWEST,
+    WITH_DEVICES,
+    WITH_LINKS,
+    WITH_SETS,
+    read_json,
+    releases_with,
+)
 from tests.support.doors import fetch, open_doors
 from tests.support.pages import ROOT
 from tests.support.ports import free_port
 from tests.web.browser import open_browser
 from tests.web.join.room import FREE, NUMBER, ON, TEXT, open_room
 from tests.web.lesson import Lesson, app_site, flush, stored, until
+from tests.web.support import open_socket
 
 pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
 
@@ -316,3 +325,20 @@ async def test_a_device_that_a_release_has_remembered_shows_its_answers(lesson, 
     await page.goto(f"{lesson.doors.web.origin}/join#{code}")
     await choose_name(page, "Carla")
     await expect(page.locator("main")).to_contain_text("That it floats")
+
+
+@pytest.mark.parametrize("folder", WITH_LINKS, indirect=True, scope="module")
+async def test_a_device_that_has_opened_a_personal_link_keeps_its_name_and_text(lesson, folder):
+    room = await open_room(lesson.doors.client, [FREE])
+    async with open_socket(lesson.doors.web) as socket:
+        request = {"classroom_id": room.id, "address": lesson.doors.web.origin}
+        await socket.send(type="act", id="a", do="issue_links", **request)
+        links = (await socket.receive("done"))["links"]
+    [url] = [each["url"] for each in links if each["student_id"] == room.students["Carla"]]
+    page = await open_students_page(lesson, folder, urlsplit(url).fragment)
+    await expect(page.get_by_role("heading")).to_have_text(FREE.text)
+    await page.get_by_role("textbox").fill("half a thought")
+
+    await upgrade_page(page)
+    await expect(page.locator("header")).to_contain_text("Not Carla?")
+    await expect(page.get_by_role("textbox")).to_have_value("half a thought")

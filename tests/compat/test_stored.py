@@ -52,7 +52,7 @@ def restored(stored: Stored) -> Iterator[Cluster]:
 
 
 def test_each_release_has_its_record() -> None:
-    assert RELEASES[-5:] == ["0.5.0", "0.4.0", "0.3.0", "0.2.0", "0.1.0"]
+    assert RELEASES[-6:] == ["0.6.0", "0.5.0", "0.4.0", "0.3.0", "0.2.0", "0.1.0"]
     assert releases_with("secure.tar.xz") == releases_with("cell.tar.xz") == RELEASES[:-1]
     assert releases_with("doors.tar.xz") == releases_with("machine.tar.xz") == RELEASES[:-2]
     assert releases_with("skips.tar.xz") == RELEASES[:-3]

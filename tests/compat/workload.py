@@ -20,6 +20,8 @@ from gaia.task.v1 import task_pb2
 
 from tests.compat.calls import Peer
 from tests.compat.workload_devices import Devices
+from tests.compat.workload_homework import Homework
+from tests.compat.workload_queue import Queue
 from tests.compat.workload_sets import Sets
 from tests.compat.workload_term import Term
 
@@ -78,6 +80,8 @@ class Workload:
         Term(self, self._number).run()
         Sets(self._peer, self._number).run()
         Devices(self._peer, self._number).run()
+        Homework(self._peer, self._number).run(self.wait)
+        Queue(self._peer, self._number).run(self)
         self.reach_bounds()
         self.forget()
         self.wait_for_reports()
@@ -200,6 +204,8 @@ class Workload:
             (load, rosters),
             ("AnswerService/PutSet", {"title": "Ice", **other}),
             ("AnswerService/DeleteSet", {"set_id": "s-000000000001", **other}),
+            ("AnswerService/AssignSet", {"set_id": "s-000000000001", "due_ms": 0, **other}),
+            ("JoinService/IssueLinks", other),
             ("JoinService/OpenJoin", other),
             ("JoinService/CloseJoin", other),
             ("JoinService/FreeNames", {"everybody": True, **other}),

@@ -19,6 +19,8 @@ from gaia_grpc.testing import Cluster
 from tests.compat.calls import Peer
 from tests.compat.releases import read_json
 from tests.compat.workload import Workload
+from tests.compat.workload_homework import imported
+from tests.compat.workload_queue import LEAP_DAY
 from tests.compat.workload_sets import HOLD_KEY, OPEN_SET, OTHER_KEY, changed, hand_in, in_group
 
 ROOM = {"classroom_id": "studio"}
@@ -140,8 +142,12 @@ class Roles:
             yield "AnswerService/MarkAnswers", mark
             yield "AnswerService/MarkAnswers", {"teacher_id": "own-teacher", **mark}
             yield "AnswerService/RemoveAnswers", student | chosen
+            yield "AnswerService/ImportResults", imported(student_id, ice)
+            yield "AnswerService/AssignSet", {"close_student_id": student_id, **chosen}
+            yield "JoinService/IssueLinks", {"replace_student_ids": [student_id], **ROOM}
             yield from self._of_an_alert(student, f"app-{ice['set_id']}")
         yield "AnswerService/LeadSet", {"paused": True, **chosen}
+        yield "AnswerService/AssignSet", {"shows_right_answers": True, **chosen}
         yield "JoinService/ConfirmNames", ROOM
         places = [{"place": {"student_id": each, "online": True, **ROOM}} for each in STUDENTS]
         yield "AnswerService/ReportPlaces", {"reporter_id": "web", "places": places}
@@ -224,6 +230,7 @@ class Roles:
         yield "SessionService/Heartbeat", {"incarnation": 1, **session}
         yield "TaskService/ClaimTasks", {"task_types": [kind], **session}
         yield "TaskService/ExtendClaim", done
+        yield "TaskService/WriteOutput", {"data": "SWNl", **done}
         mark = {"answer_id": "w-000000000002", "proposal": {"marker": "MARKER_MODEL"}}
         mark["proposal"]["verdict"] = "VERDICT_WRONG"
         yield "AnswerService/ReportMarks", {"marks": [mark], **done}
@@ -232,6 +239,7 @@ class Roles:
         yield "TaskService/ReleaseTask", released
         yield "TaskService/CancelTask", {"task_id": released["task_id"]}
         yield "TaskService/RequeueTask", {"task_id": released["task_id"]}
+        yield from self._of_the_queue(kind)
         yield "LockService/RenewLock", {"lease": "86400s", **lock}
         yield "LockService/ReleaseLock", lock
         yield "SessionService/DeregisterSession", {"incarnation": 1, **session}
@@ -239,11 +247,28 @@ class Roles:
         yield "ClusterService/ConfirmSkips", {}
         yield "ClusterService/TakeBackSkips", {}
 
+    def _of_the_queue(self, kind: str) -> Iterator[Call]:
+        """One schedule is the operator's, and the role tries to make another."""
+        tasks = {"task_type": kind}
+        schedule = {"name": kind, "task": tasks, **LEAP_DAY}
+        self._ask("TaskService/PutSchedule", schedule=schedule)
+        yield "TaskService/SetSchedulePaused", {"name": kind, "paused": True}
+        yield "TaskService/TriggerSchedule", {"name": kind}
+        yield "TaskService/PutSchedule", {"schedule": schedule}
+        yield "TaskService/DeleteSchedule", {"name": kind}
+        yield "TaskService/PutSchedule", {"schedule": schedule | {"name": f"own-{kind}"}}
+        yield "TaskService/PauseTaskType", {"reason": "a wrong rubric", **tasks}
+        yield "TaskService/ResumeTaskType", tasks
+        yield "TaskService/BulkUpdateTasks", {"action": "BULK_ACTION_CANCEL", "filter": tasks}
+
     def rights(self) -> dict[str, list[Any]]:
         """Returns for each role calls that change nothing, each with its outcome."""
         ice, _, code = self._begin_lesson()
         student = {"student_id": OUTSIDE, **ROOM}
         key = {"app_name": "gaia", "answer_key": ice["question_ids"][1]}
+        self._ask("JoinService/IssueLinks", **ROOM)
+        link = self._ask("JoinService/ListLinks", **ROOM)["links"][-1]
+        streamed = self._ask("TaskService/ListTasks", task_type="streamed-1")["tasks"][0]
         reads: list[Call] = [
             ("AccessService/ListLms", {}),
             ("AccessService/ListLms", {"id_prefixes": ["sakai:"]}),
@@ -260,6 +285,11 @@ class Roles:
             ("JoinService/GetJoin", ROOM),
             ("JoinService/LookUpCode", {"code": code}),
             ("JoinService/GetHold", {"hold_key": HOLD_KEY, **student}),
+            ("AnswerService/ListResults", ROOM),
+            ("JoinService/ListLinks", ROOM),
+            ("JoinService/LookUpLink", {"link_id": link["link_id"]}),
+            ("TaskService/ListSchedules", {"page_size": 1}),
+            ("TaskService/WatchOutput", {"task_id": streamed["task_id"]}),
         ]
         found = {}
         for name, denied in self._denied.items():

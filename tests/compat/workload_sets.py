@@ -50,10 +50,7 @@ class Sets:
         return self._peer.ask(method, self._room | request)
 
     def _refuse(self, reason: str, method: str, **request: Any) -> None:
-        """Causes a refusal, whose message is part of the state hash."""
-        found = self._peer.attempt(method, self._room | request)
-        if found.get("reason") != reason:
-            raise ValueError(f"{method} was not refused with {reason}: {found}")
+        self._peer.expect_refusal(reason, method, self._room | request)
 
     def run(self) -> None:
         self.fill_classroom()
