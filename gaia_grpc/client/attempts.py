@@ -104,7 +104,7 @@ class TaskHandler:
 
     @cached_property
     def is_async(self) -> bool:
-        """Whether the handler runs on the loop; a plain function gets a thread of its own."""
+        """Whether the handler starts on the loop; any other callable gets a thread of its own."""
         return inspect.iscoroutinefunction(self.function)
 
     @cached_property
@@ -148,6 +148,8 @@ class Attempt:
         self._handler = handler
         self._counters = counters
         self._interrupted = False
+        self._on_loop = handler is not None and handler.is_async
+        """Whether the handler can be cancelled. A plain one can once it returns an awaitable."""
         self._overrun: TimeoutError | None = None
         self._work: asyncio.Future[Any] | None = None
         self._thread: asyncio.Future[Any] | None = None
@@ -168,8 +170,7 @@ class Attempt:
     @property
     def is_stuck_in_thread(self) -> bool:
         """Whether the handler is a plain function that still runs. Nothing can cancel it."""
-        threaded = self._handler is not None and not self._handler.is_async
-        return threaded and self._work is not None and not self._work.done()
+        return not self._on_loop and self._work is not None and not self._work.done()
 
     @property
     def still_running(self) -> asyncio.Future[Any] | None:
@@ -184,7 +185,7 @@ class Attempt:
     def interrupt(self) -> None:
         """Cancels the handler because the worker stops; the task goes back to the queue."""
         self._interrupted = True
-        if self._work is not None and self._handler is not None and self._handler.is_async:
+        if self._work is not None and self._on_loop:
             self._work.cancel()
 
     async def run(self, *, verify: bool) -> None:
@@ -245,7 +246,7 @@ class Attempt:
         try:
             if not await any_ends(ends, None if timeout_s is None else timeout_s - unguarded_s):
                 self._overrun = TimeoutError(f"the handler ran longer than {handler.timeout_s:g} s")
-                if handler.is_async:
+                if self._on_loop:
                     work.cancel()
                     await any_ends(ends, CLEAN_UP_S)
         finally:
@@ -282,8 +283,13 @@ class Attempt:
                 return await handler.function(argument)
             self._thread = in_thread(handler.function, argument, name=f"task {self.task.task_id}")
             self._thread.add_done_callback(discard_outcome)
-            result = await asyncio.shield(self._thread)
-            return await result if inspect.isawaitable(result) else result
+            try:
+                result = await asyncio.shield(self._thread)
+            except asyncio.CancelledError:
+                self._thread.add_done_callback(_close_coroutine)
+                raise
+            self._on_loop = inspect.isawaitable(result)
+            return await result if self._on_loop else result
         except SystemExit as leaving:  # it would end the worker and all other handlers
             raise RuntimeError(f"the handler called for an exit: {leaving!r}") from leaving
 
@@ -500,6 +506,12 @@ def discard_outcome(future: asyncio.Future[Any]) -> None:
     """Reads the error of a finished future, which asyncio would otherwise log."""
     if not future.cancelled():
         future.exception()
+
+
+def _close_coroutine(thread: asyncio.Future[Any]) -> None:
+    """Closes a coroutine that was returned too late, or Python would warn of a missing `await`."""
+    if not thread.cancelled() and not thread.exception() and inspect.iscoroutine(thread.result()):
+        thread.result().close()
 
 
 async def any_ends(futures: set[asyncio.Future[Any]], timeout_s: float | None) -> bool:

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Coroutine, Generator
 from contextvars import ContextVar
-from typing import Any, TypeAlias
+from typing import Any, NoReturn, TypeAlias
 
 from gaia.task.v1 import task_pb2
 
@@ -214,20 +215,62 @@ class Job(JobView):
 
 
 class BlockingJob(JobView):
-    """The job of a plain function, which runs in a thread."""
+    """The job of a plain function, which runs in a thread.
+
+    If the function returns an awaitable, as a decorator around an `async` function does, that runs
+    on the worker's event loop with the same job.
+    """
 
     @names_bad_arguments
-    def checkpoint(self, data: bytes, *, progress: float | None = None) -> None:
-        """See `Job.checkpoint`. Blocks until the data is stored."""
+    def checkpoint(self, data: bytes, *, progress: float | None = None) -> Any:
+        """See `Job.checkpoint`. Blocks until the data is stored. In a coroutine, await it."""
+        loop = _running_loop()
+        if loop is self._claim.loop:
+            return Job(self._claim).checkpoint(data, progress=progress)
         self.raise_if_lost()
         if progress is not None:
             self.progress(progress)
         storing = self._claim.extend(data, timeout=CHECKPOINT_TIMEOUT_S)
         asyncio.run_coroutine_threadsafe(storing, self._claim.loop).result()
+        # In a loop of the handler's own, callers may await the call or rely on its blocking.
+        return None if loop is None else _Finished()
 
     def wait(self, seconds: Seconds) -> bool:
-        """Sleeps until the time is over or the claim is lost; returns whether it is lost."""
-        return self._claim.lost.wait(to_seconds(seconds))
+        """Sleeps until the time is over or the claim is lost; returns whether it is lost.
+
+        Raises:
+            FailedPreconditionError: the caller runs on the worker's event loop, and would block it.
+        """
+        timeout_s = to_seconds(seconds)
+        if timeout_s != 0 and _running_loop() is self._claim.loop:
+            raise FailedPreconditionError(
+                "job.wait in a coroutine would block the worker's event loop: use "
+                "`await asyncio.sleep(...)`, which is cancelled if the claim is lost"
+            )
+        return self._claim.lost.wait(timeout_s)
+
+
+def _running_loop() -> asyncio.AbstractEventLoop | None:
+    try:
+        return asyncio.get_running_loop()
+    except RuntimeError:
+        return None
+
+
+class _Finished(Coroutine[Any, Any, None]):
+    """A coroutine with nothing to do. Unlike a native one, it doesn't warn if nobody awaits it."""
+
+    def __await__(self) -> Generator[Any, Any, None]:
+        yield from ()
+
+    def send(self, value: object, /) -> NoReturn:
+        raise StopIteration
+
+    def throw(self, error: Any, value: Any = None, traceback: Any = None, /) -> NoReturn:
+        raise error
+
+    def close(self) -> None:
+        pass
 
 
 AnyJob: TypeAlias = Job | BlockingJob
