@@ -14,6 +14,7 @@ from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
 from gaia_grpc.cli.output import counted, print_json, print_note
+from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.task_view import parse_state
 from gaia_grpc.client._bulk import update_all
 from gaia_grpc.errors import ConfigError, GaiaError, UnavailableError
@@ -81,6 +82,8 @@ def run_bulk(
         action=action, filter=tasks, reason=reason, dry_run=True
     )
     done = ask(cluster, lambda peer: peer.tasks.BulkUpdateTasks, request, COUNT_TIMEOUT_S)
+    if school := SCHOOL.get():
+        print_note(f"only tasks whose account is {school} match, not all that this school enqueued")
     if tasks.task_id and not done.count:
         raise ConfigError(f"{tasks.task_id} is unfinished or unknown, or the options exclude it")
     matching = counted(done.count, "task")

@@ -28,6 +28,7 @@ from gaia_grpc.cli.output import (
     print_table,
     time_text,
 )
+from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.task_view import show_task
 from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, DomainError
@@ -96,6 +97,13 @@ def requeue_tasks(
 
     If a task can't be requeued, the command says why, continues with the others and exits with 1.
     """
+    if failed and (school := SCHOOL.get()):
+        # ListTasks, which finds the dead letters, is not restricted to a school.
+        raise ConfigError(
+            "--failed does not go with --school or GAIA_SCHOOL: it would also requeue other "
+            f"schools' tasks. Use --state failed for the tasks whose account is {school}, or name "
+            "the tasks. For all dead letters of a cell, give its --cluster and no school"
+        )
     if failed and dry_run and not (task_ids or with_dependents):
         failed, state = False, state or "failed"
     if task_ids or failed:  # scripts for 0.5.0 may pass empty values

@@ -23,6 +23,7 @@ from gaia_grpc.cli.output import (
     print_table,
     printable,
 )
+from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.task_view import pause_text
 
 app = typer.Typer(
@@ -142,6 +143,7 @@ def pause_type(
     )
     pause = ask(cluster, lambda peer: peer.tasks.PauseTaskType, request).pause
     (print_json if json_output else show_pause)(pause)
+    _warn_of_other_schools()
     by_type = task_pb2.GetQueueStatsRequest(by_type=True)
     types = ask(cluster, lambda peer: peer.tasks.GetQueueStats, by_type).types
     if all(each.task_type != task_type for each in types):
@@ -160,6 +162,12 @@ def resume_type(
         print_json(pause)
     else:
         print(f"{pause.task_type} is resumed")
+    _warn_of_other_schools()
+
+
+def _warn_of_other_schools() -> None:
+    if school := SCHOOL.get():
+        print_note(f"this applies to all schools in the cell of {school}: they share the queue")
 
 
 def show_pause(pause: task_pb2.TaskTypePause) -> None:

@@ -9,6 +9,7 @@ import pytest
 
 from gaia_grpc.cli import bulk
 from gaia_grpc.client import connect_blocking, new_task, task_filter
+from gaia_grpc.errors import TaskFailedError
 from tests.support.local_cluster import until
 
 
@@ -71,6 +72,39 @@ def test_a_bulk_action_asks_first_and_covers_only_what_it_has_counted(gaia, clie
 )
 def test_an_empty_filter_and_options_that_would_be_ignored_are_refused(gaia, words):
     assert gaia("tasks", *words.split())[:2] == (2, "")
+
+
+def test_a_requeue_for_a_school_never_covers_the_tasks_of_another(gaia, client, monkeypatch):
+    def dead():
+        listed = gaia("tasks", "dead", "--type", "shared", "--json")[1]
+        return sorted(each["account"] for each in json.loads(listed).get("tasks", []))
+
+    assert gaia("schools", "put", "oak")[0] == 0
+    worker = client.worker(name="failing")
+    worker.task("shared")(lambda job: 1 / 0)
+    with worker:
+        for account in ("oak", "elm", "elm"):
+            assert gaia("budgets", "set", account, "5")[0] == 0
+            with pytest.raises(TaskFailedError):
+                client.tasks.result(client.tasks.enqueue("shared", account=account, max_retries=0))
+    for more in ((), ("--dry-run",), ("--with-dependents",), ("--type", "shared", "--yes")):
+        code, printed, error = gaia("tasks", "requeue", "--failed", "--school", "oak", *more)
+        assert (code, printed, "--state failed" in error) == (2, "", True)
+    monkeypatch.setenv("GAIA_SCHOOL", "oak")
+    assert gaia("tasks", "requeue", "--failed")[0] == 2
+    assert dead() == ["elm", "elm", "oak"]
+    _, printed, note = gaia("tasks", "requeue", "--state", "failed", "--dry-run")
+    assert (printed, "whose account is oak" in note) == ("would requeue 1 task\n", True)
+    assert gaia("tasks", "requeue", "--state", "failed", "--yes")[1] == "requeued 1 task\n"
+    assert dead() == ["elm", "elm"]
+
+
+def test_a_pause_for_a_school_warns_that_it_applies_to_all_schools(gaia):
+    assert gaia("schools", "put", "oak")[0] == 0
+    for school in ((), ("--school", "oak")):
+        for command in (("pause", "common", "--reason", "a bug"), ("resume", "common")):
+            code, _, note = gaia("tasks", *command, *school)
+            assert (code, "all schools" in note) == (0, bool(school))
 
 
 def test_a_requeue_says_what_it_has_skipped(gaia, client):
