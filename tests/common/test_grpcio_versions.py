@@ -26,7 +26,7 @@ sys.modules["grpc._grpcio_metadata"] = types.SimpleNamespace(__version__="{UNTES
 """
 
 
-@pytest.mark.parametrize("version", [UNTESTED, "1.78.0", "1.8.0", "2.80.0", "1.86.0rc1", "dev0"])
+@pytest.mark.parametrize("version", [UNTESTED, "1.83.2", "1.8.0", "2.84.0", "1.86.0rc1", "dev0"])
 async def test_an_untested_version_gets_neither_patch(monkeypatch, version):
     monkeypatch.setattr(grpc, "__version__", version)
     server = accepting.create_server(Passing(), [])
@@ -36,7 +36,7 @@ async def test_an_untested_version_gets_neither_patch(monkeypatch, version):
         assert "add_reader" not in vars(loop)
 
 
-@pytest.mark.parametrize("version", ["1.80.0", "1.86.12"])
+@pytest.mark.parametrize("version", ["1.84.0", "1.86.12"])
 def test_a_tested_version_includes_its_bug_fix_releases(monkeypatch, version):
     monkeypatch.setattr(grpc, "__version__", version)
     assert grpcio_versions.is_tested()
@@ -54,7 +54,7 @@ def test_the_doctor_warns_only_of_an_untested_version(monkeypatch, capsys):
         main(["doctor", "--cluster", f"127.0.0.1:{free_port()}", "--timeout", "0.1", "--json"])
         return [each for each in json.loads(capsys.readouterr().out) if each["subject"] == "grpcio"]
 
-    assert findings("1.80.0") == []
+    assert findings("1.84.0") == []
     [found] = findings(UNTESTED)
     assert (found["well"], found["warning"], UNTESTED in found["text"]) == (True, True, True)
 
