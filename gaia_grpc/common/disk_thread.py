@@ -66,6 +66,8 @@ class DiskThread:
             async with asyncio.timeout(timeout_s):
                 await self._ended.wait()
         except TimeoutError:
+            if self._ended.is_set() or not self._thread.is_alive():
+                return True  # the loop was stalled, not the disk
             for future in list(self._waiting):
                 _settle(future, None, StorageFailedError("the disk does not answer"))
             return False

@@ -107,7 +107,8 @@ class LogWriter:
             async with asyncio.timeout(timeout_s):
                 await self._ended.wait()
         except TimeoutError:
-            return False
+            # The loop may have been stalled, not the disk.
+            return self._ended.is_set() or not self._thread.is_alive()
         return True
 
     @property
