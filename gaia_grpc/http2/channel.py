@@ -16,8 +16,9 @@ import grpc
 from grpc import ChannelConnectivity as State
 
 from gaia_grpc import __version__
-from gaia_grpc.common.addresses import find_hosts, split_address
+from gaia_grpc.common.addresses import split_address
 from gaia_grpc.common.channels import SHUFFLE
+from gaia_grpc.common.resolver import resolve
 from gaia_grpc.http2.client_call import ClientCall
 from gaia_grpc.http2.connection import REFUSED_STREAM, Connection
 from gaia_grpc.http2.headers import Header
@@ -228,8 +229,10 @@ class Channel:
 
     async def _connect(self) -> None:
         try:
+            # Outside the deadline: the system may need all of it to get past one name server.
+            hosts = await resolve(self._address)
             async with asyncio.timeout(self._connect_s):
-                self._current = await self._open()
+                self._current = await self._open(hosts)
         except (OSError, ValueError) as error:  # the latter for a name that no host can have
             self._failure = f"{NOT_CONNECTED}: {self._address}: {_describe(error)}"
             self._set_state(State.TRANSIENT_FAILURE)
@@ -247,9 +250,8 @@ class Channel:
         for call in waiting:
             self.start(call)
 
-    async def _open(self) -> _ClientConnection:
+    async def _open(self, hosts: list[str]) -> _ClientConnection:
         """Tries each address of the name, each for its share of the time."""
-        hosts = await find_hosts(self._address)
         *firsts, last = random.sample(hosts, len(hosts)) if self._shuffles else hosts
         for host in firsts:
             try:

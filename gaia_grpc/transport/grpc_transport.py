@@ -16,6 +16,7 @@ import grpc
 from gaia.raft.v1 import raft_pb2 as pb
 from gaia.raft.v1 import raft_pb2_grpc
 
+from gaia_grpc.common.resolver import prefetch
 from gaia_grpc.errors import IdentityRefusedError, InvalidArgumentError, UnavailableError, invariant
 from gaia_grpc.raft.messages import (
     AppendRequest,
@@ -185,6 +186,7 @@ class GrpcTransport:
         self._links = dict(sorted(self._links.items()))
 
     def _open_link(self, peer: NodeId, address: str, inbound: InboundHandler) -> _Link:
+        prefetch(address)  # a follower may first need it for an election
         peer_uuid = self._peer_uuid(peer, inbound)
         channel = self._channels.open(address, peer_uuid)
         stub = raft_pb2_grpc.RaftServiceStub(channel)

@@ -6,7 +6,8 @@ import asyncio
 import contextlib
 import errno
 
-from gaia_grpc.common.addresses import find_hosts, split_address
+from gaia_grpc.common.addresses import split_address
+from gaia_grpc.common.resolver import resolve
 
 _WAIT_S = 0.1
 _PAUSES_S = (0.0, 0.001, 0.002, 0.005, 0.012, 0.0)
@@ -21,7 +22,7 @@ async def refuses_connections(address: str) -> bool:
     """
     port = split_address(address)[1]
     try:
-        hosts = await find_hosts(address)
+        hosts = await resolve(address)
     except OSError:
         return False
     answers = [await _refuses(host, port) for host in hosts]

@@ -14,12 +14,13 @@ import uvloop
 from grpc import ChannelConnectivity, StatusCode
 
 from gaia_grpc.client.rpc_errors import UNREACHABLE, to_gaia_error
+from gaia_grpc.common import resolver
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.errors import NotFoundError, OutcomeUnknownError
-from gaia_grpc.http2 import channel as channels
 from gaia_grpc.http2.choice import GRPCIO, NGHTTP2, open_channel
 from gaia_grpc.services.port.error_table import find_row, to_wire
 from gaia_grpc.testing import free_ports
+from gaia_grpc.transport.port_probe import refuses_connections
 from tests.http2 import frames as f
 from tests.http2.interop import SERVICE, Stub, serving
 from tests.support.patience import PATIENCE_S
@@ -196,13 +197,40 @@ async def test_each_address_of_a_name_is_tried_and_the_name_is_resolved_again(mo
             raise hosts
         return hosts
 
-    monkeypatch.setattr(channels, "find_hosts", find_hosts)
+    monkeypatch.setattr(resolver, "find_hosts", find_hosts)
     async with serving() as service:
         address = service.address.replace("127.0.0.1", "peer.invalid")
         async with open_channel(NGHTTP2, address, CONNECT_OPTIONS) as channel:
             failure = to_gaia_error(await error_of(Stub(channel).Unary(b"")))
             assert (failure.instance_reason, failure.message[-12:]) == (UNREACHABLE, "unknown name")
             assert await Stub(channel).Unary(b"1", wait_for_ready=True) == b"\0"
+
+
+async def test_a_slow_name_server_does_not_use_up_the_time_to_connect(monkeypatch):
+    async def find_hosts(address):
+        await asyncio.sleep(0.1)
+        raise socket.gaierror(socket.EAI_NONAME, "the second name server's response")
+
+    monkeypatch.setattr(resolver, "find_hosts", find_hosts)
+    options = [("grpc.min_reconnect_backoff_ms", 1)]
+    async with open_channel(NGHTTP2, "peer.invalid:1", options) as channel:
+        assert "second name server" in (await error_of(Stub(channel).Unary(b""))).details()
+
+
+async def test_channels_and_probes_use_the_last_address_while_no_name_server_responds(monkeypatch):
+    found = [["127.0.0.1"]]
+
+    async def find_hosts(address):
+        return found.pop() if found else await asyncio.Future()
+
+    monkeypatch.setattr(resolver, "find_hosts", find_hosts)
+    async with serving() as service:
+        address = service.address.replace("127.0.0.1", "peer.invalid")
+        for _ in range(2):
+            async with open_channel(NGHTTP2, address, CONNECT_OPTIONS) as channel:
+                assert await Stub(channel).Unary(b"1", timeout=PATIENCE_S) == b"\0"
+    # A probe that times out on a busy machine proves nothing.
+    assert any([await refuses_connections(address) for _ in range(3)])
 
 
 async def test_a_channel_connects_after_all_tasks_were_cancelled():
