@@ -168,7 +168,7 @@ coverage: ## run the tests and show covered lines in htmlcov/
 	@$(PY) -m coverage report --format=total | sed 's/^/total %: /'
 	@echo "open htmlcov/index.html"
 
-race: setup ## run the tests in Python's debug mode, with very frequent thread switches (RACE_SEED=n)
+race: setup ## run the tests in debug mode, with shuffled tasks and a stalled event loop (RACE_SEED=n)
 	@PYTHONDEVMODE=1 PYTHONWARNINGS=error PYTHONASYNCIODEBUG=1 GAIA_RACE_SEED=$(or $(RACE_SEED),1) \
 	  PYTHONPATH="$(CURDIR)/tests/support/race" $(PY) -X dev -W error $(ALL_TESTS) $(ARGS)
 
