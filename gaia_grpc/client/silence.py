@@ -134,15 +134,15 @@ class _WaitingReads:
     """The reads that wait for a change at one peer. One task checks for all of them."""
 
     def __init__(self) -> None:
-        self._watches: set[SilenceWatch] = set()
+        self._watches: dict[SilenceWatch, None] = {}
         self._task: asyncio.Task[None] | None = None
 
     def add(self, watch: SilenceWatch) -> None:
-        self._watches.add(watch)
+        self._watches[watch] = None
         self._task = self._task or asyncio.ensure_future(self._check())
 
     def discard(self, watch: SilenceWatch) -> None:
-        self._watches.discard(watch)
+        self._watches.pop(watch, None)
         if not self._watches and self._task is not None:
             self._task.cancel()
             self._task = None

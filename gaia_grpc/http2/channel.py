@@ -69,7 +69,7 @@ class _ClientConnection(Connection):
 
     def connection_made(self, transport: Any) -> None:
         super().connection_made(transport)
-        self._channel.connections.add(self)
+        self._channel.connections[self] = None
         if self.tls is None:
             self.start()
         else:
@@ -114,7 +114,7 @@ class _ClientConnection(Connection):
 
     def connection_lost(self, error: Exception | None) -> None:
         super().connection_lost(error)
-        self._channel.connections.discard(self)
+        self._channel.connections.pop(self, None)
         self.closed.set()
 
 
@@ -124,7 +124,7 @@ class Channel:
     def __init__(self, address: str, options: Options, tls: ClientTls | None = None) -> None:
         self.limits = Limits.from_options(options, window_bytes=WINDOW_BYTES)
         self.state = State.IDLE
-        self.connections: set[_ClientConnection] = set()
+        self.connections: dict[_ClientConnection, None] = {}
         """Also those that only finish their calls."""
         self.inflating = asyncio.Lock()
         self._address, self._tls = address, tls

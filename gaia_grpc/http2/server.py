@@ -54,7 +54,7 @@ class Server:
         self.plain = plain
         self.hold = hold
         """Counts the responses of `plain`, which pass no interceptor."""
-        self.connections: set[ServerConnection] = set()
+        self.connections: dict[ServerConnection, None] = {}
         self.handshakes = Pacer()
         self.calls = Pacer()
         """Starts and cancels handlers."""
@@ -176,7 +176,7 @@ class Server:
             self.note_limit("max_handshakes", oldest)
             del self._ungreeted[oldest]
             oldest.abort()
-        self.connections.add(connection)
+        self.connections[connection] = None
         self._ungreeted[connection] = None
         self._is_empty.clear()
         return True
@@ -188,7 +188,7 @@ class Server:
         return is_first
 
     def forget(self, connection: ServerConnection) -> None:
-        self.connections.discard(connection)
+        self.connections.pop(connection, None)
         self._ungreeted.pop(connection, None)
         if not self.connections:
             self._is_empty.set()

@@ -77,7 +77,7 @@ class NodeDriver:
         self._directory = directory
         self._transport = transport
         self._clock = clock or SystemClock()
-        self._draw_timeout = draw_timeout or random.Random().randint
+        self._draw_timeout = draw_timeout or random.SystemRandom().randint
         self._on_state_loaded = on_state_loaded
         self._topics = TopicBoard()
         self._disk = DiskThread(SNAPSHOT_THREAD)

@@ -77,7 +77,7 @@ async def to_server(reads, idle):
         await Socket(ServerConnection(server, None), idle).feed([f.PREFACE, *reads])
         await server.stop(None)
     assert [each for each in logs if each["log_level"] == "error"] == []
-    assert (server.buffered_bytes, server.running_bytes, server.connections) == (0, 0, set())
+    assert (server.buffered_bytes, server.running_bytes, server.connections) == (0, 0, {})
     assert service.cancelled == len(service.contexts)
     return len(service.contexts)
 

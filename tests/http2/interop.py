@@ -120,4 +120,4 @@ async def serving(
     finally:
         await server.stop(None)
     if transport == NGHTTP2:
-        assert (server.buffered_bytes, server.running_bytes, server.connections) == (0, 0, set())
+        assert (server.buffered_bytes, server.running_bytes, server.connections) == (0, 0, {})

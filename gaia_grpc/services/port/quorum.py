@@ -38,7 +38,7 @@ class Quorum:
         self._consensus = consensus
         self._timer: asyncio.TimerHandle | None = None
         self._was_lost = False
-        self._on_loss: set[Callable[[], None]] = set()
+        self._on_loss: dict[Callable[[], None], None] = {}
 
     @property
     def is_lost(self) -> bool:
@@ -66,7 +66,8 @@ class Quorum:
         self._was_lost = True
         if self.is_lost:
             while self._on_loss:
-                self._on_loss.pop()()
+                end, _ = self._on_loss.popitem()
+                end()
 
     def check(self, context: Context) -> None:
         """Refuses a caller who would rather ask another peer than wait for a leader."""
@@ -95,11 +96,11 @@ class Quorum:
         """Calls `end` once if the quorum is lost during the block."""
         if self.is_lost:
             raise no_quorum()
-        self._on_loss.add(end)
+        self._on_loss[end] = None
         try:
             yield
         finally:
-            self._on_loss.discard(end)
+            self._on_loss.pop(end, None)
 
     @asynccontextmanager
     async def required(self, error: Callable[[], GaiaError] = no_quorum) -> AsyncIterator[None]:
