@@ -53,13 +53,20 @@ class FinalState:
 
 async def read_final_state(cluster: Cluster) -> FinalState:
     """Asks every peer; all of them have applied every acknowledged write."""
-    final = FinalState()
-    final.hash_index = await cluster.aio.wait_applied_equal()
-    newest = 0
+    index, hashes = await cluster.aio.wait_applied_equal(), {}
     for node_id in cluster.node_ids:
-        status = await asyncio.to_thread(cluster.status, node_id, at_index=final.hash_index)
-        final.hashes[node_id] = status.state_hash.hex()
-        async with grpc.aio.insecure_channel(cluster.address(node_id), options=OPTIONS) as channel:
+        status = await asyncio.to_thread(cluster.status, node_id, at_index=index)
+        hashes[node_id] = status.state_hash.hex()
+    final = await read_peers({node_id: cluster.address(node_id) for node_id in cluster.node_ids})
+    final.hash_index, final.hashes = index, hashes
+    return final
+
+
+async def read_peers(addresses: dict[str, str]) -> FinalState:
+    """Returns all but the hashes."""
+    final, newest = FinalState(), 0
+    for node_id, address in addresses.items():
+        async with grpc.aio.insecure_channel(address, options=OPTIONS) as channel:
             final.tasks[node_id] = await _tasks(TaskServiceStub(channel))
             final.students[node_id] = await _students(MetricsServiceStub(channel))
             alerts = AlertServiceStub(channel)

@@ -1,0 +1,51 @@
+"""The simulation of the whole system repeats exactly, and the cluster survives these plans."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).parents[3]
+FAST = {
+    "peers": 3,
+    "seconds": 20,
+    "sync_s": 0.002,
+    "peer_round_trip_s": 0,
+    "client_round_trip_s": 0,
+    "lookup_s": 0.001,
+    "users": [],
+}
+
+
+def simulate(seed, hash_seed=0, **plan):
+    """Returns the timeline, the trace and the counts."""
+    options = ["--seed", str(seed), "--plan", json.dumps(FAST | plan)]
+    done = subprocess.run(
+        [sys.executable, "-m", "tests.sim.system", *options],
+        cwd=ROOT,
+        env=os.environ | {"PYTHONHASHSEED": str(hash_seed)},
+        capture_output=True,
+        text=True,
+    )
+    assert done.returncode == 0, done.stdout[-8000:] + done.stderr
+    return done.stdout.rpartition("seeds passed")[0]
+
+
+def test_a_seed_gives_the_same_timeline_and_trace_in_two_processes():
+    plan = {"faults": ["crash", "freeze"], "users": ["two_schools", "sdk_locks", "lessons"]}
+    first, second = (simulate(1, hash_seed, **plan, has_balancer=True) for hash_seed in (1, 2))
+    assert "over: " in first
+    assert first == second
+
+
+@pytest.mark.parametrize(("fault", "lookup_s"), [("restart", 5), ("dead_name_servers", 0.001)])
+def test_peers_reconnect_while_name_servers_are_silent(fault, lookup_s):
+    assert f"fault {fault}" in simulate(2, faults=[fault], lookup_s=lookup_s)
+
+
+def test_acknowledged_calls_survive_power_cuts():
+    users = ["controls", "queue", "registers", "metrics", "merged_calls"]
+    assert "recorded calls" in simulate(4, faults=["blackout"], users=users, seconds=8)

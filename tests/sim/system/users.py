@@ -1,0 +1,116 @@
+"""The users that a seed may draw, including those of `tests/chaos`."""
+
+import asyncio
+from functools import partial
+from itertools import count
+
+from gaia.alert.v1.alert_pb2 import ALERT_CHANGE_OPENED
+
+from tests.chaos.caller import Caller, Channels
+from tests.chaos.queue_controls import ControlUsers, retried
+from tests.chaos.sdk_callers import SdkCallers
+from tests.chaos.streams import Listener, Source
+from tests.chaos.workload import Consumer, Producer, SettingClients, TaskRegisters
+from tests.sim.system.kernel import KERNEL
+from tests.sim.system.lock_users import SdkLocks, StubLocks
+from tests.sim.system.progress import SDK
+from tests.sim.system.task_users import StubTasks, two_schools
+from tests.sim.system.world import SCHOOLS, until
+
+BUSY_S = 30
+"""The users of `tests/chaos` make many calls, so they work only in the last part of a run."""
+
+
+def lessons(world):
+    for school in SCHOOLS:
+        world.add_user(f"class-{school}", _lesson(world, school))
+
+
+async def _lesson(world, school):
+    """Students ask for help. The school's board shows each once, and none of the other school."""
+    draw, classroom_id = world.random(f"lesson {school}"), f"{school}-5b"
+    connect = partial(world.connect, draw, school=school, timeout=300)
+    async with connect() as device, connect() as board:
+        await retried(partial(board.classrooms.put, classroom_id))
+        async with board.alerts.listen(after_sequence=0) as alerts:
+            for number in count():
+                await world.think(draw, 10)
+                if world.is_stopping:
+                    return
+                student_id = f"{school}-{number}"
+                buffer = device.metrics.buffer(
+                    student_id=student_id, app_name="math", classroom_id=classroom_id
+                )
+                buffer.record("help")
+                with world.progress.of("SDK metrics", student_id, SDK):
+                    await retried(buffer.flush)
+                with world.progress.of("SDK alert", student_id, SDK):
+                    shown = await _next_student(alerts)
+                world.expect(shown == student_id, f"the board shows {shown}, not {student_id}")
+                await buffer.close()
+
+
+async def _next_student(alerts):
+    while True:
+        event = await alerts.next()
+        if event.change == ALERT_CHANGE_OPENED and event.alert.student_id.startswith(SCHOOLS):
+            return event.alert.student_id
+
+
+async def _run_busy(world, start):
+    await asyncio.sleep(max(world.plan.seconds - BUSY_S, 0))
+    stopping, until_s = asyncio.Event(), KERNEL.now + BUSY_S
+    async with asyncio.TaskGroup() as group:
+        for coroutine in start(stopping):
+            group.create_task(coroutine)
+        await until(lambda: world.is_stopping or KERNEL.now > until_s, 1)
+        stopping.set()
+
+
+def _recorded(name, *kinds):
+    """Returns users whose calls go into the history."""
+
+    def start(world, stopping):
+        addresses = {address: address for address in world.addresses}
+        channels = Channels(addresses)
+
+        def make_caller(who):
+            return Caller(who, channels, world.history, world.random(who))
+
+        for number, kind in enumerate(kinds):
+            if kind is Listener:
+                world.listeners.append(Listener(name, addresses, world.random(name)))
+                yield world.listeners[-1].run(stopping)
+            elif kind is SdkCallers:
+                yield SdkCallers(make_caller, stopping, addresses, world.history).run()
+            else:
+                yield kind(f"{name}{number}", make_caller, stopping).run()
+
+    return lambda world: world.add_user(name, _run_busy(world, partial(start, world)))
+
+
+def controls(world):
+    async def use(stopping):
+        async with world.connect(world.random("controls"), timeout=300) as client:
+            users = ControlUsers(client, stopping)
+            await users.run()
+        world.timeline.counts.update(users.counts)
+        for text in users.faults:
+            world.timeline.fail(f"queue controls: {text}")
+
+    world.add_user("controls", _run_busy(world, lambda stopping: [use(stopping)]))
+
+
+USERS = {
+    "two_schools": (0.3, two_schools),
+    "stub_tasks": (0.6, StubTasks),
+    "sdk_locks": (0.5, SdkLocks),
+    "stub_locks": (0.6, StubLocks),
+    "lessons": (0.3, lessons),
+    "controls": (0.15, controls),
+    "queue": (0.15, _recorded("queue", Producer, Consumer, Consumer)),
+    "registers": (0.1, _recorded("register", TaskRegisters, SettingClients, SettingClients)),
+    "metrics": (0.15, _recorded("metrics", Source, Listener)),
+    "merged_calls": (0.1, _recorded("merged", SdkCallers)),
+}
+"""The chance of each, and the function that adds it to a world."""
