@@ -165,7 +165,7 @@ def audit_marks(grading: Grading, answers: Sequence[answer_pb2.Answer], metrics:
         else:
             automatic += 1
             agreed += agrees
-    note = f"invented answers; the grader marked {automatic}, {agreed} as the teacher would"
+    note = f"invented answers; the grader got {agreed} of its {automatic} marks right"
     return [
         row("papers handed in = stored and marked", len(grading.papers), marked, note),
         row("marks that the teacher gave = kept", len(grading.marked), kept),

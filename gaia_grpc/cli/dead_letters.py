@@ -70,9 +70,16 @@ def list_dead(
 
 
 def requeue_tasks(
-    task_ids: Annotated[list[str] | None, typer.Argument(metavar="TASK_ID")] = None,
+    task_ids: Annotated[
+        list[str] | None, typer.Argument(metavar="TASK_ID", help="The tasks to requeue.")
+    ] = None,
     failed: Annotated[
-        bool, typer.Option("--failed", help="All dead letters that match --type and --error-type.")
+        bool,
+        typer.Option(
+            "--failed",
+            help="All dead letters that match --type and --error-type, of all schools. "
+            "Does not ask first.",
+        ),
     ] = False,
     task_type: bulk.TypeOption = None,
     error_type: bulk.ErrorTypeOption = None,
@@ -102,7 +109,7 @@ def requeue_tasks(
         raise ConfigError(
             "--failed does not go with --school or GAIA_SCHOOL: it would also requeue other "
             f"schools' tasks. Use --state failed for the tasks whose account is {school}, or name "
-            "the tasks. For all dead letters of a cell, give its --cluster and no school"
+            "the tasks. For the failed tasks of all schools, give --cluster and no school"
         )
     if failed and dry_run and not (task_ids or with_dependents):
         failed, state = False, state or "failed"

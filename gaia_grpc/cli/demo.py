@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from gaia_grpc.testing.cluster import Cluster
 
 KILL_ADVICE = "Try `kill -9` on one of these pids during the lesson: the checks still pass."
-WEB_ADVICE = "See a school in your browser: gaia demo --web"
+WEB_ADVICE = "See a school in your browser: gaia demo --web, or make demo ARGS=--web"
 WebOption = Annotated[
     bool,
     typer.Option("--web", help="Serve the web pages of a simulated school instead, until Ctrl-C."),
