@@ -69,27 +69,32 @@ def list_dead(
         print_note(f"showing {limit:,}, more exist: --limit N or --type, --error-type")
 
 
+FailedOption = Annotated[
+    bool,
+    typer.Option(
+        "--failed",
+        help="All dead letters that match --type and --error-type, of all schools. "
+        "Does not ask first.",
+    ),
+]
+DependentsOption = Annotated[
+    bool,
+    typer.Option(
+        "--with-dependents",
+        help="Also requeue the tasks that failed because they depend on these.",
+    ),
+]
+IdsArgument = Annotated[
+    list[str] | None, typer.Argument(metavar="TASK_ID", help="The tasks to requeue.")
+]
+
+
 def requeue_tasks(
-    task_ids: Annotated[
-        list[str] | None, typer.Argument(metavar="TASK_ID", help="The tasks to requeue.")
-    ] = None,
-    failed: Annotated[
-        bool,
-        typer.Option(
-            "--failed",
-            help="All dead letters that match --type and --error-type, of all schools. "
-            "Does not ask first.",
-        ),
-    ] = False,
+    task_ids: IdsArgument = None,
+    failed: FailedOption = False,
     task_type: bulk.TypeOption = None,
     error_type: bulk.ErrorTypeOption = None,
-    with_dependents: Annotated[
-        bool,
-        typer.Option(
-            "--with-dependents",
-            help="Also requeue the tasks that failed because they depend on these.",
-        ),
-    ] = False,
+    with_dependents: DependentsOption = False,
     state: bulk.StateOption = None,
     older_than: bulk.OlderOption = None,
     newer_than: bulk.NewerOption = None,

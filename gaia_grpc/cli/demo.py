@@ -30,6 +30,12 @@ if TYPE_CHECKING:
 
 KILL_ADVICE = "Try `kill -9` on one of these pids during the lesson: the checks still pass."
 WEB_ADVICE = "See a school in your browser: gaia demo --web, or make demo ARGS=--web"
+CellsOption = Annotated[
+    bool,
+    typer.Option(
+        "--cells", help="Simulate two schools on two clusters, one of which uses JetStream."
+    ),
+]
 WebOption = Annotated[
     bool,
     typer.Option("--web", help="Serve the web pages of a simulated school instead, until Ctrl-C."),
@@ -52,12 +58,7 @@ def demo(
     secure: Annotated[
         bool, typer.Option("--secure", help="Use TLS, and a credential for each teacher and app.")
     ] = False,
-    cells: Annotated[
-        bool,
-        typer.Option(
-            "--cells", help="Simulate two schools on two clusters, one of which uses JetStream."
-        ),
-    ] = False,
+    cells: CellsOption = False,
     cluster: OwnClusterOption = "",
     json_output: JsonOption = False,
     transport: TransportOption = None,
