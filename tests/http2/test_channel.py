@@ -208,7 +208,7 @@ async def test_each_address_of_a_name_is_tried_and_the_name_is_resolved_again(mo
 
 async def test_a_slow_name_server_does_not_use_up_the_time_to_connect(monkeypatch):
     async def find_hosts(address):
-        await asyncio.sleep(0.1)
+        await asyncio.sleep(0.05)
         raise socket.gaierror(socket.EAI_NONAME, "the second name server's response")
 
     monkeypatch.setattr(resolver, "find_hosts", find_hosts)

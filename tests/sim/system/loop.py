@@ -77,7 +77,7 @@ class Loop(Process, asyncio.AbstractEventLoop):
             batch = handle = None
 
     def _close_generator(self, generator):
-        self.create_task(generator.aclose())
+        return self.create_task(generator.aclose())
 
     def _add(self, handle):
         if handle.callback is not None:
