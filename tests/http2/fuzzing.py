@@ -93,7 +93,7 @@ async def to_client(reads, idle):
         async for _ in call:
             pass
 
-    async def refuse():
+    async def refuse(hosts):
         raise ConnectionRefusedError
 
     async with Channel("127.0.0.1:1", [("grpc.max_receive_message_length", 2_000)]) as channel:
