@@ -14,7 +14,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.errors import InvalidArgumentError
 
 FIRST_LEVEL = 1
-FEATURE_LEVEL = 26
+FEATURE_LEVEL = 27
 """The highest level that this version understands. What each one brings:
 
     2  locks
@@ -47,6 +47,7 @@ FEATURE_LEVEL = 26
        runs of batches that are stored as one, outages that count towards a probation,
        students who are told of a corrected key, results that outlive their answers, homework;
        paused types, bulk actions, schedules and output
+   27  attempts of one request share its wait, and slow peers get more time to accept a grant
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
