@@ -51,6 +51,8 @@ class SessionKeeper:
         self.session: session_pb2.Session | None = None
         self.beat_now = asyncio.Event()
         """Ends the pause before the next heartbeat."""
+        self.has_surplus = False
+        """Whether the last heartbeat counted more claims than the worker knew."""
         self._sessions = sessions
         self._registration = registration
         self._counters = counters
@@ -139,6 +141,7 @@ class SessionKeeper:
                 await self._heartbeat(self.session)
 
     async def _heartbeat(self, session: session_pb2.Session) -> None:
+        known = len(self._attempts())
         held = [attempt for attempt in self._attempts() if attempt.in_handler]
         try:
             answer = await self._sessions.heartbeat(
@@ -153,6 +156,7 @@ class SessionKeeper:
         except GaiaError as error:
             self._counters.note(error)
             return
+        self.has_surplus = answer.session.claimed_tasks > min(known, len(self._attempts()))
         # The cluster must count at least the claims that were held before and after the call.
         held = [attempt for attempt in held if attempt.in_handler]
         if answer.session.claimed_tasks < len(held):

@@ -396,6 +396,10 @@ class Worker:
                 await self._slot_free.wait()
                 continue
             call = self._open_claim
+            if call is None and self._keeper.has_surplus:
+                await self._release_surplus(session)
+                self._keeper.has_surplus = False
+                continue
             if call is None or call.session is not session:
                 wait_s = 0.0 if self._has_backlog else self._claim_wait
                 call = ClaimCall("", session, free, self._wanted_types(), wait_s)
@@ -451,6 +455,22 @@ class Worker:
         if response.tasks or had_no_wait or loop.time() - began >= min(self._claim_wait, 1.0) / 2:
             return 0
         return failures + 1  # no task, and the cluster did not wait: ask less often
+
+    async def _release_surplus(self, session: session_pb2.Session) -> None:
+        """Releases claims that never reached this worker. No call for tasks may be open."""
+        client, session_id = self._client, session.session_id
+        known = {(each.task.task_id, each.task.claim_token) for each in self._running.values()}
+        try:
+            held = [task async for task in client.tasks.list(claimed_by=session_id)]
+            surplus = [task for task in held if (task.task_id, task.claim_token) not in known]
+            if surplus:
+                # This fails if another process has taken over the name, and so owns the claims.
+                await client.sessions.heartbeat(session_id, incarnation=session.incarnation)
+            for task in surplus:
+                await client.tasks.release(task, usage=Usage())
+                self.counters.released += 1
+        except GaiaError as error:
+            self.counters.note(error)
 
     def _start_attempt(self, task: task_pb2.Task, *, granted_to: session_pb2.Session) -> None:
         self.counters.claimed += 1
