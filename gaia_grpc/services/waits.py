@@ -2,11 +2,12 @@
 
 The log holds the waiter, this peer its caller. Either may outlive the other:
 
-- The caller leaves, or its time is over: the wait is cancelled in the log, as soon as its id is
-  known and there is a quorum. That also releases a task or lock that was granted in between, and
-  counts no attempt.
-- This peer stops, or has no quorum: the caller repeats its request elsewhere, and the wait passes
-  to that call.
+- The caller leaves: its attempt is cancelled in the log, as soon as the wait's id is known and
+  there is a quorum. Unless another attempt of the request is open, that ends the wait, and
+  releases a task or lock that was granted in between, uncounted.
+- The call times out: the log decides the outcome, since another attempt may have accepted a grant.
+- This peer stops, or has no quorum: the caller repeats its request elsewhere, and that call shares
+  the wait.
 - This peer is gone, and perhaps the caller with it: what the wait is granted is accepted by nobody,
   so the log takes it back (`state/base/grants.py`). For that reason every grant is accepted in the
   log before the caller gets its answer.
@@ -15,21 +16,34 @@ The log holds the waiter, this peer its caller. Either may outlive the other:
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Coroutine, Sequence
+from collections.abc import Callable, Coroutine, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, TypeAlias, TypeVar
 
 import structlog
 from gaia.command.v1 import command_pb2, query_pb2
 
-from gaia_grpc.errors import DrainingError, GaiaError, UnavailableError
+from gaia_grpc.errors import DrainingError, GaiaError, OutcomeUnknownError, UnavailableError
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.ingress import Ingress, Outcome, propose, read
-from gaia_grpc.services.port.deadlines import Context, has_left, wait_timeout_s
+from gaia_grpc.services.port.deadlines import (
+    LOG_TIME_GRACE_S,
+    Context,
+    has_left,
+    log_timeout_s,
+    wait_timeout_s,
+)
 from gaia_grpc.services.port.error_table import fail_future
+from gaia_grpc.state.base.commands import SHARED_WAITS_LEVEL
 
 CANCEL_PAUSE_S = 1.0
+ACCEPT_WRITES = 4
+"""The time to accept, in writes: the grant's, an earlier acceptance, this one, and one to spare."""
+MAX_ACCEPT_S = 12
+"""A peer that is gone keeps a task or a lock from others for at most this time."""
 
+Waiting: TypeAlias = command_pb2.ClaimResult | command_pb2.LockResult
 Granted = TypeVar("Granted")
 
 
@@ -39,8 +53,8 @@ class WaitKind(Generic[Granted]):
 
     name: str
     """For log messages."""
-    waiter_id: Callable[[command_pb2.CommandResult], int]
-    """Returns the id of the wait that a command began, or 0."""
+    waiting: Callable[[command_pb2.CommandResult], Waiting]
+    """Returns the part of a result that names the wait, if any, and the attempt."""
     topic: Callable[[int], str]
     """Returns the topic that changes when the wait ends."""
     outcome: Callable[[query_pb2.QueryResult], Granted | None]
@@ -49,8 +63,8 @@ class WaitKind(Generic[Granted]):
     """Returns whether the log takes the grant back unless this peer accepts it."""
     acceptance: Callable[[Sequence[int]], command_pb2.Command]
     """Returns the command that accepts the grants of several waits."""
-    cancellation: Callable[[int], command_pb2.Command]
-    """Returns the command that ends a wait."""
+    cancellation: Callable[[Waiting, bool], command_pb2.Command]
+    """Returns the command for an attempt whose caller has left, or (True) that timed out."""
 
 
 class Waits(Generic[Granted]):
@@ -60,12 +74,14 @@ class Waits(Generic[Granted]):
         self._ingress = ingress
         self._kind = kind
         self._timeout_s = ingress.consensus.default_timeout_ms / 1000
+        self.accept_ms = 0
+        """The time to accept a grant that new waits ask for. It follows the latest write."""
         self._stopping = False
         self._waiting: set[asyncio.Timeout] = set()
         """One for each call that waits for a grant; `stop` lets it run out."""
-        self._to_accept: dict[int, asyncio.Future[bool]] = {}
+        self._to_accept: dict[asyncio.Future[bool], int] = {}
         self._acceptance: asyncio.Task[None] | None = None
-        self._cancellations: set[asyncio.Task[None]] = set()
+        self._cancellations: set[asyncio.Task[bool | None]] = set()
         self._submissions: set[asyncio.Task[Outcome]] = set()
         self._log: structlog.typing.FilteringBoundLogger = structlog.get_logger("services")
 
@@ -74,26 +90,41 @@ class Waits(Generic[Granted]):
     ) -> Outcome:
         """Returns the outcome of a command. If its caller leaves first, cancels the wait later."""
         if not repeatable:
-            return await submission  # undelivered.py takes back more than the wait
+            with self._measuring():
+                return await submission  # undelivered.py takes back more than the wait
         task = asyncio.get_running_loop().create_task(submission)
         self._submissions.add(task)
         task.add_done_callback(self._submissions.discard)
         try:
-            return await asyncio.shield(task)
+            with self._measuring():
+                return await asyncio.shield(task)
         except asyncio.CancelledError:
             task.add_done_callback(self._caller_left)
             raise
 
+    @contextmanager
+    def _measuring(self) -> Iterator[None]:
+        """Measures a write. One that fails says nothing about how long a commit takes."""
+        loop = asyncio.get_running_loop()
+        began_s = loop.time()
+        yield
+        # Whole seconds, so that equal claims stay equal commands.
+        self.accept_ms = 1000 * min(int(ACCEPT_WRITES * (loop.time() - began_s)), MAX_ACCEPT_S)
+
+    @property
+    def _write_timeout_s(self) -> float:
+        return max(self._timeout_s, self.accept_ms / 1000)
+
     def _caller_left(self, task: asyncio.Task[Outcome]) -> None:
         if task.cancelled() or task.exception() is not None:
             return  # a repeated request gets the outcome; otherwise nobody accepts the grant
-        waiter_id = self._kind.waiter_id(task.result().result)
-        if waiter_id:
-            self._cancel_later(waiter_id)
+        waiting = self._kind.waiting(task.result().result)
+        if waiting.waiter_id:
+            self._cancel_later(waiting)
 
     async def wait(
         self,
-        waiter_id: int,
+        waiting: Waiting,
         query: query_pb2.Query,
         context: Context,
         wait_ms: int,
@@ -107,24 +138,33 @@ class Waits(Generic[Granted]):
         """
         timeout_s = wait_timeout_s(context, self._ingress.consensus, wait_ms)
         try:
-            granted = await self._granted(waiter_id, query, timeout_s)
+            found = await self._ended(waiting.waiter_id, query, timeout_s)
+            if found is None and repeatable and self._ingress.has_level(SHARED_WAITS_LEVEL):
+                # A deadline that cuts the wait short leaves too little time for a slow log.
+                may_assume = timeout_s < wait_ms / 1000 + LOG_TIME_GRACE_S and not waiting.attempt
+                found = await self._time_out(waiting, query, context, may_assume=may_assume)
+            granted = None
+            if found and (
+                not self._kind.must_accept(found) or await self._accept(waiting.waiter_id)
+            ):
+                granted = self._kind.outcome(found)
             if not repeatable and has_left(context):
                 granted = None
         except UnavailableError:
             if not repeatable:
-                self._cancel_later(waiter_id)
+                self._cancel_later(waiting)
             raise
         except BaseException:
             # The caller has left or the peer lags, so nobody would use the grant.
-            self._cancel_later(waiter_id)
+            self._cancel_later(waiting)
             raise
         if granted is None:
-            self._cancel_later(waiter_id)
+            self._cancel_later(waiting)
         return granted
 
-    async def _granted(
+    async def _ended(
         self, waiter_id: int, query: query_pb2.Query, timeout_s: float
-    ) -> Granted | None:
+    ) -> query_pb2.QueryResult | None:
         log = self._ingress.log
         topic = self._kind.topic(waiter_id)
         loop = asyncio.get_running_loop()
@@ -133,16 +173,33 @@ class Waits(Generic[Granted]):
             version = log.topic_version(topic)
             # A local read is enough: a wait that this peer has not applied yet counts as waiting.
             found = await read(log, query, ReadConsistency.LOCAL, self._timeout_s)
-            granted = self._kind.outcome(found)
-            if granted is not None:
-                if self._kind.must_accept(found) and not await self._accept(waiter_id):
-                    return None
-                return granted
+            if self._kind.outcome(found) is not None:
+                return found
             remaining_s = until_s - loop.time()
             if remaining_s <= 0:
                 return None
             async with self._ingress.quorum.required():
                 await self._topic_changed(topic, version, remaining_s)
+
+    async def _time_out(
+        self, waiting: Waiting, query: query_pb2.Query, context: Context, *, may_assume: bool
+    ) -> query_pb2.QueryResult | None:
+        """Ends the wait for all attempts; returns its state if one has accepted a grant.
+
+        With `may_assume`, no result from the log in time counts as no grant.
+        """
+        ingress = self._ingress
+        is_accepted = self._cancel_later(waiting, timed_out=True)
+        timeout_s = log_timeout_s(context, ingress.consensus)
+        async with ingress.quorum.required():
+            await asyncio.wait([is_accepted], timeout=timeout_s / 2 if may_assume else timeout_s)
+        result = is_accepted.result() if is_accepted.done() else None
+        if result is None and not may_assume:
+            raise OutcomeUnknownError("the end of the wait was not committed in time")
+        if not result:
+            return None
+        timeout_s = log_timeout_s(context, ingress.consensus)
+        return await read(ingress.log, query, ReadConsistency.LINEARIZABLE, timeout_s)
 
     async def _topic_changed(self, topic: str, version: int, timeout_s: float) -> None:
         """Waits for a change; `stop` ends that with a `DrainingError`."""
@@ -165,7 +222,7 @@ class Waits(Generic[Granted]):
         """
         loop = asyncio.get_running_loop()
         accepted: asyncio.Future[bool] = loop.create_future()
-        self._to_accept[waiter_id] = accepted
+        self._to_accept[accepted] = waiter_id
         if self._acceptance is None:
             self._acceptance = loop.create_task(self._accept_all())
         return await accepted
@@ -173,43 +230,51 @@ class Waits(Generic[Granted]):
     async def _accept_all(self) -> None:
         while self._to_accept:
             callers, self._to_accept = self._to_accept, {}
-            command = self._kind.acceptance(list(callers)).SerializeToString()
+            waiter_ids = list(dict.fromkeys(callers.values()))
+            command = self._kind.acceptance(waiter_ids).SerializeToString()
             try:
-                outcome = await propose(self._ingress.log, command, self._timeout_s)
+                with self._measuring():
+                    outcome = await propose(self._ingress.log, command, self._write_timeout_s)
             except Exception as error:  # for every caller; the interceptor maps it
-                for accepted in callers.values():
+                for accepted in callers:
                     fail_future(accepted, error)
                 continue
             stand = frozenset(outcome.result.accepted_waits.waiter_ids)
-            for waiter_id, accepted in callers.items():
+            for accepted, waiter_id in callers.items():
                 if not accepted.done():
                     accepted.set_result(waiter_id in stand)
         self._acceptance = None
 
     # --- cancelled waits
 
-    def _cancel_later(self, waiter_id: int) -> None:
+    def _cancel_later(
+        self, waiting: Waiting, *, timed_out: bool = False
+    ) -> asyncio.Task[bool | None]:
         """Cancels in a new task, since the caller's may be cancelled or out of time."""
-        task = asyncio.get_running_loop().create_task(self._cancel(waiter_id))
+        task = asyncio.get_running_loop().create_task(self._cancel(waiting, timed_out))
         self._cancellations.add(task)
         task.add_done_callback(self._cancellations.discard)
+        return task
 
-    async def _cancel(self, waiter_id: int) -> None:
-        """Cancels the wait, if need be as soon as there is a quorum again."""
-        command = self._kind.cancellation(waiter_id).SerializeToString()
+    async def _cancel(self, waiting: Waiting, timed_out: bool) -> bool | None:
+        """Cancels the wait, if need be as soon as there is a quorum again.
+
+        Returns whether an accepted grant has outlasted the timeout; None if this peer stops first.
+        """
+        command = self._kind.cancellation(waiting, timed_out).SerializeToString()
         while True:
             try:
-                await propose(self._ingress.log, command, self._timeout_s)
-                return
+                outcome = await propose(self._ingress.log, command, self._write_timeout_s)
+                return outcome.result.HasField("accepted_waits")
             except GaiaError as error:
                 if self._stopping:
                     self._log.warning(
                         "wait not cancelled",
                         kind=self._kind.name,
-                        waiter_id=waiter_id,
+                        waiter_id=waiting.waiter_id,
                         reason=error.instance_reason,
                     )
-                    return
+                    return None
             await asyncio.sleep(CANCEL_PAUSE_S)
 
     # --- the end

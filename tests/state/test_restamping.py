@@ -39,7 +39,7 @@ STAYS = {
     "GrantedWaits": "expire_ms",
     "HistoryTimelineRecord": "window_ms",
     "LockRecord": "lease_ms expire_ms",
-    "LockWaitRecord": "lease_ms deadline_ms accept_by_ms",
+    "LockWaitRecord": "lease_ms deadline_ms accept_by_ms accept_ms",
     "ReporterRecord": "end_ms",
     "RequestRecord": "expire_ms",
     "RequestSweeps": "client_due_ms ingress_due_ms",
@@ -48,7 +48,7 @@ STAYS = {
     "TaskCounters": "finished_due_ms policy_due_ms",
     "TaskRecord": "claim_expire_ms delay_ms",
     "WaitCounters": "granted_due_ms",
-    "WaitRecord": "deadline_ms accept_by_ms",
+    "WaitRecord": "deadline_ms accept_by_ms accept_ms",
 }
 BY_A_RULE = {
     "CredentialRecord": "expire_ms",

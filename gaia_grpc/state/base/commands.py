@@ -137,6 +137,8 @@ TASK_CONTROL_LEVEL: Final = 26
 """Types of tasks can be paused, and tasks changed in bulk or created by schedules."""
 OUTPUT_LEVEL: Final = 26
 """An attempt can write output."""
+SHARED_WAITS_LEVEL: Final = 27
+"""The attempts of a request share its wait, and say how long they need to accept a grant."""
 
 
 def tag_of(name: str) -> bytes:

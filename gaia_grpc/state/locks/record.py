@@ -8,20 +8,19 @@ from gaia.command.v1 import snapshot_pb2
 from gaia.lock.v1 import lock_pb2
 from google.protobuf.duration_pb2 import Duration
 
+from gaia_grpc.state.base.grants import Wait
 from gaia_grpc.state.base.timers import Timer
 from gaia_grpc.state.base.timestamps import timestamp
 
 
-class LockWaiter:
+class LockWaiter(Wait):
     """A caller that waits for a lock, or was granted it and has not fetched it yet."""
 
     __slots__ = (
-        "accept_by_ms",
         "arrival",
         "deadline_ms",
         "granted_token",
         "holder",
-        "ingress_id",
         "lease_ms",
         "name",
         "owner",
@@ -32,6 +31,7 @@ class LockWaiter:
     def __init__(
         self, waiter_id: int, name: str, holder: str, lease_ms: int, ingress_id: int
     ) -> None:
+        super().__init__(ingress_id)
         self.waiter_id = waiter_id
         self.arrival = waiter_id  # keeps its place when the wait gets another id
         self.name = name
@@ -39,10 +39,6 @@ class LockWaiter:
         self.lease_ms = lease_ms
         self.owner = 0
         """Number of the principal that waits; 0 if there is none."""
-        self.ingress_id = ingress_id
-        """Who must accept the grant; 0 if nobody must."""
-        self.accept_by_ms = 0
-        """When a grant that is not accepted is taken back; 0 if there is none."""
         self.deadline_ms = 0
         self.granted_token = 0
         """0 while the caller waits."""
@@ -137,6 +133,8 @@ def encode_waiter(waiter_id: int, waiter: LockWaiter) -> bytes:
         granted_token=waiter.granted_token,
         ingress_id=waiter.ingress_id,
         accept_by_ms=waiter.accept_by_ms,
+        accept_ms=waiter.accept_ms,
+        attempts=waiter.attempts,
         owner=waiter.owner,
     ).SerializeToString(deterministic=True)
 
@@ -148,6 +146,8 @@ def decode_waiter(data: bytes) -> LockWaiter:
         record.waiter_id, record.name, record.holder, record.lease_ms, record.ingress_id
     )
     waiter.accept_by_ms = record.accept_by_ms
+    waiter.accept_ms = record.accept_ms
+    waiter.attempts = tuple(record.attempts)
     waiter.arrival = record.arrival
     waiter.deadline_ms = record.deadline_ms
     waiter.granted_token = record.granted_token

@@ -14,7 +14,7 @@ from gaia.command.v1 import snapshot_pb2
 
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.context import Context
-from gaia_grpc.state.base.grants import ACCEPT_MS
+from gaia_grpc.state.base.grants import Request
 from gaia_grpc.state.base.snapshot import Frozen, FrozenInOrder, Part, Section, records_section
 from gaia_grpc.state.locks.record import (
     Lock,
@@ -109,7 +109,7 @@ class LockStore:
         waiter.granted_token = lock.token
         lock.grant = waiter
         if waiter.ingress_id:
-            waiter.accept_by_ms = self._context.work_ms + ACCEPT_MS
+            waiter.expect_acceptance(self._context.work_ms)
             self._set_wait_timer(waiter)
         self._context.touch(topics.lock_wait(waiter.waiter_id))
 
@@ -173,6 +173,19 @@ class LockStore:
         for each in reversed(later):
             lock.waiting.move_to_end(each)
 
+    def changing(self, waiter: LockWaiter) -> None:
+        """Must precede a change of the wait, since a snapshot may be under way."""
+        self._frozen_waiters.changing(waiter.waiter_id)
+
+    def join_wait(self, waiter: LockWaiter, request: Request) -> int:
+        """Adds an attempt to the wait; returns its number."""
+        self._frozen_waiters.changing(waiter.waiter_id)
+        attempt = waiter.join(request, self._context.work_ms)
+        if waiter.accept_by_ms:
+            self._drop_timer(waiter)
+            self._set_wait_timer(waiter)
+        return attempt
+
     def rename_wait(self, waiter: LockWaiter, ingress_id: int) -> None:
         """Gives the wait a new id, for a new caller.
 
@@ -228,10 +241,11 @@ class LockStore:
     def _accept_due(self, key: int | str) -> None:
         granted = self._waiters[int(key)]
         granted.timer = None
+        ingresses = granted.ingresses()
         silent = [
             waiter
             for _, waiter in sorted(self._waiters.items())
-            if waiter.ingress_id == granted.ingress_id and not waiter.granted_token
+            if waiter.ingresses() <= ingresses and not waiter.granted_token
         ]
         self._context.timers.spend(len(silent))
         for waiter in silent:

@@ -16,10 +16,10 @@ from gaia_grpc.common.durations import format_duration
 from gaia_grpc.state.base import page_tokens, refusal
 from gaia_grpc.state.base.commands import LOCK_PLACE_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
-from gaia_grpc.state.base.grants import ingress_of
+from gaia_grpc.state.base.grants import decline_cancellation, ingress_of, shares_waits
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Part
-from gaia_grpc.state.locks.record import Lock
+from gaia_grpc.state.locks.record import Lock, LockWaiter
 from gaia_grpc.state.locks.store import LockStore
 
 MIN_LEASE_MS = 50
@@ -83,6 +83,8 @@ class LockTable:
             )
         ingress_id = ingress_of(self._context, body.ingress_id)
         waiter = self._store.wait(lock, body.holder, lease_ms, wait_ms, ingress_id)
+        if shares_waits(self._context):
+            waiter.accept_ms = body.accept_ms
         if 0 < body.place < waiter.waiter_id and self._context.feature_level >= LOCK_PLACE_LEVEL:
             self._store.move_ahead(lock, waiter, body.place)
         return _result(self._shown(lock), waiter_id=waiter.waiter_id)
@@ -112,6 +114,11 @@ class LockTable:
     def cancel_wait(self, body: command_pb2.CancelLockWait) -> command_pb2.CommandResult:
         """Ends a wait. If the lock was granted but not fetched, releases it."""
         waiter = self._store.waiter(body.waiter_id)
+        if waiter is not None:
+            self._store.changing(waiter)
+            is_granted = bool(waiter.granted_token)
+            if result := decline_cancellation(self._context, waiter, body, is_granted=is_granted):
+                return result
         if waiter is not None and not waiter.granted_token:
             self._store.end_wait(waiter)
         elif waiter is not None:
@@ -180,9 +187,7 @@ class LockTable:
     ) -> command_pb2.CommandResult:
         """Returns the same grant if it is still valid, or the same wait; else "not acquired".
 
-        A wait passes to the caller that repeats the request. The first caller's peer may notice
-        later that its caller has gone, and cancel. That must not take the lock from the second
-        caller.
+        Below SHARED_WAITS_LEVEL, the wait or its grant passes to the last attempt in the log.
         """
         result = command_pb2.CommandResult.FromString(outcome)
         if not result.HasField("lock"):
@@ -195,12 +200,28 @@ class LockTable:
             token = kept.lock.fencing_token if kept.acquired else 0
             acquired = lock is not None and lock.token == token
             return _result(self._message(name), acquired=acquired)
+        if shares_waits(self._context):
+            return self._share(waiter, command)
         if waiter.granted_token and lock is not None:
             self._store.forget_grant(lock)
             return _result(self._shown(lock), acquired=True)
         ingress_id = ingress_of(self._context, command.acquire_lock.ingress_id)
         self._store.rename_wait(waiter, ingress_id)
         return _result(self._message(name), waiter_id=waiter.waiter_id)
+
+    def _share(self, waiter: LockWaiter, command: command_pb2.Command) -> command_pb2.CommandResult:
+        result = _result(self._message(waiter.name), waiter_id=waiter.waiter_id)
+        if command.ingress_assigned:  # a copy of the only attempt
+            return result
+        result.lock.attempt = self._store.join_wait(waiter, command.acquire_lock)
+        if command.acquire_lock.wait_ms > 0 and (waiter.accept_by_ms or not waiter.granted_token):
+            return result
+        # This attempt responds at once, which decides the outcome for all.
+        if waiter.granted_token:
+            self._store.accept(waiter)
+        else:
+            self._store.end_wait(waiter)
+        return _result(self._message(waiter.name), acquired=bool(waiter.granted_token))
 
     # --- parts
 

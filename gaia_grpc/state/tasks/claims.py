@@ -9,7 +9,7 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.commands import INCARNATION_LEVEL
 from gaia_grpc.state.base.context import Context
-from gaia_grpc.state.base.grants import ingress_of
+from gaia_grpc.state.base.grants import decline_cancellation, ingress_of, shares_waits
 from gaia_grpc.state.base.refusal import refused
 from gaia_grpc.state.sessions.record import DEGRADED, FAILED, Session
 from gaia_grpc.state.sessions.table import SessionTable, session_failed
@@ -66,6 +66,8 @@ class TaskClaims:
             include_unmatched=body.include_unmatched,
             ingress_id=ingress_of(self._context, body.ingress_id),
         )
+        if shares_waits(self._context):
+            waiter.accept_ms = body.accept_ms
         return self._result((), waiter.waiter_id)
 
     def size_bytes(self, body: command_pb2.ClaimTasks) -> int:
@@ -98,6 +100,11 @@ class TaskClaims:
     def cancel_wait(self, body: command_pb2.CancelClaimWait) -> command_pb2.CommandResult:
         """Ends a wait. Releases its tasks if they were granted but not fetched."""
         waiter = self._assignment.waits.find(body.waiter_id)
+        if waiter is not None:
+            self._assignment.waits.frozen.changing(waiter.waiter_id)
+            is_granted = bool(waiter.grants)
+            if result := decline_cancellation(self._context, waiter, body, is_granted=is_granted):
+                return result
         if waiter is not None and not waiter.grants:
             self._assignment.end_wait(waiter)
         elif waiter is not None:
@@ -135,9 +142,7 @@ class TaskClaims:
     ) -> command_pb2.CommandResult:
         """Returns the claims that are still valid, or the same wait; else no tasks.
 
-        A wait passes to the caller that repeats the request. The first caller's peer may notice
-        later that its caller has gone, and cancel. That must not take the claim from the second
-        caller.
+        Below SHARED_WAITS_LEVEL, the wait or its grant passes to the last attempt in the log.
         """
         result = command_pb2.CommandResult.FromString(outcome)
         if result.WhichOneof("body") != "claim":
@@ -148,12 +153,28 @@ class TaskClaims:
         waiter = self._assignment.waits.find(result.claim.waiter_id)
         if waiter is None:
             return self._result(())
+        if shares_waits(self._context):
+            return self._share(waiter, command)
         if waiter.grants:
             self._assignment.forget_grant(waiter)
             return self._result(self._assignment.live_grants(waiter.grants))
         ingress_id = ingress_of(self._context, command.claim_tasks.ingress_id)
         self._assignment.rename_wait(waiter, ingress_id)
         return self._result((), waiter.waiter_id)
+
+    def _share(self, waiter: Waiter, command: command_pb2.Command) -> command_pb2.CommandResult:
+        result = self._result((), waiter.waiter_id)
+        if command.ingress_assigned:  # a copy of the only attempt
+            return result
+        result.claim.attempt = self._assignment.join_wait(waiter, command.claim_tasks)
+        if command.claim_tasks.wait_ms > 0 and (waiter.accept_by_ms or not waiter.grants):
+            return result
+        # This attempt responds at once, which decides the outcome for all.
+        if waiter.grants:
+            self._assignment.accept(waiter)
+        else:
+            self._assignment.end_wait(waiter)
+        return self._result(self._assignment.live_grants(waiter.grants))
 
     def _take_back(self, waiter: Waiter) -> None:
         self._assignment.forget_grant(waiter)
@@ -165,7 +186,7 @@ class TaskClaims:
         if waiter is None or not waiter.accept_by_ms:
             return
         waiter.timer = None
-        self._context.timers.spend(self._assignment.end_waits_at(waiter.ingress_id))
+        self._context.timers.spend(self._assignment.end_waits_at(waiter.ingresses()))
         self._take_back(waiter)
 
     def _claimant(self, session_id: str) -> Session:

@@ -313,7 +313,8 @@ def test_the_same_request_returns_the_same_grant_while_it_lives(log: Locks) -> N
     assert not log.acquire("a", "ann", request_id="r1").acquired
 
 
-def test_a_repeated_wait_keeps_its_place_and_passes_to_the_new_caller(log: Locks) -> None:
+def test_at_level_26_a_repeated_wait_keeps_its_place_and_passes_to_the_new_caller() -> None:
+    log = Locks(level=26)
     lock = log.take("a", "ann")
     first = log.acquire("a", "ben", wait_ms=50_000, request_id="r1").waiter_id
     behind = log.queue("a", "cem")

@@ -227,8 +227,8 @@ def request(session: str, **fields: Any) -> dict[str, Any]:
     return {"claim_tasks": body, "request_id": "r", **fields}
 
 
-def test_a_repeated_request_goes_on_waiting_in_its_place() -> None:
-    log = Log()
+def test_at_level_26_a_repeated_request_goes_on_waiting_in_its_place() -> None:
+    log = Log(level=26)
     first, second = log.register("first"), log.register("second")
     old = log.do(**request(first)).claim.waiter_id
     other = log.wait(second)
@@ -356,8 +356,8 @@ def test_an_accepted_grant_stays(two_ingresses: tuple[Log, int, int, int]) -> No
     assert log.waited(second).waiting
 
 
-def test_a_caller_that_repeats_its_request_has_accepted() -> None:
-    log = Log()
+def test_at_level_26_a_caller_that_repeats_its_request_has_accepted() -> None:
+    log = Log(level=26)
     session = log.register("worker")
     claim = {"session_id": session, "max_tasks": 1, "wait_ms": 60_000, "ingress_id": 7}
     log.do(request_id="r", claim_tasks=claim)

@@ -1315,6 +1315,7 @@ class ClaimTasks(_message.Message):
     INCLUDE_UNMATCHED_FIELD_NUMBER: _builtins.int
     INCARNATION_FIELD_NUMBER: _builtins.int
     INGRESS_ID_FIELD_NUMBER: _builtins.int
+    ACCEPT_MS_FIELD_NUMBER: _builtins.int
     session_id: _builtins.str
     """The session."""
     max_tasks: _builtins.int
@@ -1329,6 +1330,8 @@ class ClaimTasks(_message.Message):
     """Id of the ingress that holds the caller: a peer draws one at each start. What a wait with an
     ingress_id is granted must be accepted. Used from feature level 4 on.
     """
+    accept_ms: _builtins.int
+    """Time that the ingress needs to accept a grant; 0 is the minimum. Used from feature level 27 on."""
     @_builtins.property
     def task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Only these types; empty is all."""
@@ -1343,10 +1346,11 @@ class ClaimTasks(_message.Message):
         include_unmatched: _builtins.bool = ...,
         incarnation: _builtins.int = ...,
         ingress_id: _builtins.int = ...,
+        accept_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["incarnation", b"incarnation", "include_unmatched", b"include_unmatched", "ingress_id", b"ingress_id", "max_tasks", b"max_tasks", "session_id", b"session_id", "task_types", b"task_types", "wait_ms", b"wait_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_ms", b"accept_ms", "incarnation", b"incarnation", "include_unmatched", b"include_unmatched", "ingress_id", b"ingress_id", "max_tasks", b"max_tasks", "session_id", b"session_id", "task_types", b"task_types", "wait_ms", b"wait_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1387,16 +1391,26 @@ class CancelClaimWait(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     WAITER_ID_FIELD_NUMBER: _builtins.int
+    ATTEMPT_FIELD_NUMBER: _builtins.int
+    TIMED_OUT_FIELD_NUMBER: _builtins.int
     waiter_id: _builtins.int
     """Id of the wait."""
+    attempt: _builtins.int
+    """The attempt that leaves. The wait and its grant stay while another attempt is open."""
+    timed_out: _builtins.bool
+    """Ends the wait for all attempts, unless its grant is accepted. Then nothing changes, and the
+    result is AcceptedWaits. Used from feature level 27 on.
+    """
     def __init__(
         self,
         *,
         waiter_id: _builtins.int = ...,
+        attempt: _builtins.int = ...,
+        timed_out: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["waiter_id", b"waiter_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "timed_out", b"timed_out", "waiter_id", b"waiter_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2174,6 +2188,7 @@ class AcquireLock(_message.Message):
     WAIT_MS_FIELD_NUMBER: _builtins.int
     INGRESS_ID_FIELD_NUMBER: _builtins.int
     PLACE_FIELD_NUMBER: _builtins.int
+    ACCEPT_MS_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     """The lock."""
     holder: _builtins.str
@@ -2186,6 +2201,8 @@ class AcquireLock(_message.Message):
     """Id of the ingress that holds the caller, as in ClaimTasks."""
     place: _builtins.int
     """Id of an earlier wait of this caller, whose place in the queue it takes; 0 if there is none."""
+    accept_ms: _builtins.int
+    """Time that the ingress needs to accept a grant; 0 is the minimum. Used from feature level 27 on."""
     def __init__(
         self,
         *,
@@ -2195,10 +2212,11 @@ class AcquireLock(_message.Message):
         wait_ms: _builtins.int = ...,
         ingress_id: _builtins.int = ...,
         place: _builtins.int = ...,
+        accept_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["holder", b"holder", "ingress_id", b"ingress_id", "lease_ms", b"lease_ms", "name", b"name", "place", b"place", "wait_ms", b"wait_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_ms", b"accept_ms", "holder", b"holder", "ingress_id", b"ingress_id", "lease_ms", b"lease_ms", "name", b"name", "place", b"place", "wait_ms", b"wait_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2277,16 +2295,26 @@ class CancelLockWait(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     WAITER_ID_FIELD_NUMBER: _builtins.int
+    ATTEMPT_FIELD_NUMBER: _builtins.int
+    TIMED_OUT_FIELD_NUMBER: _builtins.int
     waiter_id: _builtins.int
     """Id of the wait."""
+    attempt: _builtins.int
+    """The attempt that leaves. The wait and its grant stay while another attempt is open."""
+    timed_out: _builtins.bool
+    """Ends the wait for all attempts, unless its grant is accepted. Then nothing changes, and the
+    result is AcceptedWaits. Used from feature level 27 on.
+    """
     def __init__(
         self,
         *,
         waiter_id: _builtins.int = ...,
+        attempt: _builtins.int = ...,
+        timed_out: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["waiter_id", b"waiter_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "timed_out", b"timed_out", "waiter_id", b"waiter_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3345,8 +3373,11 @@ class ClaimResult(_message.Message):
 
     TASKS_FIELD_NUMBER: _builtins.int
     WAITER_ID_FIELD_NUMBER: _builtins.int
+    ATTEMPT_FIELD_NUMBER: _builtins.int
     waiter_id: _builtins.int
     """Id of the wait; 0 if the claim does not wait."""
+    attempt: _builtins.int
+    """Number of this attempt among those that share the wait, from 0."""
     @_builtins.property
     def tasks(self) -> _containers.RepeatedCompositeFieldContainer[_task_pb2.Task]:
         """Claimed tasks with payload and checkpoint."""
@@ -3356,10 +3387,11 @@ class ClaimResult(_message.Message):
         *,
         tasks: _abc.Iterable[_task_pb2.Task] | None = ...,
         waiter_id: _builtins.int = ...,
+        attempt: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["tasks", b"tasks", "waiter_id", b"waiter_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "tasks", b"tasks", "waiter_id", b"waiter_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3480,10 +3512,13 @@ class LockResult(_message.Message):
     LOCK_FIELD_NUMBER: _builtins.int
     ACQUIRED_FIELD_NUMBER: _builtins.int
     WAITER_ID_FIELD_NUMBER: _builtins.int
+    ATTEMPT_FIELD_NUMBER: _builtins.int
     acquired: _builtins.bool
     """Whether the caller holds it."""
     waiter_id: _builtins.int
     """Id of the wait; 0 if the caller does not wait."""
+    attempt: _builtins.int
+    """Number of this attempt among those that share the wait, from 0."""
     @_builtins.property
     def lock(self) -> _lock_pb2.Lock:
         """The lock."""
@@ -3494,10 +3529,11 @@ class LockResult(_message.Message):
         lock: _lock_pb2.Lock | None = ...,
         acquired: _builtins.bool = ...,
         waiter_id: _builtins.int = ...,
+        attempt: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["lock", b"lock"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["acquired", b"acquired", "lock", b"lock", "waiter_id", b"waiter_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acquired", b"acquired", "attempt", b"attempt", "lock", b"lock", "waiter_id", b"waiter_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1606,6 +1606,8 @@ class WaitRecord(_message.Message):
     GRANTED_TOKENS_FIELD_NUMBER: _builtins.int
     INGRESS_ID_FIELD_NUMBER: _builtins.int
     ACCEPT_BY_MS_FIELD_NUMBER: _builtins.int
+    ATTEMPTS_FIELD_NUMBER: _builtins.int
+    ACCEPT_MS_FIELD_NUMBER: _builtins.int
     waiter_id: _builtins.int
     """Id."""
     arrival: _builtins.int
@@ -1622,6 +1624,8 @@ class WaitRecord(_message.Message):
     """Id of the ingress that holds the caller; 0 if its grants need not be accepted."""
     accept_by_ms: _builtins.int
     """When a grant that is not accepted is taken back; 0 if there is none."""
+    accept_ms: _builtins.int
+    """Time that the ingress needs to accept a grant; 0 is the minimum."""
     @_builtins.property
     def task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Only these types; empty is all."""
@@ -1633,6 +1637,10 @@ class WaitRecord(_message.Message):
     @_builtins.property
     def granted_tokens(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """Their claim tokens."""
+
+    @_builtins.property
+    def attempts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Ingress id of each attempt, or -1 if it has left; empty until the request is retried."""
 
     def __init__(
         self,
@@ -1648,10 +1656,12 @@ class WaitRecord(_message.Message):
         granted_tokens: _abc.Iterable[_builtins.int] | None = ...,
         ingress_id: _builtins.int = ...,
         accept_by_ms: _builtins.int = ...,
+        attempts: _abc.Iterable[_builtins.int] | None = ...,
+        accept_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_by_ms", b"accept_by_ms", "arrival", b"arrival", "deadline_ms", b"deadline_ms", "granted_numbers", b"granted_numbers", "granted_tokens", b"granted_tokens", "include_unmatched", b"include_unmatched", "ingress_id", b"ingress_id", "max_tasks", b"max_tasks", "session_number", b"session_number", "task_types", b"task_types", "waiter_id", b"waiter_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_by_ms", b"accept_by_ms", "accept_ms", b"accept_ms", "arrival", b"arrival", "attempts", b"attempts", "deadline_ms", b"deadline_ms", "granted_numbers", b"granted_numbers", "granted_tokens", b"granted_tokens", "include_unmatched", b"include_unmatched", "ingress_id", b"ingress_id", "max_tasks", b"max_tasks", "session_number", b"session_number", "task_types", b"task_types", "waiter_id", b"waiter_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1775,6 +1785,8 @@ class LockWaitRecord(_message.Message):
     INGRESS_ID_FIELD_NUMBER: _builtins.int
     ACCEPT_BY_MS_FIELD_NUMBER: _builtins.int
     OWNER_FIELD_NUMBER: _builtins.int
+    ATTEMPTS_FIELD_NUMBER: _builtins.int
+    ACCEPT_MS_FIELD_NUMBER: _builtins.int
     waiter_id: _builtins.int
     """Id."""
     arrival: _builtins.int
@@ -1795,6 +1807,12 @@ class LockWaitRecord(_message.Message):
     """When a grant that is not accepted is taken back; 0 if there is none."""
     owner: _builtins.int
     """Number of the principal that owns it; 0 if there is none."""
+    accept_ms: _builtins.int
+    """Time that the ingress needs to accept a grant; 0 is the minimum."""
+    @_builtins.property
+    def attempts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Ingress id of each attempt, or -1 if it has left; empty until the request is retried."""
+
     def __init__(
         self,
         *,
@@ -1808,10 +1826,12 @@ class LockWaitRecord(_message.Message):
         ingress_id: _builtins.int = ...,
         accept_by_ms: _builtins.int = ...,
         owner: _builtins.int = ...,
+        attempts: _abc.Iterable[_builtins.int] | None = ...,
+        accept_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_by_ms", b"accept_by_ms", "arrival", b"arrival", "deadline_ms", b"deadline_ms", "granted_token", b"granted_token", "holder", b"holder", "ingress_id", b"ingress_id", "lease_ms", b"lease_ms", "name", b"name", "owner", b"owner", "waiter_id", b"waiter_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_by_ms", b"accept_by_ms", "accept_ms", b"accept_ms", "arrival", b"arrival", "attempts", b"attempts", "deadline_ms", b"deadline_ms", "granted_token", b"granted_token", "holder", b"holder", "ingress_id", b"ingress_id", "lease_ms", b"lease_ms", "name", b"name", "owner", b"owner", "waiter_id", b"waiter_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
