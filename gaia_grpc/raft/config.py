@@ -16,7 +16,7 @@ class RaftConfig:
     node_id: NodeId
     election_ticks_min: int
     """Also the lease: votes are ignored for this long after a leader was heard (thesis 4.2.3).
-    After false alarms all these times are longer (`patience`)."""
+    After false alarms or failed elections these times are longer (`patience`)."""
     election_ticks_max: int
     """Also how long a leader goes on without answers from a quorum (thesis 6.2)."""
     heartbeat_ticks: int

@@ -288,4 +288,6 @@ class Core:
             return False
         invariant(index <= self.log.last_index, f"commit {index} beyond {self.log.last_index}")
         self.commit_index = index
+        if self.patience.backoff > 1 and self.log.term_at(index) == self.term:
+            self.patience.backoff = 1
         return True

@@ -25,23 +25,32 @@ ABSTAIN_TIMEOUTS = 10
 
 
 def tick(core: Core) -> None:
-    core.election_elapsed_ticks += 1
-    if isinstance(core.role, Follower):
-        core.role.awaited_ticks += 1
+    role, patience = core.role, core.patience
+    if isinstance(role, Follower):
+        role.awaited_ticks += 1
     follows = core.leader_id != NO_NODE
-    factor = core.patience.factor if follows else 1
-    if core.election_elapsed_ticks >= factor * core.election_timeout_ticks:
-        if follows:
-            core.patience.suspect((core.leader_id,))
-        # With a hanging disk it would win each pre-vote, and raise its term past every election.
-        if isinstance(core.role, Candidate) and not core.durability.hard_state_is_durable():
+    if not follows and not core.durability.hard_state_is_durable():
+        # The election waits for this disk. With a hanging one, the peer would also win each
+        # pre-vote, and raise its term past every election.
+        return
+    core.election_elapsed_ticks += 1
+    if follows:
+        factor = patience.factor
+    else:
+        # A late pre-vote counts for the next request. So a peer can keep asking at the usual rate.
+        factor = 1 if isinstance(role, PreCandidate) else patience.backoff
+    if core.election_elapsed_ticks < factor * core.election_timeout_ticks:
+        return
+    if follows:
+        patience.suspect((core.leader_id,))
+    elif isinstance(role, Candidate) or (isinstance(role, Follower) and role.awaits_candidate):
+        patience.election_failed()
+    if core.may_campaign:
+        start_pre_vote(core)
+    else:
+        core.become_follower(core.term, NO_NODE)
+        if core.lost is None:  # otherwise the timer runs on, for `_abstains`
             core.restart_election_timer()
-        elif core.may_campaign:
-            start_pre_vote(core)
-        else:
-            core.become_follower(core.term, NO_NODE)
-            if core.lost is None:  # otherwise the timer runs on, for `_abstains`
-                core.restart_election_timer()
 
 
 def _abstains(core: Core, request: PreVoteRequest | VoteRequest) -> bool:
@@ -97,6 +106,7 @@ def on_pre_vote_request(
     granted = (
         could_vote
         and not has_lease(core)
+        and core.durability.hard_state_is_durable()  # otherwise an election is still under way
         and core.log.is_up_to_date(request.last_index, request.last_term)
         and not _abstains(core, request)
     )
@@ -122,7 +132,7 @@ def _goes_first(
         own == (asked_term, request.last_term, request.last_index)
         and core.node_id < rival
         and rival not in role.votes
-        and core.election_elapsed_ticks < core.config.heartbeat_ticks
+        and core.election_elapsed_ticks < core.patience.backoff * core.config.heartbeat_ticks
     )
 
 
@@ -134,6 +144,8 @@ def on_pre_vote_response(
     if isinstance(core.role, PreCandidate) and term == expected_term:
         core.role.votes.setdefault(from_node, response.granted)
         _count_pre_votes(core, core.role)
+    elif isinstance(core.role, Follower) and response.granted and term == expected_term:
+        core.role.awaits_candidate = True  # distant pre-candidates may give way to each other
 
 
 def _count_pre_votes(core: Core, role: PreCandidate) -> None:
@@ -155,6 +167,8 @@ def on_vote_request(core: Core, from_node: NodeId, request: VoteRequest) -> None
     if granted:
         if isinstance(core.role, PreCandidate):
             core.become_follower(core.term, NO_NODE)
+        if isinstance(core.role, Follower):
+            core.role.awaits_candidate = True
         core.vote_for(from_node)
         core.restart_election_timer()
     core.send_when_durable(from_node, VoteResponse(granted))

@@ -43,13 +43,20 @@ def follow_configuration(core: Core, leader: Leader) -> None:
 def tick(core: Core, leader: Leader) -> None:
     """Sends heartbeats, checks the quorum, and gives up a transfer that takes too long."""
     leader.ticks += 1
-    if not has_quorum(core, leader):
+    timeout_ticks = core.patience.factor * core.config.election_ticks_max
+    silent_ticks = _ticks_without_quorum(core, leader)
+    if silent_ticks >= timeout_ticks:
         core.patience.suspect(core.peers)
-        core.become_follower(core.term, NO_NODE)
-        return
+        if not has_quorum(core, leader):
+            if core.commit_index < leader.term_start:
+                core.patience.election_failed()
+            core.become_follower(core.term, NO_NODE)
+            return
+    elif 2 * silent_ticks >= timeout_ticks:
+        core.patience.keep()
     if leader.transfer_to != NO_NODE:
         leader.transfer_elapsed_ticks += 1
-        if leader.transfer_elapsed_ticks >= core.config.election_ticks_max:
+        if leader.transfer_elapsed_ticks >= timeout_ticks:
             leader.transfer_to = NO_NODE
             if core.is_removed:
                 core.become_follower(core.term, NO_NODE)
@@ -70,7 +77,7 @@ def tick(core: Core, leader: Leader) -> None:
 
 def has_quorum(core: Core, leader: Leader) -> bool:
     """Whether a quorum has answered within an election timeout (check-quorum)."""
-    longest = core.patience.factor * core.config.election_ticks_max
+    longest = max(core.patience.factor, core.patience.backoff) * core.config.election_ticks_max
     return _ticks_without_quorum(core, leader) < longest
 
 

@@ -1,9 +1,12 @@
-"""Longer waits for a leader after false alarms.
+"""Longer timeouts after false alarms and failed elections.
 
 On an overloaded machine a leader may be silent for longer than an election timeout, although it is
 alive. Each election then costs more work than it saves, and the next one follows soon. So a peer
 that was wrong about a silence waits several times as long, until there was no false alarm for some
 minutes. A dead process is found by its broken connection (`peer_lost`), which takes no longer.
+
+An election needs round trips and writes of unknown duration. So each failed one doubles the time
+for the next, until a leader has committed an entry: a majority that can commit can also elect.
 """
 
 from __future__ import annotations
@@ -15,6 +18,7 @@ from gaia_grpc.raft.types import NodeId
 
 STEP = 4
 MOST = 8
+MAX_BACKOFF = 16
 CALM_TIMEOUTS = 300
 """After so many election timeouts without a false alarm, the wait is halved: two minutes."""
 
@@ -24,6 +28,8 @@ class Patience:
     """`factor` multiplies the election timeout of a peer that follows a leader or is one."""
 
     factor: int = 1
+    backoff: int = 1
+    """Multiplies the timeouts of an election, and a new leader's time for its first commit."""
     _suspects: Sequence[NodeId] = ()
     _ticks: int = 0
     """Since the last alarm, or since the factor was halved."""
@@ -38,6 +44,13 @@ class Patience:
         if from_node in self._suspects:
             self._suspects = ()
             self.factor = min(self.factor * STEP, MOST)
+
+    def keep(self) -> None:
+        """Notes a silence that half of the factor would not have covered."""
+        self._ticks = 0
+
+    def election_failed(self) -> None:
+        self.backoff = min(2 * self.backoff, MAX_BACKOFF)
 
     def tick(self, timeout_ticks: int) -> None:
         """Forgets a suspicion after one election timeout, and false alarms after some minutes."""

@@ -25,6 +25,8 @@ class Follower:
     leader_id: NodeId = NO_NODE
     lost_leader_id: NodeId = NO_NODE
     """The leader of this term whose process is known to be gone; kept for repeated campaigns."""
+    awaits_candidate: bool = False
+    """Whether it has voted or given way to a rival, so that a timeout means a failed election."""
     round_seen: int = 0
     awaited_index: Index = Index(0)
     """A commit index of the leader. A newer one replaces it only once this peer has reached it."""

@@ -47,6 +47,7 @@ def test_a_vote_that_is_given_restarts_the_timer() -> None:
         core.tick()
     request = VoteRequest(Index(2), Term(1))
     core.step(Envelope(NodeId("n2"), NodeId("n1"), Term(2), request))
+    core.persisted(core.take_effects().write.write_number)
     roles: list[RoleName] = []
     for _ in range(timeout_ticks):
         core.tick()

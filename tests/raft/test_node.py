@@ -365,6 +365,7 @@ def test_a_higher_term_does_not_restart_the_timer() -> None:
     for _ in range(19):
         peer.node.tick()
     step(peer, VoteRequest(Index(0), Term(0)), 9)
+    peer.settle()
     assert role(peer) is RoleName.FOLLOWER
     peer.node.tick()
     assert role(peer) is RoleName.PRE_CANDIDATE
