@@ -50,6 +50,7 @@ class MemberStatus:
     feature_level: int = 0
     """The level that the member announced; 0 if it was not heard since the start."""
     software_version: str = ""
+    connection_failing: bool = False
 
 
 @dataclass(frozen=True, slots=True)

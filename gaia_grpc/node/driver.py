@@ -40,7 +40,7 @@ from gaia_grpc.node.members.joining import Joiner
 from gaia_grpc.node.members.membership import decode_configuration
 from gaia_grpc.node.peer import Peer
 from gaia_grpc.node.snapshots.transfer import read_newest
-from gaia_grpc.node.status import member_status, status_before_start, summaries
+from gaia_grpc.node.status import status_before_start, summaries
 from gaia_grpc.node.topics import STATUS_TOPIC, TopicBoard
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.storage.directory import DataDirectory
@@ -277,10 +277,7 @@ class NodeDriver:
         return ConfigurationChange(
             done.term,
             done.index,
-            tuple(
-                member_status(member, peer.engine, peer.membership, peer.reachable())
-                for member in members
-            ),
+            tuple(peer.member_status(member) for member in members),
         )
 
     async def take_snapshot(self, *, timeout_s: float) -> SnapshotSummary:

@@ -17,7 +17,7 @@ from gaia_grpc.common.disk_thread import DiskThread
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.config.saved import reached_at
 from gaia_grpc.errors import GaiaError, invariant
-from gaia_grpc.node.api import LogTimes, NodeStatus, SnapshotSummary
+from gaia_grpc.node.api import LogTimes, MemberStatus, NodeStatus, SnapshotSummary
 from gaia_grpc.node.clock import Clock
 from gaia_grpc.node.handover import AutomaticHandover, furthest_reachable
 from gaia_grpc.node.loop.admission import Admission
@@ -41,7 +41,7 @@ from gaia_grpc.node.snapshots.restoring import Restorer
 from gaia_grpc.node.snapshots.rota import place_of
 from gaia_grpc.node.snapshots.taking import Snapshots
 from gaia_grpc.node.snapshots.transfer import SnapshotTransfer
-from gaia_grpc.node.status import status_of
+from gaia_grpc.node.status import member_status, status_of
 from gaia_grpc.node.topics import STATUS_TOPIC, TopicBoard
 from gaia_grpc.raft.config import RaftConfig
 from gaia_grpc.raft.effects import RoleChange, RoleName
@@ -49,7 +49,7 @@ from gaia_grpc.raft.node import RaftNode
 from gaia_grpc.raft.types import NO_NODE, Index, NodeId, Restored, SnapshotMeta, Term
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.storage.directory import DataDirectory
-from gaia_grpc.transport.api import PeerTransport
+from gaia_grpc.transport.api import Member, PeerTransport
 
 log = structlog.get_logger("gaia.node")
 
@@ -83,6 +83,7 @@ class Peer:
         self._tell_failed = on_failed
         self._on_state_loaded = on_state_loaded
         self._led = self._was_left_behind = self._was_slow = self._was_behind = False
+        self._could_forward = True
         self._settled: tuple[Term, Index] | None = None
         self._restored = directory.log.load()
         self.membership = restored_membership(config, directory, self._restored)
@@ -151,7 +152,7 @@ class Peer:
             self.engine,
             self.membership,
             at_index=at_index,
-            reachable=self.reachable(),
+            members=tuple(map(self.member_status, self.membership.members)),
             writable=self._is_writable(),
             snapshot_index=0 if latest is None else latest.index,
             resources=self._resources.latest,
@@ -168,6 +169,10 @@ class Peer:
             leaders=self.router.leaders,
             disk_full=self.engine.disk_full,
         )
+
+    def member_status(self, member: Member) -> MemberStatus:
+        can_call = self._transport.can_call(member.node_id)
+        return member_status(member, self.engine, self.membership, self.reachable(), can_call)
 
     def reachable(self) -> set[NodeId]:
         """Returns the peers that were heard lately."""
@@ -197,7 +202,7 @@ class Peer:
         if engine.core.role is RoleName.LEADER:
             return engine.time.running and not engine.disk.stalled
         is_behind = engine.core.is_left_behind or engine.lag.is_behind
-        return engine.core.leader_id != NO_NODE and not is_behind
+        return engine.core.leader_id != NO_NODE and not is_behind and self._could_forward
 
     def _touch_status(self) -> None:
         self._topics.touch((STATUS_TOPIC,))
@@ -209,6 +214,7 @@ class Peer:
         if self._led and not leads:
             self._transport.cancel_snapshots()
         self._led = leads
+        self._note_forwarding()
         self._touch_status()
         self.router.leader_changed(change.leader_id, change.term)
 
@@ -232,6 +238,7 @@ class Peer:
 
     def on_tick(self) -> None:
         self._note_lag()
+        self._note_forwarding()
         self._end_streams_of_removed()
         core = self.engine.core
         self.snapshots.on_tick(place=place_of(core.node_id, core.members.voters))
@@ -256,6 +263,17 @@ class Peer:
             log.warning(event, applied=applied, committed=core.commit_index)
         if lag.is_behind != self._was_behind:
             self._was_behind = lag.is_behind
+            self._touch_status()
+
+    def _note_forwarding(self) -> None:
+        core = self.engine.core
+        leader = core.leader_id
+        can_forward = leader in (NO_NODE, core.node_id) or self._transport.can_call(leader)
+        if can_forward != self._could_forward:
+            self._could_forward = can_forward
+            # A joining peer hears its leader before it learns the leader's address.
+            if not can_forward and leader in self.membership.other_addresses():
+                log.warning("cannot_connect_to_leader", leader=leader)
             self._touch_status()
 
     def _end_streams_of_removed(self) -> None:

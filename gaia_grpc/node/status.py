@@ -45,7 +45,7 @@ def status_of(
     membership: Membership,
     *,
     at_index: int,
-    reachable: Collection[NodeId],
+    members: tuple[MemberStatus, ...],
     writable: bool,
     snapshot_index: int,
     resources: Resources | None,
@@ -75,9 +75,7 @@ def status_of(
         hash_index=state_hash[0],
         state_hash=state_hash[1],
         writable=writable,
-        members=tuple(
-            member_status(member, engine, membership, reachable) for member in membership.members
-        ),
+        members=members,
         first_log_index=core.first_index,
         snapshot_index=snapshot_index,
         feature_level=machine.feature_level,
@@ -97,7 +95,11 @@ def _with_writes(resources: Resources, engine: Engine) -> Resources:
 
 
 def member_status(
-    member: Member, engine: Engine, membership: Membership, reachable: Collection[NodeId]
+    member: Member,
+    engine: Engine,
+    membership: Membership,
+    reachable: Collection[NodeId],
+    can_call: bool,
 ) -> MemberStatus:
     """Returns the status of one member as this peer knows it."""
     core, announced = engine.core, membership.announced(member.node_id)
@@ -111,6 +113,7 @@ def member_status(
         voter=not member.learner,
         feature_level=0 if announced is None else announced.feature_level,
         software_version="" if announced is None else announced.software_version,
+        connection_failing=member.node_id != core.node_id and not can_call,
     )
 
 

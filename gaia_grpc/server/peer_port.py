@@ -11,6 +11,7 @@ from grpc_health.v1 import health_pb2_grpc
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.http2.choice import NGHTTP2, create_nghttp2_server
 from gaia_grpc.node.driver import NodeDriver
+from gaia_grpc.raft.patience import MAX_BACKOFF
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.services.access.recovery import RecoveryService
 from gaia_grpc.services.client_port import HEALTH_NAME
@@ -90,7 +91,9 @@ def transport_options(config: PeerConfig) -> TransportOptions:
     """Returns the transport's options from the configuration."""
     return TransportOptions(
         transport=config.peer_transport,
-        vote_timeout_ms=config.consensus.election_timeout_min_ms,
+        vote_timeout_ms=MAX_BACKOFF * config.consensus.election_timeout_max_ms,
+        transfer_timeout_ms=config.consensus.election_timeout_min_ms,
+        unreachable_after_ms=2 * config.consensus.election_timeout_max_ms,
         max_message_size_bytes=config.limits.peer_max_message_size_bytes,
         max_queue_frames=config.limits.peer_queue_frames,
         max_forwards_in_flight=config.consensus.max_pending_proposals,

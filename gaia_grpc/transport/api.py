@@ -316,13 +316,17 @@ class PeerTransport(Protocol):
     def set_peers(self, addresses: Mapping[NodeId, str]) -> None:
         """Replaces the other members, with their peer addresses (host:port); never blocks.
 
-        Links to new peers open when they are first needed. Links and transfers to removed peers and
-        to old addresses end. So do connections from peers that `InboundHandler.accepts` refuses
-        now. Our own name is ignored.
+        A connection to each of them is kept open. Links and transfers to removed peers and to old
+        addresses end. So do connections from peers that `InboundHandler.accepts` refuses now. Our
+        own name is ignored.
 
         `send` drops and counts messages to other peers, except answers (AppendResponse and votes).
         Those reach every peer that asked, because a joining peer knows no members yet.
         """
+        ...
+
+    def can_call(self, peer: NodeId) -> bool:
+        """Returns False if connecting to a member keeps failing. Its calls may still reach us."""
         ...
 
     def cancel_snapshots(self) -> None:

@@ -21,7 +21,15 @@ from gaia_grpc.http2.duplex import Duplex, direct_writer
 from gaia_grpc.raft.messages import AppendRequest
 from gaia_grpc.raft.types import NodeId, Term
 from gaia_grpc.transport.api import InboundHandler
-from gaia_grpc.transport.links import Counters, FrameQueue, accepted, end_call, log, pause
+from gaia_grpc.transport.links import (
+    ConnectTimeout,
+    Counters,
+    FrameQueue,
+    accepted,
+    end_call,
+    log,
+    pause,
+)
 from gaia_grpc.transport.options import TransportOptions
 from gaia_grpc.transport.wire import (
     append_request_to_proto,
@@ -52,6 +60,7 @@ class AppendStream:
         self._stub = stub
         self._inbound = inbound
         self._options = options
+        self._connect_timeout = ConnectTimeout(options)
         self._counters = counters
         self._queue: FrameQueue[AppendRequest] = FrameQueue(
             options.max_queue_frames, options.max_queue_size_bytes
@@ -115,7 +124,7 @@ class AppendStream:
         frames.pause_reading()  # until the other side's identity is checked
         reader = asyncio.create_task(self._read(frames), name=f"append-answers-{self._peer}")
         try:
-            async with asyncio.timeout(self._options.connect_timeout_ms / 1000):
+            async with self._connect_timeout.apply():
                 await call.write(self._first_frame())
                 if not await accepted(call, self._peer, self._inbound):
                     await asyncio.wait([reader])

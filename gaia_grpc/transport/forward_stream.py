@@ -3,6 +3,9 @@
 If a stream breaks, the calls that were sent on it may or may not have been applied. All others were
 definitely not. To keep them apart, calls are sent only after the peer has accepted the stream (with
 its initial metadata). So a refused connection leaves no doubt.
+
+The stream to each member stays open without calls too. So a peer knows whether it could forward
+before a client depends on it, and an election needs no new connection.
 """
 
 from __future__ import annotations
@@ -26,7 +29,7 @@ from gaia_grpc.errors import (
 )
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.transport.api import ForwardedCall, ForwardedOutcome, InboundHandler
-from gaia_grpc.transport.links import accepted, end_call, log, pause
+from gaia_grpc.transport.links import ConnectTimeout, accepted, end_call, log, pause
 from gaia_grpc.transport.options import TransportOptions
 from gaia_grpc.transport.wire import hello_to_proto
 from gaia_grpc.transport.wire_calls import call_to_proto, outcome_from_proto
@@ -58,6 +61,7 @@ class ForwardStream:
         self._stub = stub
         self._inbound = inbound
         self._options = options
+        self._connect_timeout = ConnectTimeout(options)
         self._pending: dict[int, _Pending] = {}
         self._unsent: deque[int] = deque()
         self._changed = asyncio.Event()
@@ -65,6 +69,24 @@ class ForwardStream:
         self._broken = False
         self._closing = asyncio.Event()
         self._reason = "the peer can't be reached"
+        self._stays_open = False
+        self._now_s = asyncio.get_running_loop().time
+        self.down_since_s: float | None = None
+        """Since when a stream that should stay open is not, by the loop's clock."""
+
+    @property
+    def down_ms(self) -> int:
+        return 0 if self.down_since_s is None else int(1000 * (self._now_s() - self.down_since_s))
+
+    def keep_open(self, down_since_s: float | None = None) -> None:
+        """`down_since_s` is that of the stream which this one replaces."""
+        if not self._stays_open:
+            self._stays_open = True
+            self.down_since_s = down_since_s
+            self._changed.set()
+
+    def retry_now(self) -> None:
+        self._changed.set()
 
     async def call(self, call: ForwardedCall, timeout_s: float) -> ForwardedOutcome:
         """See `PeerTransport.forward`; also raises `OverloadedError`."""
@@ -97,22 +119,33 @@ class ForwardStream:
         """Ends `run`; waiting calls fail."""
         self._closing.set()
         self._changed.set()
+        self._connect_timeout.expire()
 
     async def run(self) -> None:
         try:
             while True:
-                await self._wait_for_calls()
+                while not (self._unsent or self._stays_open or self._closing.is_set()):
+                    self._changed.clear()
+                    await self._changed.wait()
                 if self._closing.is_set():
                     return
+                if self._stays_open and self.down_since_s is None:
+                    self.down_since_s = self._now_s()
                 await self._serve()
                 if self._closing.is_set():
                     return
                 self._fail_all()
-                await pause(self._options.backoff_min_ms, self._closing)
+                await self._pause()
         finally:
             self._closing.set()
             self._reason = "this peer is stopping"
             self._fail_all()
+
+    async def _pause(self) -> None:
+        """Pauses before the next attempt. Unless a call waits, the pause grows with the outage."""
+        self._changed.clear()
+        await pause(self._options.backoff_min_ms, self._closing)
+        await pause(min(self.down_ms, self._options.backoff_max_ms), self._changed)
 
     async def _wait_for_calls(self) -> None:
         while not self._unsent and not self._closing.is_set() and not self._broken:
@@ -132,12 +165,13 @@ class ForwardStream:
         call: ForwardCall = self._stub.Forward()
         reader = asyncio.create_task(self._read(call), name=f"forward-answers-{self._peer}")
         try:
-            async with asyncio.timeout(self._options.connect_timeout_ms / 1000):
+            async with self._connect_timeout.apply():
                 hello = hello_to_proto(self._inbound.hello(self._peer))
                 await call.write(pb.ForwardRequest(hello=hello))
                 if not await accepted(call, self._peer, self._inbound):
                     await asyncio.wait([reader])
                     return
+            self.down_since_s = None
             while not self._broken and not self._closing.is_set():
                 if frame := self._next_frame():
                     await call.write(pb.ForwardRequest(calls=frame))
@@ -179,7 +213,8 @@ class ForwardStream:
         except grpc.aio.AioRpcError as error:
             if error.code() is grpc.StatusCode.FAILED_PRECONDITION:
                 self._reason = f"the peer refuses us: {error.details()}"
-                log.warning("peer refuses our calls", peer=self._peer, reason=error.details())
+                if self._pending:
+                    log.warning("peer refuses our calls", peer=self._peer, reason=error.details())
         except InvalidArgumentError as error:
             log.warning("forward stream broken", peer=self._peer, error=error.message)
         finally:

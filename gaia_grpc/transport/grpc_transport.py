@@ -109,13 +109,13 @@ class GrpcTransport:
         self._snapshot_channels = PeerChannels(for_snapshots(self._options), security)
         self._counters: dict[NodeId, Counters] = {}
         self._servicer = RaftServicer(
-            node_id, self._addresses, self._counters, self._options, self._end_backoffs
+            node_id, self._addresses, self._counters, self._options, self._end_backoff
         )
         self._inbound: InboundHandler | None = None
         self._links: dict[NodeId, _Link] = {}
         self._retiring = TaskSet()
         self._strangers: dict[NodeId, Counters] = {}
-        self._closed = False
+        self._knows_members = self._closed = False
 
     def add_to_server(self, server: grpc.aio.Server) -> None:
         raft_pb2_grpc.add_RaftServiceServicer_to_server(self._servicer, server)
@@ -141,9 +141,16 @@ class GrpcTransport:
                 self._retiring.spawn(self._retire(link), f"retire-link-to-{peer}")
             if peer not in self._addresses:
                 self._counters.pop(peer, None)
+        self._knows_members = True
+        for link in self._links.values():
+            link.forwards.keep_open()
         if self._inbound is not None:
             self._open_links(self._inbound)
             self._servicer.recheck()
+
+    def can_call(self, peer: NodeId) -> bool:
+        link = self._links.get(peer)
+        return link is not None and link.forwards.down_ms < self._options.unreachable_after_ms
 
     def _peer_uuid(self, peer: NodeId, inbound: InboundHandler) -> str:
         """Returns the data directory that a certificate must name, as far as it is known."""
@@ -167,17 +174,15 @@ class GrpcTransport:
                 await self._retire(link)
                 link.inbound.on_stream_broken(peer)  # answers on the old one were ignored
 
-    def _end_backoffs(self, lost_leader: NodeId) -> None:
-        """Connects anew where a channel waits after a failure, which grpcio can't cut short.
-
-        Its peer may be back, and the election needs it now.
-        """
-        for peer, link in [] if self._closed else list(self._links.items()):
-            waits = link.channel.get_state() is grpc.ChannelConnectivity.TRANSIENT_FAILURE
-            if waits and peer != lost_leader:
-                self._links[peer] = self._open_link(peer, link.address, link.inbound)
-                link.appends.close()
-                self._retiring.spawn(self._retire(link), f"retire-link-to-{peer}")
+    def _end_backoff(self, peer: NodeId) -> None:
+        """Connects anew if the channel waits after a failure, which grpcio can't cut short."""
+        link = None if self._closed else self._links.get(peer)
+        if link and link.channel.get_state() is grpc.ChannelConnectivity.TRANSIENT_FAILURE:
+            self._links[peer] = self._open_link(peer, link.address, link.inbound)
+            link.appends.close()
+            self._retiring.spawn(self._retire(link), f"retire-link-to-{peer}")
+        elif link:
+            link.forwards.retry_now()
 
     def _open_links(self, inbound: InboundHandler) -> None:
         for peer, address in self._addresses.items():
@@ -196,6 +201,9 @@ class GrpcTransport:
         self._counters[peer] = counters
         appends = AppendStream(self._node_id, peer, stub, inbound, self._options, counters)
         forwards = ForwardStream(peer, stub, inbound, self._options)
+        if self._knows_members:
+            replaced = self._links.get(peer)
+            forwards.keep_open(replaced.forwards.down_since_s if replaced else None)
         large_forwards = ForwardStream(peer, large_stub, inbound, self._options)
         open_channel = partial(self._snapshot_channels.open, address, peer_uuid)
         carrier = SnapshotStream(peer, open_channel, inbound, self._options)
@@ -284,18 +292,18 @@ class GrpcTransport:
         payload: PreVoteRequest | VoteRequest | TimeoutNow,
     ) -> None:
         inbound = link.inbound
-        # The deadline includes the connection: the peer may just be starting.
-        timeout_s = self._options.vote_timeout_ms / 1000
+        # The deadlines include the connection: the peer may just be starting.
         link.counters.sent += 1
         try:
             hello = inbound.hello(peer)
             if isinstance(payload, TimeoutNow):
                 request = pb.TimeoutNowRequest(hello=hello_to_proto(hello), term=term)
+                timeout_s = self._options.transfer_timeout_ms / 1000
                 await link.stub.TimeoutNow(request, timeout=timeout_s, wait_for_ready=True)
                 return
             answer = await link.stub.RequestVote(
                 vote_request_to_proto(term, payload, hello),
-                timeout=timeout_s,
+                timeout=self._options.vote_timeout_ms / 1000,
                 wait_for_ready=True,
             )
             envelope = vote_response_from_proto(answer, peer, self._node_id)

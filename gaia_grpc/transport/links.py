@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 from collections import deque
-from collections.abc import Awaitable, Coroutine
+from collections.abc import AsyncIterator, Awaitable, Coroutine
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
@@ -20,6 +20,7 @@ from gaia_grpc.errors import IdentityRefusedError
 from gaia_grpc.raft.messages import AppendRequest, AppendResponse
 from gaia_grpc.raft.types import NodeId, Term
 from gaia_grpc.transport.api import Hello, InboundHandler, PeerStats
+from gaia_grpc.transport.options import TransportOptions
 from gaia_grpc.transport.wire import hello_from_proto, hello_to_proto
 
 if TYPE_CHECKING:
@@ -130,6 +131,31 @@ class TaskSet:
             task.cancel()
         if tasks:
             await asyncio.wait(tasks)
+
+
+class ConnectTimeout:
+    """The time to open a stream. It doubles after a timeout, and then follows the measured time."""
+
+    def __init__(self, options: TransportOptions) -> None:
+        self._min_s = self._timeout_s = options.connect_timeout_ms / 1000
+        self._max_s = options.max_connect_timeout_ms / 1000
+        self._scope: asyncio.Timeout | None = None
+
+    @contextlib.asynccontextmanager
+    async def apply(self) -> AsyncIterator[None]:
+        now_s = asyncio.get_running_loop().time
+        began_s = now_s()
+        try:
+            async with asyncio.timeout(self._timeout_s) as self._scope:
+                yield
+        finally:
+            self._scope = None
+            self._timeout_s = max(self._min_s, min(2 * (now_s() - began_s), self._max_s))
+
+    def expire(self) -> None:
+        """Ends a running attempt now."""
+        if self._scope is not None and not self._scope.expired():
+            self._scope.reschedule(0)
 
 
 async def pause(duration_ms: int, ended_by: asyncio.Event) -> None:

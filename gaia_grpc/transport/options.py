@@ -16,10 +16,15 @@ class TransportOptions:
 
     transport: str = GRPCIO
     """The implementation of gRPC."""
-    vote_timeout_ms: int = 300
-    """Deadline of RequestVote and TimeoutNow: one election timeout, after which none counts."""
+    vote_timeout_ms: int = 8_000
+    """Deadline of RequestVote: the longest election. The core ignores a vote that is too late."""
+    transfer_timeout_ms: int = 300
+    """Deadline of TimeoutNow. A late one would depose a leader that no longer hands over."""
     connect_timeout_ms: int = 500
-    """Time to open a stream, before it counts as broken."""
+    max_connect_timeout_ms: int = 8_000
+    """Time to open a stream, before it counts as broken. Each timeout doubles it."""
+    unreachable_after_ms: int = 1_000
+    """A peer that has accepted no stream for so long can't be called."""
     backoff_min_ms: int = 50
     backoff_max_ms: int = 500
     """Pauses between connection attempts grow from the first to the second. gRPC's own default of 1

@@ -69,12 +69,12 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
         addresses: Mapping[NodeId, str],
         counters: Mapping[NodeId, Counters],
         options: TransportOptions,
-        before_election: Callable[[NodeId], None],
+        end_backoff: Callable[[NodeId], None],
     ) -> None:
         """`addresses` and `counters` are the transport's own, and change with the members."""
         self._node_id = node_id
         self._addresses = addresses
-        self._before_election = before_election
+        self._end_backoff = end_backoff
         self._options = options
         self._inbound: InboundHandler | None = None
         self._counters = counters
@@ -116,14 +116,15 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
     def answer_vote(
         self, peer: NodeId, term: Term, payload: PreVoteResponse | VoteResponse
     ) -> bool:
-        """Answers the oldest open call of that kind; False if the caller is gone.
+        """Answers the newest open call of that kind; False if the caller is gone.
 
         It may be another call than the one that was asked. This does no harm: the answer names its
-        term, and the candidate counts it only in that term.
+        term, and the candidate counts it only in that term. An older call may be on a dead
+        connection.
         """
         waiting = self._votes.get((peer, isinstance(payload, PreVoteResponse)))
         while waiting:
-            future = waiting.popleft()
+            future = waiting.pop()
             if not future.done():
                 future.set_result(vote_response_to_proto(term, payload))
                 return True
@@ -218,6 +219,7 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
             return
         inbound, hello = await self._accept(first.hello, context)
         await context.send_initial_metadata(acceptance(inbound, hello))
+        self._end_backoff(hello.from_node)  # a peer opens this stream when it starts
         session = ForwardSession(inbound, self._options)
         try:
             await self._run_stream(session.read(first, context), hello, context)
@@ -284,7 +286,9 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
     async def _probe(self, inbound: InboundHandler, peer: NodeId, term: Term) -> None:
         address = self._addresses.get(peer)
         if address is not None and await refuses_connections(address):
-            self._before_election(peer)
+            for other in self._addresses:
+                if other != peer:
+                    self._end_backoff(other)  # it may be back, and the election needs it now
             inbound.on_leader_gone(peer, term)
 
 

@@ -97,6 +97,18 @@ def test_each_fault_of_a_peer_says_where_it_is_and_what_to_do() -> None:
     assert full["disk of n1"].startswith("90.0 GB free for 50.0 GB of data")
 
 
+@pytest.mark.parametrize(
+    ("target", "is_warning", "effect"),
+    [("n1", False, "writes fail at n2"), ("n3", True, "the next failover may fail")],
+)
+def test_each_direction_between_peers_is_checked(target, is_warning, effect):
+    failing = {"node_id": target, "peer_address": "host:1", "connection_failing": True}
+    statuses = {"a": answer("n1"), "b": answer("n2", peers=[failing]), "c": answer("n3")}
+    found = next(check_peers(statuses, NOW_MS, NOW_MS))
+    assert (found.well, found.warning) == (is_warning, is_warning)
+    assert found.text.startswith(f"n2 can't connect to {target} at host:1, so {effect}: ")
+
+
 def test_a_single_peer_is_a_warning_unless_others_keep_its_log() -> None:
     def check(**fields: Any) -> Finding:
         return next(check_peers({"a": answer(**fields)}, NOW_MS, NOW_MS))

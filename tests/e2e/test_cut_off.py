@@ -11,6 +11,7 @@ from gaia.task.v1 import task_pb2, task_pb2_grpc
 from gaia_grpc.client import Client
 from gaia_grpc.testing import InjuredCluster
 from tests.e2e.support import report
+from tests.support.local_cluster import until
 from tests.support.nats_cell import InjuredCell
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
@@ -61,3 +62,21 @@ async def test_a_cut_off_peer_hides_no_alert_and_no_task(engine):
             assert (await alerts.next(PATIENCE_S)).alert.student_id == "ana"
             assert [task.task_type for task in (await claim).tasks] == ["grade"]
         cluster.network.heal()
+
+
+async def test_an_idle_follower_that_cannot_connect_to_its_leader_is_not_healthy():
+    async with InjuredCluster(settings=PATIENT) as cluster:
+
+        def is_reported(node):
+            status = cluster.status(node)
+            failing = [each.node_id for each in status.peers if each.connection_failing]
+            return failing == [leader] and not status.writable
+
+        leader, follower = await cluster.aio.leader(), await cluster.aio.follower()
+        cluster.network.refuse(leader)
+        cluster.network._run(cluster.network._links[follower, leader].reset())
+        await until(lambda: is_reported(follower))
+        await cluster.aio.heal()
+        await until(
+            lambda: not any(each.connection_failing for each in cluster.status(follower).peers)
+        )

@@ -217,6 +217,9 @@ class MemoryTransport:
             if peer not in self._peers or (before or {}).get(peer) != self._peers[peer]:
                 self._retiring.spawn(self._outboxes.pop(peer).close(), f"retire-outbox-{peer}")
 
+    def can_call(self, peer: NodeId) -> bool:
+        return self._knows(peer) and self._hub.reachable(self._node_id, peer) is not None
+
     def cancel_snapshots(self) -> None:
         for outbox in self._outboxes.values():
             outbox.cancel()

@@ -37,7 +37,15 @@ from tests.support.patience import PATIENCE_S
 from tests.transport.snapshots import Snapshots
 
 WAIT_S = PATIENCE_S
-LONG_TIMEOUTS = ("vote", "connect", "closing", "keepalive", "snapshot_open", "snapshot_chunk")
+LONG_TIMEOUTS = (
+    "vote",
+    "transfer",
+    "connect",
+    "closing",
+    "keepalive",
+    "snapshot_open",
+    "snapshot_chunk",
+)
 
 
 def options_with(**changes) -> TransportOptions:

@@ -151,6 +151,8 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
             "network, restart it, or replace it (docs/operators/recovery.md)"
         )
         return Finding("peers", False, text)
+    if broken := _check_directions(living):
+        return broken
     if all(len(answer.peers) == 1 and answer.engine != "jetstream" for answer in living):
         text = (
             "the cluster has a single peer, so its disk holds the only copy: add two more. If it "
@@ -158,6 +160,21 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
         )
         return Finding("peers", True, text, warning=True)
     return Finding("peers", True, f"all {len(living)} answer, and the leader reaches them")
+
+
+def _check_directions(living: Living) -> Finding | None:
+    """Between followers it is only a warning: writes succeed for as long as the leader stays."""
+    pairs = [(own, other) for own in living for other in own.peers if other.connection_failing]
+    if not pairs:
+        return None
+    routes = ", ".join(
+        f"{own.node_id} can't connect to {other.node_id} at {other.peer_address}"
+        for own, other in pairs
+    )
+    cut_off = ", ".join(own.node_id for own, other in pairs if other.node_id == own.leader_id)
+    effect = f"writes fail at {cut_off}" if cut_off else "the next failover may fail"
+    text = f"{routes}, so {effect}: check firewalls and addresses between the peers"
+    return Finding("peers", not cut_off, text, warning=not cut_off)
 
 
 def _find_moved(living: Living) -> dict[str, tuple[str, str]]:

@@ -103,6 +103,7 @@ class PeerStatus(_message.Message):
     VOTER_FIELD_NUMBER: _builtins.int
     FEATURE_LEVEL_FIELD_NUMBER: _builtins.int
     SOFTWARE_VERSION_FIELD_NUMBER: _builtins.int
+    CONNECTION_FAILING_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     """Name of the peer."""
     peer_uuid: _builtins.str
@@ -123,6 +124,10 @@ class PeerStatus(_message.Message):
     """
     software_version: _builtins.str
     """Version of its software; empty if the answering peer has not heard from it since its start."""
+    connection_failing: _builtins.bool
+    """Whether the responding peer keeps failing to connect to the member's peer port. The opposite
+    direction may still work. Peers before 0.7.0 never set it.
+    """
     def __init__(
         self,
         *,
@@ -135,10 +140,11 @@ class PeerStatus(_message.Message):
         voter: _builtins.bool = ...,
         feature_level: _builtins.int = ...,
         software_version: _builtins.str = ...,
+        connection_failing: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["client_address", b"client_address", "feature_level", b"feature_level", "match_index", b"match_index", "node_id", b"node_id", "peer_address", b"peer_address", "peer_uuid", b"peer_uuid", "reachable", b"reachable", "software_version", b"software_version", "voter", b"voter"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["client_address", b"client_address", "connection_failing", b"connection_failing", "feature_level", b"feature_level", "match_index", b"match_index", "node_id", b"node_id", "peer_address", b"peer_address", "peer_uuid", b"peer_uuid", "reachable", b"reachable", "software_version", b"software_version", "voter", b"voter"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
