@@ -139,6 +139,18 @@ def test_a_slow_peer_gets_the_time_to_accept_that_it_asks_for(kind, level, kept_
     assert not call.held()
 
 
+def test_a_wait_that_was_renamed_at_level_26_survives_a_snapshot_and_is_shared(kind):
+    call = kind(Locks(level=26))
+    first, _, live = call.attempt(7), call.attempt(7, request_id="behind"), call.attempt(8)
+    renamed_at = len(call.log.entries)
+    call.log.do(raise_feature_level={"level": 27})
+    for each in (first, call.attempt(9)):
+        call.cancel(each)
+    call.grant()
+    assert call.fetch(live)
+    check_restored(call.log.entries, renamed_at)
+
+
 def responses_in_random_order(call, draw):
     steps = [
         "grant",

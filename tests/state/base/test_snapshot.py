@@ -77,7 +77,7 @@ def test_the_busy_log_meets_what_snapshots_must_keep() -> None:
     assert sections["session"] > 10
     assert sections["task"] > 50
     assert min(sections[name] for name in ("wait", "finished_tasks", "granted_waits")) > 3
-    assert seen >= {"renamed wait", "grant", "due", "degraded", "failed", "claimed", "scheduled"}
+    assert seen >= {"shared wait", "grant", "due", "degraded", "failed", "claimed", "scheduled"}
     assert seen >= {"requeue_task", "cancel_task", "extend_claim", "fail_task", "release_task"}
 
 
@@ -86,8 +86,8 @@ def facts(record: snapshot_pb2.SnapshotRecord) -> set[str]:
     found = set()
     if record.HasField("wait"):
         found.add("grant" if record.wait.granted_numbers else "wait")
-        if record.wait.arrival != record.wait.waiter_id:
-            found.add("renamed wait")
+        if record.wait.attempts:
+            found.add("shared wait")
     if record.HasField("task_counters") and record.task_counters.finished_due_ms:
         found.add("due")
     found.add({2: "degraded", 3: "failed"}.get(record.session.health, ""))

@@ -245,7 +245,7 @@ def test_at_level_26_a_repeated_request_goes_on_waiting_in_its_place() -> None:
     assert log.waited(other).waiting
 
 
-def test_a_renamed_wait_runs_out_at_its_first_time() -> None:
+def test_a_retried_wait_runs_out_at_its_first_time() -> None:
     log = Log()
     session = log.register("worker")
     log.do(**request(session))
