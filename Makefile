@@ -32,7 +32,7 @@ SETUP_TO_RUN = $(if $(findstring jetstream,$(ARGS) $(GAIA_ENGINE))$(findstring n
 
 BREAKING_IMAGE := protos/image.binpb
 CACHE := .cache/test
-SEEDS ?= $(if $(filter system,$(ONLY)),20,300)
+SEEDS ?= $(if $(filter core,$(ONLY)),300,20)
 MINUTES ?= 5
 # Tests of one file run in one process, because they share clusters. WORKERS=1 uses one process.
 # Tests often wait for timers, so three processes keep two cores busy.
@@ -175,8 +175,8 @@ race: setup ## run the tests in debug mode, with shuffled tasks and a stalled ev
 long: setup js-tools evaluation-tools ## run the same tests with more seeds, minutes and days (ARGS=...)
 	@GAIA_LONG=1 $(PY) $(ALL_TESTS) $(ARGS)
 
-sim: setup ## simulate clusters in memory with random faults (SEEDS=how many, SEED=n for one, ONLY=system for real peers and clients)
-	@$(PY) -m tests.sim$(if $(filter system,$(ONLY)),.system) $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(ARGS)
+sim: setup ## simulate peers and clients with random faults (SEEDS=how many, SEED=n for one, ONLY=core for Raft alone)
+	@$(PY) -m tests.sim$(if $(filter core,$(ONLY)),,.system) $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(ARGS)
 
 chaos: setup ## run real peers with random faults and check all answers (MINUTES=n, SEED=n repeats a run)
 	@$(PY) -m tests.chaos --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) $(ARGS)

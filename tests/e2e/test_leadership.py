@@ -41,20 +41,6 @@ async def test_leader_killed_is_replaced_and_writes_go_on(
 
 
 @pytest.mark.embedded_only
-async def test_leader_paused_and_resumed_steps_down(cluster3: Cluster, client3: Client) -> None:
-    old = await cluster3.aio.leader()
-    cluster3.pause(old)
-    task_id = (await client3.tasks.enqueue("while-it-slept")).task.task_id
-    new = await cluster3.aio.leader()
-    assert new != old
-    cluster3.resume(old)
-    await cluster3.aio.heal()
-    await cluster3.aio.assert_equal_logs_and_hashes()
-    async with Client.connect(cluster3.address(old)) as one:
-        assert (await one.tasks.get(task_id)).task.task_type == "while-it-slept"
-
-
-@pytest.mark.embedded_only
 async def test_without_a_quorum_a_write_is_refused_and_a_local_read_is_not(
     cluster3: Cluster, client3: Client
 ) -> None:

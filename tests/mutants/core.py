@@ -249,8 +249,8 @@ MUTANTS = (
         "B13",
         "a learner campaigns",
         ELECTION,
-        "        elif core.may_campaign:\n            start_pre_vote(core)\n        else:",
-        "        elif True:\n            start_pre_vote(core)\n        else:",
+        "    if core.may_campaign:\n        start_pre_vote(core)\n",
+        "    if True:\n        start_pre_vote(core)\n",
         (
             T_FAULTS_SNAPSHOTS
             + "test_b13_a_learner_that_was_cut_off_neither_campaigns_nor_stays_behind",
@@ -261,10 +261,8 @@ MUTANTS = (
         "B13",
         "an election starts without a pre-vote",
         ELECTION,
-        "        elif core.may_campaign:\n            start_pre_vote(core)\n        else:",
-        "        elif core.may_campaign:\n"
-        "            start_election(core, leadership_transfer=False)\n"
-        "        else:",
+        "    if core.may_campaign:\n        start_pre_vote(core)\n",
+        "    if core.may_campaign:\n        start_election(core, leadership_transfer=False)\n",
         (T_FAULTS + "test_b13_a_peer_that_was_cut_off_comes_back_without_a_new_term",),
         fast=True,
     ),
@@ -795,7 +793,7 @@ MUTANTS = (
         "transfer",
         "a transfer is never given up",
         LEADING,
-        "        if leader.transfer_elapsed_ticks >= core.config.election_ticks_max:",
+        "        if leader.transfer_elapsed_ticks >= timeout_ticks:",
         "        if False:",
         (
             T_PAPER_MEMBERS

@@ -5,14 +5,11 @@ from tests.mutants.catalogue import Mutant
 MUTANTS = (
     Mutant(
         "transport",
-        "responses go to the stream that arrived last",
-        "gaia_grpc/transport/append_session.py",
-        "        self._routes[self._peer] = self\n",
-        "        self._routes[self._peer], self._routes = self, {}\n",
-        (
-            "tests/transport/test_appends.py::"
-            "test_an_abandoned_stream_that_arrives_late_does_not_keep_the_responses",
-        ),
+        "a stream gets a fixed time to open",
+        "gaia_grpc/transport/links.py",
+        "max(self._min_s, min(2 * (now_s() - began_s), self._max_s))",
+        "self._min_s",
+        ("tests/sim/system/test_system.py::test_a_slow_cluster_replaces_its_leader",),
     ),
     Mutant(
         "transport",

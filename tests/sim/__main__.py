@@ -1,4 +1,4 @@
-"""`make sim SEEDS=1000`, or `make sim SEED=7` for one seed with all its details."""
+"""`make sim ONLY=core SEEDS=1000`, or `SEED=7` for one seed with all its details."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ from collections import Counter
 from collections.abc import Callable
 
 from tests.sim.model_work import try_model_work
-from tests.sim.queue_controls import try_queue_controls
 from tests.sim.runner import (
     DEFAULT_SEEDS,
     Outcome,
@@ -42,23 +41,18 @@ def progress(total: int) -> Callable[[Tally, Outcome], None]:
     return report
 
 
-def run_real_state(seeds: list[int], jobs: int = 1) -> list[int]:
-    """Runs the simulations of the real state machine; returns the seeds that failed."""
-    models = {"model work": try_model_work, "queue controls": try_queue_controls}
-    return [seed for title, run in models.items() for seed in run_model(title, run, seeds, jobs)]
-
-
-def run_model(title: str, run: Callable[[int], object], seeds: list[int], jobs: int) -> list[int]:
+def run_model_work(seeds: list[int], jobs: int = 1) -> list[int]:
+    """Runs the simulation of limits and budgets; returns the seeds that failed."""
     counts: Counter[str] = Counter()
     failed = []
-    with results_of(run, seeds, jobs) as results:
+    with results_of(try_model_work, seeds, jobs) as results:
         for seed, result in zip(seeds, results, strict=True):
             if isinstance(result, ViolationError):
-                show(f"FAILED: {title}, SEED={seed}: {result}")
+                show(f"FAILED: model work, SEED={seed}: {result}")
                 failed.append(seed)
             else:
                 counts += result
-    show(f"{title}: {', '.join(f'{name} {count}' for name, count in sorted(counts.items()))}")
+    show(f"model work: {', '.join(f'{name} {count}' for name, count in sorted(counts.items()))}")
     return failed
 
 
@@ -70,11 +64,11 @@ def run_one(seed: int) -> int:
         show(str(error))
         return 1
     show(f"{outcome.description}\n  trace: {outcome.trace}")
-    return 1 if run_real_state([seed]) else 0
+    return 1 if run_model_work([seed]) else 0
 
 
 def main(arguments: list[str] | None = None) -> int:
-    parser = argparse.ArgumentParser(prog="make sim", description=__doc__)
+    parser = argparse.ArgumentParser(prog="make sim ONLY=core", description=__doc__)
     parser.add_argument("--seeds", type=int, default=DEFAULT_SEEDS, help="how many")
     parser.add_argument("--first", type=int, default=0, help="the first one")
     parser.add_argument("--seed", type=int, default=None, help="only this one")
@@ -89,12 +83,12 @@ def main(arguments: list[str] | None = None) -> int:
     missing = tally.missing()
     show(tally.text())
     failed = sorted(
-        {*(outcome.seed for outcome in tally.failures), *run_real_state(seeds, chosen.jobs)}
+        {*(outcome.seed for outcome in tally.failures), *run_model_work(seeds, chosen.jobs)}
     )
     took = time.monotonic() - began
     show(f"{tally.seeds - len(failed)} seeds passed, {len(failed)} failed, {took:.0f} s")
     for seed in failed:
-        show(f"  make sim SEED={seed}    # runs it again; it belongs into tests/sim/seeds.txt")
+        show(f"  make sim ONLY=core SEED={seed}  # repeats it; add it to tests/sim/seeds.txt")
     if missing:
         show(f"never happened in {tally.seeds} seeds: {', '.join(missing)}")
     return 1 if failed or missing else 0

@@ -3,6 +3,8 @@
 The bugs are those of `tests/mutants`, each applied in a private copy of the tree. Random runs can't
 find all of them: some need a rare case, and some are harmless because a second check covers them.
 `make mutants` has a test for each. This tool only shows that the simulation finds the usual ones.
+
+With `--system`, the simulation of the whole system gets five minutes for each bug of that class.
 """
 
 from __future__ import annotations
@@ -23,24 +25,31 @@ for seed in range(int(sys.argv[1])):
     outcome = try_seed(seed)
     if outcome.failure:
         print(seed, outcome.failure.splitlines()[0], flush=True)
-        break
+        sys.exit(1)
 """
 
 
-def mutants_of_the_core(only: str) -> list[Mutant]:
-    """Returns all bugs of the core, or those of one class."""
-    found = [each for each in all_mutants() if each.path.startswith("gaia_grpc/raft/")]
+SYSTEM = ("-m", "tests.sim.system", "--exitfirst", "--minutes", "5", "--first")
+
+
+def choose_mutants(only: str, *, is_system: bool) -> list[Mutant]:
+    """Returns all bugs for one simulation, or those that `only` names."""
+    found = [
+        each
+        for each in all_mutants()
+        if (each.bug == "system" if is_system else each.path.startswith("gaia_grpc/raft/"))
+    ]
     return [each for each in found if not only or each.bug == only or only in each.name]
 
 
-def hunt(folder: Path, mutant: Mutant, seeds: int, limit_s: float) -> str:
+def hunt(folder: Path, mutant: Mutant, program: list[str], limit_s: float) -> str:
     """Returns the first seed that fails with the bug in place, and the reason, or nothing."""
     path = folder / mutant.path
     clean = path.read_text(encoding="utf-8")
     path.write_text(mutant.apply(clean), encoding="utf-8")
     try:
         done = subprocess.run(
-            [sys.executable, "-c", ONE_MUTANT, str(seeds)],
+            [sys.executable, *program],
             cwd=folder,
             env={
                 **os.environ,
@@ -56,24 +65,28 @@ def hunt(folder: Path, mutant: Mutant, seeds: int, limit_s: float) -> str:
         return "time limit: no end"
     finally:
         path.write_text(clean, encoding="utf-8")
-    return done.stdout.strip() or done.stderr.strip()[-200:]
+    last_lines = (done.stderr or done.stdout).splitlines()[-2:]
+    return " ".join(last_lines) if done.returncode else ""
 
 
 def main(arguments: list[str] | None = None) -> int:
     parser = argparse.ArgumentParser(prog="python -m tests.sim.teeth", description=__doc__)
     parser.add_argument("--seeds", type=int, default=100, help="how many each may take")
     parser.add_argument("--only", default="", help="a class of bugs, as B25, or a part of a name")
-    parser.add_argument("--limit", type=float, default=600.0, help="seconds for one mutant")
+    parser.add_argument("--limit", type=float, default=1800.0, help="seconds for one mutant")
+    parser.add_argument("--system", action="store_true", help="simulate the whole system")
+    parser.add_argument("--first", default="0", help="the first seed of that simulation")
     chosen = parser.parse_args(arguments)
-    mutants = mutants_of_the_core(chosen.only)
+    mutants = choose_mutants(chosen.only, is_system=chosen.system)
+    program = [*SYSTEM, chosen.first] if chosen.system else ["-c", ONE_MUTANT, str(chosen.seeds)]
     found = 0
     with private_copy() as folder:
         for mutant in mutants:
-            outcome = hunt(folder, mutant, chosen.seeds, chosen.limit)
+            outcome = hunt(folder, mutant, program, chosen.limit)
             found += bool(outcome)
-            sys.stdout.write(f"{mutant.bug:<6} {mutant.name:<56} {outcome[:90] or 'not found'}\n")
+            sys.stdout.write(f"{mutant.bug:<6} {mutant.name:<56} {outcome[:200] or 'not found'}\n")
             sys.stdout.flush()
-    sys.stdout.write(f"{found} of {len(mutants)} found within {chosen.seeds} seeds each\n")
+    sys.stdout.write(f"{found} of {len(mutants)} found\n")
     return 0 if found else 1
 
 

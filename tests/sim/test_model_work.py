@@ -1,4 +1,4 @@
-"""Limits, pauses and budgets under faults, for some seeds; `make sim` runs more."""
+"""Limits, pauses and budgets under faults, for some seeds; `make sim ONLY=core` runs more."""
 
 from collections import Counter
 

@@ -1,6 +1,6 @@
 """Seeded simulations of whole clusters: safety at every step, then progress.
 
-`make sim SEEDS=n` runs more of them; `make sim SEED=k` runs one and shows its events.
+`make sim ONLY=core SEEDS=n` runs more of them; `SEED=k` runs one and shows its events.
 """
 
 from __future__ import annotations

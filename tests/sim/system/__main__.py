@@ -1,4 +1,4 @@
-"""Simulates real peers, SDK clients and plain stubs under faults: `make sim ONLY=system`."""
+"""Simulates real peers, SDK clients and plain stubs under faults: `make sim`."""
 
 import argparse
 import gc
@@ -19,7 +19,7 @@ SEED_TIMEOUT_S = 600
 
 
 def parse_arguments():
-    parser = argparse.ArgumentParser(prog="make sim ONLY=system", description=__doc__)
+    parser = argparse.ArgumentParser(prog="make sim", description=__doc__)
     add = parser.add_argument
     add("--seed", type=int, help="run only this seed, and print its whole timeline")
     add("--seeds", type=int, default=20, help="number of seeds (default: 20)")
@@ -100,7 +100,7 @@ def summarize(results, chosen):
     same = " with the same ARGS:" if chosen.strict or chosen.plan else ""
     for result in failed:
         cause = result.violations[0].splitlines()[0]
-        print(f"  make sim ONLY=system SEED={result.plan.seed}  #{same} {cause}")
+        print(f"  make sim SEED={result.plan.seed}  #{same} {cause}")
     return bool(failed)
 
 

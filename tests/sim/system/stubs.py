@@ -28,6 +28,8 @@ class Stubs:
         while True:
             rpc = getattr(stub(self._channel), method)
             attempt = asyncio.ensure_future(rpc(request, timeout=DEADLINE_S, metadata=METADATA))
+            # Nobody awaits it if this caller is cancelled.
+            attempt.add_done_callback(lambda done: done.cancelled() or done.exception())
             timeout_s = self._draw.uniform(0.5, 3) + 6 * self._world.plan.step_s
             if (await asyncio.wait([attempt], timeout=timeout_s))[0]:
                 error = attempt.exception()

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -22,7 +23,10 @@ FAST = {
 
 def simulate(seed, hash_seed=0, **plan):
     """Returns the timeline, the trace and the counts."""
-    options = ["--seed", str(seed), "--plan", json.dumps(FAST | plan)]
+    return run("--seed", str(seed), "--plan", json.dumps(FAST | plan), hash_seed=hash_seed)
+
+
+def run(*options, hash_seed=0):
     done = subprocess.run(
         [sys.executable, "-m", "tests.sim.system", *options],
         cwd=ROOT,
@@ -49,3 +53,19 @@ def test_peers_reconnect_while_name_servers_are_silent(fault, lookup_s):
 def test_acknowledged_calls_survive_power_cuts():
     users = ["controls", "queue", "registers", "metrics", "merged_calls"]
     assert "recorded calls" in simulate(4, faults=["blackout"], users=users, seconds=8)
+
+
+@pytest.mark.parametrize(
+    "slowness",
+    [{"sync_s": 1, "slow_disks": 3}, {"peer_round_trip_s": 0.33}, {"peer_round_trip_s": 0.6}],
+)
+def test_a_slow_cluster_replaces_its_leader(slowness):
+    assert "fault blackout" in simulate(3, faults=["blackout"], **slowness)
+
+
+@pytest.mark.timeout(900)
+def test_fixed_seeds_find_no_fault():
+    """The last of them lasts 21 minutes."""
+    counts = run("--first", "25", "--seeds", "25")
+    for event in ("expired claims", "expired responses", "stub lock", "SDK alert"):
+        assert re.search(rf"^{event} +[1-9]", counts, re.MULTILINE)
