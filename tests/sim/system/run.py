@@ -40,7 +40,10 @@ class Result:
 
 def plan_of(seed, **changes):
     chances = {name: chance for name, (chance, _) in USERS.items()}
-    return replace(draw_plan(seed, FAULTS, chances), **changes)
+    plan = draw_plan(seed, FAULTS, chances)
+    if "full_queue" in plan.faults:  # it changes the version of the settings, which is a register
+        plan = replace(plan, users=tuple(each for each in plan.users if each != "registers"))
+    return replace(plan, **changes)
 
 
 def run(plan, folder, *, is_strict, is_verbose):
