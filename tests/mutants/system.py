@@ -17,7 +17,10 @@ MUTANTS = (
         "gaia_grpc/state/base/commands.py",
         "SHARED_WAITS_LEVEL: Final = 27\n",
         "SHARED_WAITS_LEVEL: Final = 1_000\n",
-        ("tests/services/test_shared_waits.py::test_both_attempts_get_the_grant",),
+        (
+            "tests/state/test_shared_waits.py::"
+            "test_a_late_attempt_that_leaves_takes_nothing_from_the_open_one",
+        ),
     ),
     Mutant(
         "system",
