@@ -27,8 +27,18 @@ def new_event_loop() -> asyncio.AbstractEventLoop:
     try:
         import uvloop
     except ImportError:
-        return asyncio.new_event_loop()
-    return uvloop.new_event_loop()
+        loop = asyncio.new_event_loop()
+    else:
+        loop = uvloop.new_event_loop()
+    loop.set_exception_handler(_report_error)
+    return loop
+
+
+def _report_error(loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
+    """A command may run several loops in turn. Nobody waits for the calls of a closed one."""
+    is_late = str(context.get("exception")) == "Event loop is closed"
+    if not (is_late and HANDLER in context.get("message", "")):
+        loop.default_exception_handler(context)
 
 
 def new_busy_event_loop() -> asyncio.AbstractEventLoop:
