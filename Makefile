@@ -176,6 +176,7 @@ long: setup js-tools evaluation-tools ## run the same tests with more seeds, min
 	@GAIA_LONG=1 $(PY) $(ALL_TESTS) $(ARGS)
 
 sim: setup ## simulate peers and clients with random faults (SEEDS=how many, SEED=n for one, ONLY=core for Raft alone)
+	@$(if $(filter-out core system,$(ONLY)),echo "error: ONLY must be system or core" >&2; exit 2)
 	@$(PY) -m tests.sim$(if $(filter core,$(ONLY)),,.system) $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS)) $(ARGS)
 
 chaos: setup ## run real peers with random faults and check all answers (MINUTES=n, SEED=n repeats a run)

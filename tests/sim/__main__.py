@@ -78,6 +78,7 @@ def main(arguments: list[str] | None = None) -> int:
         return run_one(chosen.seed)
     new = range(chosen.first, chosen.first + chosen.seeds)
     seeds = [*(seed for seed in regression_seeds() if seed not in new), *new]
+    show(f"{len(new)} seeds, and {len(seeds) - len(new)} more from tests/sim/seeds.txt")
     began = time.monotonic()
     tally = run_seeds(seeds, chosen.jobs, progress(len(seeds)))
     missing = tally.missing()

@@ -10,6 +10,7 @@ import sys
 import tempfile
 import traceback
 from collections import Counter
+from dataclasses import fields
 from itertools import count
 from pathlib import Path
 
@@ -19,6 +20,10 @@ SEED_TIMEOUT_S = 600
 
 
 def parse_arguments():
+    from tests.sim.system.faults import FAULTS
+    from tests.sim.system.plan import Plan
+    from tests.sim.system.users import USERS
+
     parser = argparse.ArgumentParser(prog="make sim", description=__doc__)
     add = parser.add_argument
     add("--seed", type=int, help="run only this seed, and print its whole timeline")
@@ -27,8 +32,25 @@ def parse_arguments():
     add("--minutes", type=float, help="start seeds until so many minutes of CPU time are used")
     add("--exitfirst", action="store_true", help="stop at the first seed that fails")
     add("--strict", action="store_true", help="also check the progress of distant SDK clients")
-    add("--plan", type=json.loads, default={}, help="JSON with fields that replace a seed's own")
-    return parser.parse_args()
+    add("--faults", nargs="+", choices=FAULTS, metavar="NAME", help="only these: %(choices)s")
+    add("--users", nargs="*", choices=USERS, metavar="NAME", help="only these: %(choices)s")
+    names = [each.name for each in fields(Plan)][1:]
+    add("--plan", type=json_object, default={}, help=f"JSON that sets any of: {', '.join(names)}")
+    chosen = parser.parse_args()
+    for name, known in (("faults", FAULTS), ("users", USERS)):
+        if (given := getattr(chosen, name)) is not None:
+            chosen.plan[name] = given
+        if not set(chosen.plan.get(name, ())) <= set(known):
+            parser.error(f"{name} must be a list of: {', '.join(known)}")
+    if unknown := sorted(set(chosen.plan) - set(names)):
+        parser.error(f"--plan has no field {unknown[0]}; it has: {', '.join(names)}")
+    if chosen.seeds < 1:
+        parser.error("--seeds must be at least 1")
+    return chosen
+
+
+def json_object(text):
+    return dict(json.loads(text))
 
 
 def in_child(work):
@@ -52,8 +74,8 @@ def cpu_s():
 
 
 def main():
-    chosen = parse_arguments()
     stdlib.replace_before_imports()
+    chosen = parse_arguments()
     from gaia_grpc.common.open_files import raise_limit
     from tests.sim.system.run import plan_of, run
 
@@ -75,7 +97,10 @@ def main():
         if result.violations or is_single:
             print(plan, result.timeline, *result.violations, sep="\n")
         verdict = "FAILED" if result.violations else "passed"
-        print(f"seed {seed} {verdict}: {result.virtual_s:.0f} s, trace {result.trace}", flush=True)
+        print(
+            f"seed {seed} {verdict}: {result.virtual_s:.0f} virtual s, trace {result.trace}",
+            flush=True,
+        )
         is_over = chosen.minutes and cpu_s() >= 60 * chosen.minutes
         if is_over or (result.violations and chosen.exitfirst):
             break
