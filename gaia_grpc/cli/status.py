@@ -75,8 +75,8 @@ def status(
         for answer in living if writer else ():
             if not answer.writable:
                 print(
-                    f"{answer.node_id} serves no clients: it is behind, or can't reach the "
-                    "other peers"
+                    f"{answer.node_id} serves no clients: it is behind, or cut off from other "
+                    "peers; run `gaia doctor`"
                 )
         cell = f"cell {living[0].cell_id}: " if living[0].cell_id else ""
         print(f"{cell}{len(living)} of {len(answers)} peers answer; {who_writes(living)}")

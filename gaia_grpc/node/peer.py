@@ -272,8 +272,11 @@ class Peer:
         if can_forward != self._could_forward:
             self._could_forward = can_forward
             # A joining peer hears its leader before it learns the leader's address.
-            if not can_forward and leader in self.membership.other_addresses():
-                log.warning("cannot_connect_to_leader", leader=leader)
+            address = self.membership.other_addresses().get(leader)
+            if address and can_forward:
+                log.info("connected_to_leader", leader=leader)
+            elif address:
+                log.warning("cannot_connect_to_leader", leader=leader, address=address)
             self._touch_status()
 
     def _end_streams_of_removed(self) -> None:

@@ -108,7 +108,7 @@ def member_status(
         peer_uuid=member.peer_uuid,
         peer_address=member.peer_address,
         client_address=member.client_address,
-        reachable=member.node_id == core.node_id or member.node_id in reachable,
+        reachable=member.node_id == core.node_id or (can_call and member.node_id in reachable),
         match_index=core.match_index(member.node_id),
         voter=not member.learner,
         feature_level=0 if announced is None else announced.feature_level,

@@ -279,9 +279,17 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
             counters.refused += 1
         if (peer, reason) not in self._refusals and len(self._refusals) < MAX_NOTED_REFUSALS:
             self._refusals[(peer, reason)] = None
-            log.warning("peer refused", peer=peer, reason=reason, address=context.peer())
+            # While a peer founds or joins its cluster, the others are expected to call too early.
+            report = log.warning if self._knows_its_cluster(peer) else log.info
+            report("peer refused", peer=peer, reason=reason, address=context.peer())
         code = grpc.StatusCode.FAILED_PRECONDITION
         await _end_with(code, IdentityRefusedError.reason, reason, context)
+
+    def _knows_its_cluster(self, caller: NodeId) -> bool:
+        try:
+            return self._inbound is not None and bool(self._inbound.hello(caller).cluster_id)
+        except UnavailableError:
+            return False
 
     async def _probe(self, inbound: InboundHandler, peer: NodeId, term: Term) -> None:
         address = self._addresses.get(peer)

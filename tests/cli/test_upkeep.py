@@ -109,6 +109,13 @@ def test_each_direction_between_peers_is_checked(target, is_warning, effect):
     assert found.text.startswith(f"n2 can't connect to {target} at host:1, so {effect}: ")
 
 
+@pytest.mark.parametrize("listens_at", ["host:1", "behind-nat:2"])
+def test_the_direction_from_the_leader_is_named_too(listens_at):
+    failing = {"node_id": "n2", "peer_address": "host:1", "connection_failing": True}
+    found = faults(answer(peers=[failing]), answer("n2", leader_id="", peer_address=listens_at))
+    assert "n1 can't connect to n2 at host:1" in found["peers"]
+
+
 def test_a_single_peer_is_a_warning_unless_others_keep_its_log() -> None:
     def check(**fields: Any) -> Finding:
         return next(check_peers({"a": answer(**fields)}, NOW_MS, NOW_MS))

@@ -127,15 +127,16 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
     # Followers hear only the leader.
     leaders = [answer for answer in living if answer.leader_id == answer.node_id]
     lost = {each.node_id for answer in leaders for each in answer.peers if not each.reachable}
+    routes = _describe_failing_routes(living)
     if moved := _find_moved(living):
-        return Finding("peers", False, _describe_moves(moved))
+        return Finding("peers", False, "; ".join((_describe_moves(moved), *routes)))
     if not any(answer.writable for answer in living):
         text = f"no leader accepts writes; start the peers at {', '.join(silent) or 'all machines'}"
         if not living:
             text += f"; {NO_HEALTHY_PEER}"
         if any(answer.engine == "jetstream" for answer in living):
             text = "no peer accepts writes; start the NATS servers, or see the peers' logs for why"
-        return Finding("peers", False, text)
+        return Finding("peers", False, "; ".join((text, *routes)))
     if silent:
         text = f"{', '.join(silent)} does not answer: start it, or replace the machine"
         if any(split_target(each)[1] for each in silent):
@@ -144,15 +145,17 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
     if lost:
         names = ", ".join(sorted(lost))
         text = f"the leader does not reach {names}: check the network between the peers"
-        return Finding("peers", False, "; ".join((*stuck, f"{text}, and whether a disk hangs")))
+        return Finding(
+            "peers", False, "; ".join((*stuck, *routes, f"{text}, and whether a disk hangs"))
+        )
     if stuck:
         text = (
             f"{', '.join(stuck)}: unless its log says that it gets a snapshot, check its disk and "
             "network, restart it, or replace it (docs/operators/recovery.md)"
         )
         return Finding("peers", False, text)
-    if broken := _check_directions(living):
-        return broken
+    if routes:
+        return _judge_failing_routes(living, routes)
     if all(len(answer.peers) == 1 and answer.engine != "jetstream" for answer in living):
         text = (
             "the cluster has a single peer, so its disk holds the only copy: add two more. If it "
@@ -162,18 +165,25 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
     return Finding("peers", True, f"all {len(living)} answer, and the leader reaches them")
 
 
-def _check_directions(living: Living) -> Finding | None:
-    """Between followers it is only a warning: writes succeed for as long as the leader stays."""
-    pairs = [(own, other) for own in living for other in own.peers if other.connection_failing]
-    if not pairs:
-        return None
-    routes = ", ".join(
+def _describe_failing_routes(living: Living) -> list[str]:
+    running = {each.node_id for each in living}
+    return [
         f"{own.node_id} can't connect to {other.node_id} at {other.peer_address}"
-        for own, other in pairs
+        for own in living
+        for other in own.peers
+        if other.connection_failing and other.node_id in running
+    ]
+
+
+def _judge_failing_routes(living: Living, routes: Sequence[str]) -> Finding:
+    """Between followers it is only a warning: writes succeed for as long as the leader stays."""
+    cut_off = ", ".join(
+        own.node_id
+        for own in living
+        if any(each.connection_failing and each.node_id == own.leader_id for each in own.peers)
     )
-    cut_off = ", ".join(own.node_id for own, other in pairs if other.node_id == own.leader_id)
     effect = f"writes fail at {cut_off}" if cut_off else "the next failover may fail"
-    text = f"{routes}, so {effect}: check firewalls and addresses between the peers"
+    text = f"{', '.join(routes)}, so {effect}: check firewalls and addresses between the peers"
     return Finding("peers", not cut_off, text, warning=not cut_off)
 
 

@@ -107,6 +107,7 @@ class Engine(Turns):
         self._clock = clock
         self._outbox = Outbox(transport.send, applier.checksum)
         self._events = events
+        self._leaderless_term: int | None = None
         self._inbox: deque[Envelope] = deque()
         self._proposals = admission.proposals
         self._gathering = Gathering(lambda: core.commit_index < core.last_index, self.wake)
@@ -412,7 +413,12 @@ class Engine(Turns):
 
     def _change_role(self, change: RoleChange) -> None:
         self.time.role_changed(change)
-        log.info("role", role=str(change.role), term=change.term, leader=change.leader_id or "none")
+        # A peer that hears no leader begins and loses several pre-votes a second.
+        is_repeat = not change.leader_id and change.term == self._leaderless_term
+        self._leaderless_term = None if change.leader_id else change.term
+        if not is_repeat:
+            leader = change.leader_id or "none"
+            log.info("role", role=str(change.role), term=change.term, leader=leader)
         self._events.on_role_change(change)
 
     def _role_now(self) -> RoleChange:
