@@ -22,25 +22,26 @@ async def hedged_results(
     timeout_s: float,
     delay_s: float,
     max_attempts: float = math.inf,
+    at_once: int = 1,
 ) -> AsyncGenerator[T, None]:
     """Yields the result of each attempt. `attempt` gets the remaining time as its timeout.
 
     The next attempt starts when one has ended, or after `delay_s`. Closing cancels all of them.
     """
     now_s = asyncio.get_running_loop().time
-    until_s, started = now_s() + timeout_s, 1
-    running = {asyncio.ensure_future(attempt(timeout_s))}
+    until_s, started = now_s() + timeout_s, at_once
+    running = [asyncio.ensure_future(attempt(timeout_s)) for _ in range(at_once)]
     try:
         while running:
             done, _ = await asyncio.wait(
                 running, timeout=delay_s, return_when=asyncio.FIRST_COMPLETED
             )
-            for each in done:
+            for each in [each for each in running if each in done]:
                 running.remove(each)
                 yield each.result()
             if started < max_attempts and (left_s := until_s - now_s()) > 0:
                 started += 1
-                running.add(asyncio.ensure_future(attempt(left_s)))
+                running.append(asyncio.ensure_future(attempt(left_s)))
     finally:
         for each in running:
             each.cancel()

@@ -10,13 +10,13 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Collection
 from contextlib import aclosing
+from functools import partial
 from itertools import count
 
 import grpc
 
 from gaia_grpc.client._hedging import HEDGE_DELAY_S, hedged_results
-from gaia_grpc.client._statuses import Status, ask_and_close, lost_members
-from gaia_grpc.client.channels import PeerSet
+from gaia_grpc.client.channels import PeerSet, Status
 from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
 from gaia_grpc.client.rpc_errors import to_gaia_error
 from gaia_grpc.common.addresses import split_target
@@ -29,7 +29,6 @@ IMMEDIATE_TRIES = 10
 RETRY_DELAY_S = 0.2
 HEDGES = 20
 """At least so many attempts fit into a timeout."""
-SEARCHES = 5
 
 Found = dict[str, Status | Exception]
 
@@ -53,11 +52,14 @@ async def call_peer(
     address, node_id = split_target(target)
     peers = connection.peers
     if not node_id:
+        peer = peers.hand_out(address)
+        peer.calls += 1
         try:
-            rpc = method(peers.hand_out(address))
-            return await rpc(request, timeout=timeout_s, metadata=connection.metadata)
+            return await method(peer)(request, timeout=timeout_s, metadata=connection.metadata)
         except grpc.aio.AioRpcError as error:
             raise to_gaia_error(error) from error
+        finally:
+            peer.calls -= 1
     metadata, tries = (*connection.metadata, (PEER_KEY, node_id)), count()
 
     async def attempt(left_s: float) -> Response | GaiaError:
@@ -120,16 +122,14 @@ async def find_behind_balancers(peers: PeerSet, found: Found, timeout_s: float) 
 async def _search(
     peers: PeerSet, address: str, known: Collection[str], timeout_s: float
 ) -> dict[str, Status]:
-    """Opens new connections until all members that the leader reaches have responded."""
+    """Opens new connections until all members have responded."""
     found: dict[str, Status] = {}
-    now_s = asyncio.get_running_loop().time
-    until_s = now_s() + timeout_s
-    for _ in range(SEARCHES):
-        connections = [peers.connect(address) for _ in range(2 * max(peers.members, 3))]
-        statuses = await ask_and_close(connections, timeout_s)
-        found |= {each.node_id: each for each in statuses if each is not None and each.node_id}
-        members = {member.node_id for each in found.values() for member in each.peers}
-        missing = members - found.keys() - set(known) - (lost_members(found.values()) or set())
-        if not missing or now_s() >= until_s:
-            break
+    ask, size = partial(peers._ask_anew, address), max(peers.members, 3)
+    asks = hedged_results(ask, timeout_s, timeout_s / HEDGES, TRIES_FOR_A_MEMBER * size, 2 * size)
+    async with aclosing(asks):
+        async for status in asks:
+            if status is not None and status.node_id:
+                found[status.node_id] = status
+                if {each.node_id for each in status.peers} <= {*found, *known}:
+                    break
     return found

@@ -1,4 +1,4 @@
-"""The known peers, which of them to ask next, and which of their addresses may be used.
+"""The supervisor's address book: the known peers, their order, and which addresses may be used.
 
 An address that the user gave is always used. The peers name more addresses, and such a one may be
 wrong from here: a container's port is mapped to another one, or a cluster has moved and somebody
@@ -7,24 +7,21 @@ asked for its cluster. That must be the cluster which the given addresses lead t
 Until it is known, another peer forwards the calls.
 
 An address that is not that of exactly one member may be a load balancer, or a DNS name for all
-peers. Another connection to it may reach another peer. So a connection whose peer is silent or
-accepts no writes is replaced by a new one, as soon as that reaches a peer which does.
+peers. Another connection to it may reach another peer.
 """
 
 from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Callable, Coroutine, Iterable
+from collections.abc import Callable, Coroutine, Iterable, Sequence
 from contextlib import suppress
 from typing import Any, TypeVar
 from weakref import WeakSet
 
 import grpc
+from gaia.cluster.v1 import cluster_pb2
 
-from gaia_grpc.client._statuses import Status as Status
-from gaia_grpc.client._statuses import Statuses, ask_and_close, lost_members
-from gaia_grpc.client._statuses import peer_status as peer_status
 from gaia_grpc.client.peer import CHANNEL_OPTIONS as CHANNEL_OPTIONS
 from gaia_grpc.client.peer import MAX_MESSAGE_SIZE_BYTES as MAX_MESSAGE_SIZE_BYTES
 from gaia_grpc.client.peer import Peer as Peer
@@ -42,16 +39,35 @@ GIVEN_TIMEOUT_S = 0.25
 SILENT_S = 2.0
 """A connection is kept until it has been silent for so long. New connections with TLS would make
 the load of a slow peer worse."""
+HEALTH_CHECK_S = 5.0
+"""For so long after the loss of a peer, a load balancer may still give it calls."""
+# Deprecated, and without effect.
 NEW_CONNECTION_S = 2.0
 RENEW_EVERY_S = 0.5
 MAX_REPLACED = 4
-"""So many replaced connections without a call stay open, for streams that still work on them."""
-HEALTH_CHECK_S = 5.0
-"""For so long after the loss of a peer, a load balancer may still give it calls."""
-_OPEN = (grpc.ChannelConnectivity.READY, grpc.ChannelConnectivity.CONNECTING)
 
+Status = cluster_pb2.GetStatusResponse
+Statuses = Sequence[Status | None]
+"""None stands for a request without a response."""
 _Key = TypeVar("_Key")
 _Look = tuple[float, asyncio.Task[Statuses]]
+
+
+async def peer_status(peer: Peer, timeout: float) -> Status | None:
+    """Returns the peer's status, or None if it does not respond in time."""
+    if peer.channel.get_state() is not grpc.ChannelConnectivity.READY:
+        peer.cluster_id = ""  # this call opens a connection, and others may use it before it ends
+    began_s = asyncio.get_running_loop().time()
+    try:
+        status = await peer.cluster.GetStatus(cluster_pb2.GetStatusRequest(), timeout=timeout)
+    except grpc.aio.AioRpcError as error:
+        peer.cluster_id = ""
+        if error.code().name in ("DEADLINE_EXCEEDED", "UNAVAILABLE", "CANCELLED"):
+            peer.silent_since = min(peer.silent_since, began_s)
+            return None
+        status = Status()  # a rejection is a response too: the peer is there
+    peer.note_response(status.cluster_id, status.node_id)
+    return status
 
 
 def _share(
@@ -103,8 +119,6 @@ class PeerSet:
         """The newest request for each peer's status, with the loop time of its start."""
         self._looks_anew: dict[str, _Look] = {}
         """The same for the requests on new connections, by address."""
-        self._renewals: dict[str, tuple[float, asyncio.Task[None]]] = {}
-        """The same for the attempts to replace a connection."""
         self._replaced: list[Peer] = []
         self._checks: dict[str, asyncio.Task[bool]] = {}
         self.streams: WeakSet[object] = WeakSet()
@@ -175,10 +189,11 @@ class PeerSet:
         for status in statuses:
             if status is not None and status.peers:
                 self._advertised = [member.client_address for member in status.peers]
-        if (lost := lost_members(statuses)) is not None:
-            if lost - self._lost:
-                self._lost_at = asyncio.get_running_loop().time()
-            self._lost = lost
+            if status is not None and status.writable and status.leader_id == status.node_id:
+                lost = {member.node_id for member in status.peers if not member.reachable}
+                if lost - self._lost:
+                    self._lost_at = asyncio.get_running_loop().time()
+                self._lost = lost
 
     def is_ours(self, peer: Peer, answer: Status) -> bool:
         """Returns whether the peer was given, or has answered as part of the same cluster."""
@@ -249,8 +264,6 @@ class PeerSet:
             for each in doubtful:
                 self._check(each)
         fresh = [each for each in others if now - each.failed_at >= self.SUSPECT_S]
-        if not fresh or self.is_shared(peer.address):
-            self.renew(peer)
         if fresh:
             return fresh[0], True
         return min(others, key=lambda each: each.failed_at, default=peer), False
@@ -264,43 +277,26 @@ class PeerSet:
     # --- new connections to the same address ---
 
     def renew(self, peer: Peer) -> None:
-        """Begins to replace a connection, if it does not work and a new one does."""
-        now_s, state = asyncio.get_running_loop().time(), peer.channel.get_state()
-        if self._peers[peer.address] is not peer or state not in _OPEN:
-            return  # the channel reconnects by itself
-        began_s, renewal = self._renewals.get(peer.address, (now_s, None))
-        if renewal is None or (renewal.done() and now_s - began_s >= RENEW_EVERY_S):
-            self._renewals[peer.address] = now_s, asyncio.create_task(self._renew(peer))
+        """Deprecated: replaces a connection, as the SDK does by itself."""
+        if self._peers[peer.address] is peer:
+            self._replace(self.connect(peer.address))
 
     async def renewed(self, address: str, timeout_s: float | None = None) -> Peer:
-        """Returns the connection to an address, once a running attempt to replace it has ended."""
-        _, renewal = self._renewals.get(address, (0.0, None))
-        if renewal is not None and not renewal.done():
-            await asyncio.wait({renewal}, timeout=timeout_s)
+        """Deprecated: use `get`."""
         return self.get(address)
 
-    async def _renew(self, peer: Peer) -> None:
-        silent_s = max(asyncio.get_running_loop().time() - peer.silent_since, 0.0)
-        own = await peer_status(peer, max(SILENT_S - silent_s, GIVEN_TIMEOUT_S))
-        if own is not None and (
-            own.writable or not own.node_id or not self.is_shared(peer.address)
-        ):
-            return
-        fresh = self.connect(peer.address)
-        unused = [fresh]
-        try:
-            # On a busy line, a new connection needs longer too.
-            status = await peer_status(fresh, min(max(silent_s, NEW_CONNECTION_S), CHECK_TIMEOUT_S))
-            if status is not None and status.writable:
-                self._peers[peer.address] = fresh
-                self._replaced.append(peer)
-                idle = [each for each in self._replaced if not (each.calls or each.is_lent)]
-                unused = idle[:-MAX_REPLACED]
-                self._replaced = [each for each in self._replaced if each not in unused]
-        finally:
-            for each in unused:
-                self._looks.pop(each, None)
-                await each.channel.close()
+    def _replace(self, fresh: Peer) -> None:
+        if (old := self._peers[fresh.address]) is not fresh:
+            self._replaced.append(old)
+            self._peers[fresh.address] = fresh
+
+    def _release(self, peer: Peer) -> bool:
+        """Forgets a connection that nothing uses any more; returns whether to close it."""
+        if peer.calls or peer.is_lent or self._peers[peer.address] is peer:
+            return False
+        self._replaced = [each for each in self._replaced if each is not peer]
+        self._looks.pop(peer, None)
+        return True
 
     def look_anew(self, address: str, *, max_age_s: float) -> asyncio.Task[Statuses]:
         """Like `look_at`, but on new connections: one for each peer that may be at the address."""
@@ -308,10 +304,17 @@ class PeerSet:
 
     async def _look_anew(self, address: str) -> Statuses:
         count = self.members if self.is_shared(address) else 1
-        found = await ask_and_close([self.connect(address) for _ in range(count)], NEW_CONNECTION_S)
+        return await asyncio.gather(
+            *(self._ask_anew(address, CHECK_TIMEOUT_S) for _ in range(count))
+        )
+
+    async def _ask_anew(self, address: str, timeout_s: float) -> Status | None:
+        peer = self.connect(address)
+        async with peer.channel:
+            status = await peer_status(peer, timeout_s)
         if address in self.given:
-            self._note_members(found)
-        return found
+            self._note_members([status])
+        return status
 
     def shows_failure(self, statuses: Statuses, since_s: float) -> bool:
         """Returns whether a call that went to their address at this time may be at a lost peer."""
@@ -370,19 +373,16 @@ class PeerSet:
         return _share(self._looks, peer, lambda: self._look(peer, timeout_s), max_age_s)
 
     async def _look(self, peer: Peer, timeout_s: float) -> Statuses:
-        """Asks once for each member if a proxy may choose another peer for each call."""
-        may_vary = len(peer.node_ids) > 1 or peer.responses < self.members
-        count = self.members if may_vary and self.is_shared(peer.address) else 1
         found: Statuses = [None]
         with suppress(grpc.aio.UsageError):  # it was replaced and closed meanwhile
-            found = await asyncio.gather(*(peer_status(peer, timeout_s) for _ in range(count)))
+            found = [await peer_status(peer, timeout_s)]
         if self.may_call(peer):
             self._note_members(found)
         return found
 
     async def close(self) -> None:
         """Closes every channel, which cancels the calls on it."""
-        timed = (*self._looks.values(), *self._looks_anew.values(), *self._renewals.values())
+        timed = (*self._looks.values(), *self._looks_anew.values())
         checks = [*self._checks.values(), *(task for _, task in timed)]
         for check in checks:
             check.cancel()

@@ -42,11 +42,12 @@ if TYPE_CHECKING:  # the asyncio views of the stubs exist only as types
     from gaia.task.v1.task_pb2_grpc import TaskServiceAsyncStub
 
 MAX_MESSAGE_SIZE_BYTES = 64 << 20
+_UNKNOWN_ROUND_TRIP_S = 0.25
 
 CHANNEL_OPTIONS: tuple[tuple[str, int], ...] = (
     *CONNECT_OPTIONS,
     # This ends connections that a router has dropped. It is patient, because on a slow line a ping
-    # waits behind large messages. A silent peer is noticed much sooner, by silence.py.
+    # waits behind large messages. A silent peer is noticed much sooner, by its link.
     ("grpc.keepalive_time_ms", 20_000),
     ("grpc.keepalive_timeout_ms", 30_000),
     ("grpc.http2.max_pings_without_data", 0),
@@ -83,7 +84,11 @@ class Peer:
         self.failed_check = False
         """Whether the last check found no peer of the cluster here."""
         self.calls = 0
-        """Unary calls that are running on this connection."""
+        """Links and single calls that use this connection."""
+        self._round_trip_s = _UNKNOWN_ROUND_TRIP_S
+        """The time of the last ping, or of any faster call since."""
+        self._busy_until_s = -math.inf
+        """Until this loop time, a large response is arriving, and may delay all others."""
         self.is_lent = False
         """Whether a program has its stubs, and may use them at any time."""
         options: Any = (*CHANNEL_OPTIONS, SHUFFLE) if shuffle else CHANNEL_OPTIONS

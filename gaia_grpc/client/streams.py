@@ -10,30 +10,33 @@ from __future__ import annotations
 
 import asyncio
 from abc import ABC, abstractmethod
-from collections.abc import AsyncGenerator, AsyncIterator, Callable, Coroutine
+from collections.abc import AsyncGenerator, AsyncIterator, Callable
 from types import TracebackType
-from typing import Any, Generic, Self, TypeVar, cast
-from weakref import WeakSet
+from typing import Any, Generic, Self, TypeVar
 
 import grpc
 from google.protobuf.message import Message
 
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
-from gaia_grpc.client.connection import Connection, Way
+from gaia_grpc.client.calls._reader import (
+    FIRST_MESSAGE_S as FIRST_MESSAGE_S,
+)
+from gaia_grpc.client.calls._reader import (
+    SPREAD_FROM_STREAMS as SPREAD_FROM_STREAMS,
+)
+from gaia_grpc.client.calls._reader import (
+    Reader,
+    retrieve_error,
+)
+from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.peer import Peer
-from gaia_grpc.client.retry import Attempts, Next
-from gaia_grpc.client.rpc_errors import to_gaia_error
-from gaia_grpc.common.channels import REQUIRE_LEADER
-from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
+from gaia_grpc.errors import UnavailableError
 
 Request = TypeVar("Request", bound=Message)
 Response = TypeVar("Response", bound=Message)
 Item = TypeVar("Item")
 StreamMethod = Callable[[Peer], grpc.aio.UnaryStreamMultiCallable[Request, Response]]
 
-FIRST_MESSAGE_S = 5.0
-SPREAD_FROM_STREAMS = 100
-"""Each open stream costs its peer CPU time. So many are too many for the leader alone."""
 MAX_OVERDUE_S = 6.0
 
 
@@ -67,36 +70,27 @@ class ResumableStream(Generic[Request, Response]):
             address: the peer to ask first; by default the one that calls go to.
             may_spread: whether the default is any peer, once the client has many streams.
         """
-        self._may_spread = may_spread
-        self._counted_in: WeakSet[object] = WeakSet()
-        self._connection = connection
-        self._way: Way[Request] | None = None
-        """That of the last connect."""
-        self._method = method
-        self._make_request = make_request
-        self._silence = silence
-        self._timeout = to_seconds(timeout)
-        self._address = address
-        self._peer: Peer | None = None
-        """The connection of the last connect."""
-        self._rpc: grpc.aio.UnaryStreamCall[Request, Response] | None = None
-        self._read: asyncio.Task[Response | None] | None = None
-        self._read_by = 0.0
-        self._attempts = Attempts(connection.draw)
-        self._failing_since: float | None = None
-        self._not_before = 0.0
+        self._reader = Reader(
+            connection, method, make_request, silence, to_seconds(timeout), may_spread
+        )
+        self._reader.address = address
+        self._read: asyncio.Task[Response] | None = None
         self._closed = False
         self.reconnects = 0
+        self._reader.on_reconnect = self._count_reconnect
+
+    def _count_reconnect(self) -> None:
+        self.reconnects += 1
 
     @property
     def address(self) -> str | None:
         """The peer that serves the stream, or that is asked next."""
-        return self._address
+        return self._reader.address
 
     @property
     def interrupted(self) -> bool:
         """Whether the last attempt failed and no message has arrived since."""
-        return self._failing_since is not None
+        return self._reader.failures > 0
 
     @staticmethod
     def time() -> float:
@@ -110,140 +104,27 @@ class ResumableStream(Generic[Request, Response]):
             DomainError: the peer rejected the request.
             UnavailableError: no peer answered within the stream's own timeout.
         """
-        loop = asyncio.get_running_loop()
-        deadline = None if timeout is None else loop.time() + timeout
-        while True:
-            if self._closed:
-                raise UnavailableError("the stream is closed")
-            pause = self._not_before - loop.time()
-            if self._read is None and pause <= 0:
-                self._open()
-            now = loop.time()
-            wake = self._not_before if self._read is None else self._read_by
-            wait_s = max((wake if deadline is None else min(wake, deadline)) - now, 0)
+        if not self._closed:
+            if self._read is None:
+                self._reader.caller.require_open()
+                self._read = asyncio.create_task(self._reader.run())
+                self._read.add_done_callback(retrieve_error)
             read = self._read
-            if read is None:
-                await asyncio.sleep(wait_s)
-            else:
-                await asyncio.wait({read}, timeout=wait_s)
-                if self._read is not read:
-                    continue  # closed meanwhile
-                if read.done():
-                    message = await self._finish_read()
-                    if message is not None:
-                        return message
-                    continue
-                if loop.time() >= self._read_by:
-                    await self._fail(OutcomeUnknownError("the stream fell silent"), None)
-                    continue
-            if deadline is not None and loop.time() >= deadline:
+            if not (await asyncio.wait({read}, timeout=timeout))[0]:
                 return None
-
-    def _open(self) -> None:
-        self._connection.require_open()
-        self._begin_read(self._connect(), max(FIRST_MESSAGE_S, self._silence))
-
-    async def _connect(self) -> Response | None:
-        """Opens the stream and returns its first message."""
-        way = await self._connection.way(self._make_request())
-        peers = way.connection.peers
-        if self._way is not None and self._way.connection.peers is not peers:
-            self._address = None  # it belongs to the cell that the school has left
-        peer = peers.preferred if self._address is None else peers.get(self._address)
-        if self._address is None and self._may_spread and len(peers.streams) >= SPREAD_FROM_STREAMS:
-            peer = peers.spread(self._connection.draw(), self.time())
-        self._counted_in = peers.streams
-        self._counted_in.add(self)
-        self._way, self._address, self._peer = way, peer.address, peer
-        self._peer = peer = await peers.renewed(peer.address)
-        await peers.require(peer)
-        # The RPC has no deadline, since a watch may last for days. `silence` is its limit instead.
-        rpc = self._method(peer)(way.request, metadata=(*way.connection.metadata, REQUIRE_LEADER))
-        self._rpc = rpc
-        # A load balancer may have given it to a frozen peer, and the next one to another.
-        within_s = FIRST_MESSAGE_S * (1 + self._attempts.failed // peers.members)
-        try:
-            async with asyncio.timeout(within_s if peers.is_shared(peer.address) else None):
-                return await _read_one(rpc)
-        except TimeoutError:
-            raise OutcomeUnknownError("the stream has sent no first message") from None
-
-    def _begin_read(self, reading: Coroutine[Any, Any, Response | None], within_s: float) -> None:
-        self._read = asyncio.create_task(reading)
-        self._read_by = asyncio.get_running_loop().time() + within_s
-
-    async def _finish_read(self) -> Response | None:
-        read = self._read
-        if read is None:
-            return None
-        self._read = None
-        if read.cancelled():
-            await self._fail(OutcomeUnknownError("the channel was closed"), None)
-            return None
-        try:
-            message = read.result()
-        except grpc.aio.AioRpcError as error:
-            await self._fail(to_gaia_error(error), error)
-            return None
-        except GaiaError as error:
-            await self._fail(error, None)
-            return None
-        if message is None or self._rpc is None or self._way is None:
-            await self._fail(OutcomeUnknownError("the peer ended the stream"), None)
-            return None
-        self._attempts = Attempts(self._connection.draw)
-        self._failing_since = None
-        self._begin_read(_read_one(self._rpc), self._silence)
-        self._way.arrived(message)
-        return message
-
-    async def _fail(self, failure: GaiaError, cause: grpc.aio.AioRpcError | None) -> None:
-        """Chooses the peer for the next connect, or raises the failure."""
-        await self._drop()
-        step = self._attempts.after(failure)
-        now = asyncio.get_running_loop().time()
-        if self._failing_since is None:
-            self._failing_since = now
-        if step is Next.RAISE and isinstance(failure, OutcomeUnknownError):
-            # A call gives up after several internal errors of a peer. A stream can continue from
-            # its cursor at another one.
-            step = Next.OTHER_PEER
-        if self._way is not None and self._way.leads_on(failure):
-            step = Next.SAME_PEER
-        if step is Next.RAISE:
-            raise failure from cause
-        if self._timeout is not None and now - self._failing_since >= self._timeout:
-            raise self._attempts.final_error(
-                read=True, timeout_s=self._timeout, request_id=""
-            ) from cause
-        self.reconnects += 1
-        fresh = False
-        if step is not Next.SAME_PEER and self._way is not None and self._peer is not None:
-            peers, peer = self._way.connection.peers, self._peer
-            if step is Next.SILENT_PEER:
-                peer.failed_at = now
-            elif isinstance(failure, UnavailableError) and peer is peers.preferred:
-                peers.pass_over(peer, now, silent=False)  # its LOCAL reads are stale
-            following, fresh = peers.choose_after(peer, now)
-            self._address = following.address
-        self._not_before = now + self._attempts.pause_s(step, fresh_peer=fresh)
-
-    async def _drop(self) -> None:
-        rpc, read = self._rpc, self._read
-        self._rpc = self._read = None
-        self._counted_in.discard(self)
-        if rpc is not None:
-            rpc.cancel()
-        if read is not None:
-            read.cancel()
-            await asyncio.wait({read})
+            self._read = None
             if not read.cancelled():
-                read.exception()
+                return read.result()
+            self._reader.caller.require_open()
+        raise UnavailableError("the stream is closed")
 
     async def close(self) -> None:
         """Ends the stream and a pending `next`; idempotent."""
         self._closed = True
-        await self._drop()
+        self._reader.drop()
+        if self._read is not None:
+            self._read.cancel()
+            await asyncio.wait({self._read})
 
 
 class Subscription(ABC, Generic[Item]):
@@ -302,14 +183,6 @@ class Subscription(ABC, Generic[Item]):
         trace: TracebackType | None,
     ) -> None:
         await self.close()
-
-
-async def _read_one(rpc: grpc.aio.UnaryStreamCall[Request, Response]) -> Response | None:
-    """Returns one message, or None at the end of the stream."""
-    message: Any = await rpc.read()
-    if not isinstance(message, Message):  # the end is an object of a private class
-        return None
-    return cast(Response, message)
 
 
 async def watch(

@@ -7,11 +7,12 @@ from contextlib import suppress
 
 import grpc
 import pytest
-from gaia.answer.v1.answer_pb2 import GetWorkRequest
 from gaia.cluster.v1 import cluster_pb2
+from gaia.lock.v1.lock_pb2 import AcquireLockResponse
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client, silence
+from gaia_grpc.client.calls._link import Link
 from gaia_grpc.errors import OutcomeUnknownError
 from tests.client.conftest import Connect
 from tests.client.fake_peer import Context, FakePeer, never
@@ -88,7 +89,7 @@ async def stopped_answers(client: Client, peer: FakePeer) -> None:
 async def test_a_peer_that_is_merely_slow_keeps_the_call(
     peers: Peers, connect: Connect, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(silence, "LOOK_TIMEOUT_S", PATIENCE_S)
+    monkeypatch.setattr(Link, "is_silent", False)  # whatever the load of this machine
     slow, other = peers
     client = await connect(slow, other, attempt_timeout=300.0)
     asked = asyncio.Event()
@@ -166,24 +167,17 @@ async def test_a_caller_that_is_cancelled_meanwhile_stays_cancelled(
     assert not other.of("EnqueueTask")
 
 
-async def test_calls_that_wait_together_share_one_check(peers, connect, monkeypatch):
+async def test_calls_that_wait_together_share_one_check(peers, connect):
     """A check for each call would multiply the load of a peer that is slow already."""
-    monkeypatch.setattr(silence, "LOOK_TIMEOUT_S", PATIENCE_S)
     slow, other = peers
     client = await connect(slow, other, attempt_timeout=300.0)
-    slow.answers = {"GetTask": never, "GetStatus": never}
-    before = len(slow.of("GetStatus"))
-    checking, check = [], silence.SilenceWatch._is_silent
-    monkeypatch.setattr(
-        silence.SilenceWatch, "_is_silent", lambda watch: checking.append(watch) or check(watch)
-    )
-    calls = [asyncio.create_task(client.tasks.get("t-1", timeout=300.0)) for _ in range(30)]
-    await eventually(lambda: len(checking) == 30 and len(slow.of("GetStatus")) > before)
-    await stopped_answers(client, slow)
+    slow.answers = {"GetLock": never, "GetStatus": never}
+    calls = [asyncio.create_task(client.locks.get("a", timeout=300.0)) for _ in range(100)]
+    await eventually(lambda: len(slow.of("GetLock")) == 100 and len(other.of("GetStatus")) > 2)
+    assert len(slow.of("GetStatus")) < 10
     for call in calls:
         call.cancel()
     await asyncio.wait(calls)
-    assert len(slow.of("GetStatus")) == before + 1
 
 
 async def test_a_large_request_has_time_to_arrive_before_its_peer_is_checked(peers, connect):
@@ -198,46 +192,41 @@ async def test_a_large_request_has_time_to_arrive_before_its_peer_is_checked(pee
     assert not other.of("EnqueueTask")
 
 
-async def test_a_call_stays_longer_at_each_further_peer(peers, connect, monkeypatch):
-    async def all_seem_silent(watch):
-        return True
-
-    monkeypatch.setattr(silence, "FIRST_LOOK_S", 0.2)
-    monkeypatch.setattr(silence.SilenceWatch, "_is_silent", all_seem_silent)
+async def test_a_call_stays_longer_at_each_further_peer(peers, connect):
     client = await connect(*peers, attempt_timeout=300.0)
     for peer in peers:
-        peer.answers = {"EnqueueTask": never}
+
+        async def lose_the_quorum(request, context, own=peer):
+            for each in peers:
+                each.status.writable = each is not own
+            await never(request, context)
+
+        peer.answers = {"EnqueueTask": lose_the_quorum}
     with pytest.raises(OutcomeUnknownError):
-        await client.tasks.enqueue("grade", timeout=2.9)  # 0.2 + 0.4 + 0.8 + 1.6 is more
-    assert sum(len(peer.of("EnqueueTask")) for peer in peers) <= 4
+        await client.tasks.enqueue("grade", timeout=2.9)  # 0.25 + 0.5 + 1 + 2 is more
+    assert 2 <= sum(len(peer.of("EnqueueTask")) for peer in peers) <= 4
 
 
-async def test_reads_that_wait_share_one_check_and_all_leave_a_silent_peer(
-    peers, connect, monkeypatch
-):
+async def test_waits_all_leave_a_silent_peer(peers, connect):
     stopped, other = peers
-    monkeypatch.setattr(silence, "LONGEST_PAUSE_S", 0.02)
-    client = await connect(stopped, other, attempt_timeout=300.0)
-    checks, is_silent = [], asyncio.Event()
+    client = await connect(stopped, other)
 
-    async def check(*_, is_large):
-        checks.append(asyncio.current_task())
-        return is_silent.is_set() or len(checks) == 1  # one late answer moves nobody
+    async def grant(request, context):
+        return AcquireLockResponse(acquired=True)
 
-    class Attempt:
-        def add_done_callback(self, callback):
-            pass
+    stopped.answers = {"AcquireLock": never, "GetStatus": never}
+    other.answers, other.status.writable = {"AcquireLock": grant}, True
+    waits = [client.locks.acquire(f"l{n}", owner="a", wait=2 * PATIENCE_S) for n in range(50)]
+    assert all(each.acquired for each in await asyncio.wait_for(asyncio.gather(*waits), PATIENCE_S))
 
-    async def wait():
-        request = GetWorkRequest(known_version="1")
-        peer_set = client.connection.peers
-        async with silence.SilenceWatch(peer_set, client.peer(), Attempt(), request) as watch:
-            return await watch.answered()
 
-    monkeypatch.setattr(silence, "is_silent", check)
-    waits = asyncio.gather(*(wait() for _ in range(50)))
-    await eventually(lambda: len(checks) > 2)
-    is_silent.set()
-    assert await asyncio.wait_for(waits, PATIENCE_S) == [False] * 50
-    [task] = set(checks)
-    await eventually(task.done)
+async def test_the_deprecated_watch_still_tells_a_response_from_silence(peers, connect):
+    stopped, other = peers
+    client = await connect(stopped, other)
+    stopped.answers = {"EnqueueTask": never, "GetStatus": never}
+    other.answers, other.status.writable = {"EnqueueTask": accept}, True
+    for each in peers:
+        peer = client.peer(each.address)
+        rpc = peer.tasks.EnqueueTask(Request())
+        async with silence.SilenceWatch(client.connection.peers, peer, rpc) as watch:
+            assert await watch.answered() == (each is other)

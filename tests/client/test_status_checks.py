@@ -1,47 +1,33 @@
 """The checks for a silent peer must not add to its load, or leave connections open."""
 
 import asyncio
-from contextlib import suppress
 
 import grpc
 import pytest
 
-from gaia_grpc.client._statuses import ask_and_close
+from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.peer import Peer
-from gaia_grpc.client.silence import is_silent
 from tests.client.fake_peer import never
-from tests.support.patience import PATIENCE_S
-
-SHUTDOWN = grpc.ChannelConnectivity.SHUTDOWN
+from tests.support.served_peer import eventually
 
 
 @pytest.mark.slow
-async def test_large_calls_at_a_slow_peer_share_one_new_connection(peers, connect, monkeypatch):
-    slow, _ = peers
-    client = await connect(*peers)
-    known, opened = client.connection.peers, []
+@pytest.mark.parametrize("has_other", [True, False])
+async def test_calls_at_a_slow_peer_share_new_connections_which_close_with_the_client(
+    peers, connect, monkeypatch, has_other
+):
+    (slow, other), opened = peers, []
 
-    def open_connection(address):
+    def open_connection(_, address):
         opened.append(Peer(address))
         return opened[-1]
 
-    monkeypatch.setattr(known, "connect", open_connection)
-    slow.answers["GetStatus"] = never
-    peer = known.get(slow.address)
-    await asyncio.gather(*(is_silent(known, peer, is_large=True) for _ in range(200)))
-    assert [each.channel.get_state() for each in opened] == [SHUTDOWN]
-
-
-async def test_a_check_that_is_cancelled_as_it_ends_closes_its_connection(peers, monkeypatch):
-    peer = Peer(peers[0].address)
-    close = peer.channel.close
-
-    def cancel_and_close():
-        check.cancel()
-        return close()
-
-    monkeypatch.setattr(peer.channel, "close", cancel_and_close)
-    check = asyncio.create_task(ask_and_close([peer], PATIENCE_S))
-    with suppress(asyncio.CancelledError):
-        await check
-    assert peer.channel.get_state() is SHUTDOWN
+    monkeypatch.setattr(PeerSet, "connect", open_connection)
+    client = await connect(*peers, attempt_timeout=300)
+    slow.answers, other.status.writable = {"GetStatus": never, "GetTask": never}, has_other
+    calls = [asyncio.create_task(client.tasks.get("t-1", timeout=300)) for _ in range(200)]
+    await eventually(lambda: bool(opened))
+    await client.close()
+    await asyncio.wait(calls)
+    assert len(opened) < 5
+    assert {each.channel.get_state() for each in opened} == {grpc.ChannelConnectivity.SHUTDOWN}

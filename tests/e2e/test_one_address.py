@@ -11,7 +11,7 @@ from gaia.access.v1 import access_pb2
 from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.main import main
-from gaia_grpc.client import Client, channels
+from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, FailedPreconditionError, UnavailableError
 from gaia_grpc.http2.choice import TRANSPORTS
 from gaia_grpc.testing import Cluster, InjuredCluster, free_ports
@@ -75,7 +75,7 @@ async def test_a_waiting_claim_leaves_a_frozen_peer_that_a_proxy_has_taken_out(c
     """This proxy chooses a peer for each call, and ends none when that peer fails."""
     victim = await cluster.aio.follower()
     healthy = cycle([each for each in cluster.addresses if each != cluster.address(victim)])
-    chosen = {"ClaimTasks": cluster.address(victim)}
+    chosen = {"StreamCalls": cluster.address(victim)}
     with balancer(
         cluster.addresses, lambda method: chosen.pop(method, None) or next(healthy)
     ) as at:
@@ -96,9 +96,9 @@ async def test_the_variable_keeps_all_calls_on_the_proxy(cluster, value, is_dire
     with balancer(cluster.addresses, lambda method: methods.append(method) or follower) as address:
         async with Client.connect(address) as client:
             for _ in range(10):
-                await client.locks.get("any")
+                await client.cluster.settings()
             assert (len(client.addresses) > 1) == is_direct
-    assert is_direct or methods.count("GetLock") == 10
+    assert is_direct or methods.count("GetSettings") == 10
 
 
 def test_a_wrong_value_of_the_variable_is_named(monkeypatch):
@@ -179,24 +179,22 @@ def test_any_client_can_name_its_peer(cluster):
     assert dict(refused.value.trailing_metadata())["gaia-reason"] == "WRONG_PEER"
 
 
-async def test_a_call_keeps_its_connection_however_often_that_is_replaced(cluster, monkeypatch):
+async def test_a_call_keeps_its_connection_however_often_that_is_replaced(cluster):
     """On a slow line, heartbeats get new connections while a large claim is on its way."""
     async with Client.connect(cluster.address("n1"), discover_peers=False) as client:
         session_id = (await client.sessions.register("patient")).session.session_id
         claim = asyncio.create_task(client.tasks.claim(session_id, task_types=["late"], wait=60))
         while not (await client.tasks.stats()).waiting_claims:  # noqa: ASYNC110  # no event
             await asyncio.sleep(0.05)
-        peers, ask, replaced = client.connection.peers, channels.peer_status, []
-
-        async def silent_if_old(peer, timeout):
-            return None if peer is peers.preferred else await ask(peer, PATIENCE_S)
-
-        with monkeypatch.context() as patch:
-            patch.setattr(channels, "peer_status", silent_if_old)
-            for _ in range(channels.MAX_REPLACED + 2):
-                replaced.append(peers.preferred)
-                await peers._renew(peers.preferred)
+        supervisor, replaced = client.connection._supervisor, []
+        for _ in range(3):
+            await client.tasks.stats()
+            replaced.append(supervisor.peers.preferred)
+            supervisor.peers.renew(replaced[-1])
+        for link in [*supervisor._links] * 2:
+            link._close_if_idle()
+        await asyncio.wait(supervisor._ending)
         closed = [each.channel.get_state().name == "SHUTDOWN" for each in replaced]
-        assert closed[:2] == [False, True]
+        assert closed == [False, True, True]
         await client.tasks.enqueue("late")
         assert (await claim).tasks

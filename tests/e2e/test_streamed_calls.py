@@ -13,7 +13,7 @@ import pytest
 from gaia.access.v1 import access_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.client.calls import _stream
+from gaia_grpc.client.calls import _unary
 from gaia_grpc.common import credentials
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.testing import Cluster
@@ -72,7 +72,7 @@ async def test_calls_go_on_and_are_applied_once_when_their_leader_fails(
 async def test_devices_are_spread_and_lose_nothing_with_their_own_peer(
     cluster3: Cluster, fault: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(_stream, "PATIENT_LOOK_S", 0.1)
+    monkeypatch.setattr(_unary, "MAX_PATIENCE_S", 0.3)
     async with streaming_to(cluster3) as (client, leader):
         follower = next(each for each in cluster3.node_ids if each != leader)
         connection, address = client.connection, cluster3.address(follower)
@@ -83,7 +83,7 @@ async def test_devices_are_spread_and_lose_nothing_with_their_own_peer(
                     connection.peers.spread((place + 0.5) / 3, loop.time()).address == each
                 )
             )
-        connection._share = (connection.addresses.index(address) + 0.5) / 3
+        connection._supervisor.share = (connection.addresses.index(address) + 0.5) / 3
         await open_stream(connection, connection.peers.get(address))
         stream = stream_of(connection, connection.peers.get(address))
         now_ms = 1_000_000

@@ -45,17 +45,17 @@ MUTANTS = (
     Mutant(
         "merged",
         "a cancelled call counts as answered",
-        "gaia_grpc/client/connection.py",
-        "series.close(number, answered=answered)",
-        "series.close(number, answered=True)",
+        "gaia_grpc/client/calls/_unary.py",
+        "series.close(call.number, answered=answered)",
+        "series.close(call.number, answered=True)",
         (MERGING + "test_the_sdks_outcomes_end_when_their_callers_have_them",),
     ),
     Mutant(
         "merged",
         "calls of two tokens share a stream",
-        "gaia_grpc/client/calls/_carrier.py",
-        "        stream = self._streams.get(key)\n",
-        "        stream = next(iter(self._streams.values()), None)\n",
+        "gaia_grpc/client/calls/_supervisor.py",
+        "self._current.get((peer, metadata))",
+        "next(iter(self._current.values()), None)",
         (MERGING + "test_calls_of_two_tokens_are_not_merged",),
     ),
     Mutant(

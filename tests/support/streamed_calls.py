@@ -12,7 +12,7 @@ from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.client.calls._carrier import METHODS
+from gaia_grpc.client.calls._methods import streamed_method
 from gaia_grpc.client.calls._stream import CallStream
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.peer import Peer
@@ -25,8 +25,9 @@ STREAM = "/gaia.batch.v1.BatchService/StreamCalls"
 
 def stream_of(connection: Connection, peer: Peer | None = None) -> CallStream | None:
     """Returns the open stream to a peer, by default the preferred one; else begins to open it."""
-    peers, request = connection.peers, task_pb2.EnqueueTaskRequest()
-    return connection._carrier.find(peers, peer or peers.preferred, request, connection.metadata)
+    link = connection._supervised().choose(connection.metadata, peer and peer.address)
+    link.open()
+    return link.stream if link.is_open else None
 
 
 async def open_stream(connection: Connection, peer: Peer | None = None) -> None:
@@ -71,7 +72,7 @@ def message_of(*requests: Any, **fields: Any) -> batch_pb2.StreamCallsRequest:
     """Returns a message whose calls have the ids 0, 1 and so on."""
     lists: dict[str, Any] = {
         "call_ids": range(len(requests)),
-        "methods": [METHODS[type(each)][0] for each in requests],
+        "methods": [streamed_method(type(each)).path for each in requests],
         "requests": [each.SerializeToString() for each in requests],
         "timeouts_ms": [0] * len(requests),
         "numbers": [0] * len(requests),

@@ -19,10 +19,10 @@ from google.protobuf.message import Message
 
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.calls._series import OWN_ID
+from gaia_grpc.client.calls._supervisor import Supervisor
 from gaia_grpc.client.cells.doubts import Doubts
 from gaia_grpc.client.cells.ids import add_cell, names_record, take_cell
 from gaia_grpc.client.cells.route import Cell, Route
-from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.connection import (
     MIN_RETRY_S,
     REQUEST_ID,
@@ -109,14 +109,12 @@ class SchoolConnection(Connection):
     def _cell(self) -> Cell:
         return self._route.current or Cell("", self._route.given)
 
-    @property
-    def peers(self) -> PeerSet:
-        """The known peers of the school's cell."""
-        return self._cell.connection.peers
+    def _supervised(self) -> Supervisor:
+        return self._cell.connection._supervised()
 
     @property
     def addresses(self) -> tuple[str, ...]:
-        """Their client addresses. Any thread may ask."""
+        """The client addresses of the school's cell. Any thread may ask."""
         return self._cell.connection.addresses
 
     def staying(self) -> Connection:

@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping, Sized
+from collections.abc import AsyncIterator, Iterable, Iterator, Sized
 from contextlib import closing
 
 from gaia.batch.v1 import batch_pb2
 
 from gaia_grpc.errors import FieldViolation, OutcomeUnknownError, UnimplementedError
-from gaia_grpc.services.access.rights import APP, WORKER
-from gaia_grpc.services.batches.merging import Merger
+from gaia_grpc.services.access.rights import EVERYBODY, WORKER
 from gaia_grpc.services.batches.single import CallContext, failed, perform
 from gaia_grpc.services.batches.stream import CallStream, Parts
 from gaia_grpc.services.methods import Service, rpc
 from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
-from gaia_grpc.services.port.calls import UnaryCall
 from gaia_grpc.services.port.deadlines import Context
 from gaia_grpc.services.port.error_table import row_of, to_wire
 from gaia_grpc.services.port.validation import NOT_NEGATIVE, Items, Part, optional_id
@@ -55,10 +53,13 @@ def _fit(results: Iterable[batch_pb2.BatchedResult]) -> Iterator[batch_pb2.Batch
 
 def _check_lists(request: batch_pb2.StreamCallsRequest) -> Iterator[FieldViolation]:
     """The five lists have the same length, at most 1,000. No timeout or number is negative. Numbers
-    need a `receipt.series` of at most 64 characters, and `receipt.kept` has at most 10,000."""
+    need a `receipt.series` of at most 64 characters, and `receipt.kept` has at most 10,000. At
+    most 1,000 calls are cancelled."""
     count, receipt = len(request.call_ids), request.receipt
     if count > MAX_CALLS:
         yield FieldViolation("call_ids", f"has {count} items, at most {MAX_CALLS} are allowed")
+    if len(request.cancelled_call_ids) > MAX_CALLS:
+        yield FieldViolation("cancelled_call_ids", f"has more than {MAX_CALLS} items")
     timeouts_ms, numbers = request.timeouts_ms[:], request.numbers[:]
     lists: tuple[Sized, ...] = request.methods, request.requests, timeouts_ms, numbers
     for name, items in zip(("methods", "requests", "timeouts_ms", "numbers"), lists, strict=True):
@@ -80,15 +81,10 @@ class BatchService(Service):
 
     contract = batch_pb2.DESCRIPTOR
 
-    def __init__(
-        self, merger: Merger, handlers: Mapping[str, UnaryCall], hurry: Callable[[Context], None]
-    ) -> None:
-        """`handlers` has the calls that may be in a batch: none waits, unless a claim asks to."""
-        super().__init__(merger.ingress)
-        self._handlers = handlers
-        self._parts = Parts(
-            self.ingress.check, handlers, merger, hurry, merger.calls.leader_address
-        )
+    def __init__(self, parts: Parts) -> None:
+        super().__init__(parts.merger.ingress)
+        self._handlers = {path: parts.handlers[path] for path in parts.batched}
+        self._parts = parts
 
     @rpc(WORKER, uses=("merged_calls",), rules={"calls": CALLS}, retry=RETRY, bulk=True)
     async def RunBatch(
@@ -109,9 +105,8 @@ class BatchService(Service):
         return batch_pb2.BatchedResult(response=result) if isinstance(result, bytes) else result
 
     @rpc(
-        WORKER,
-        APP,
-        uses=("merged_calls",),
+        *EVERYBODY,  # each call on it needs its own rights
+        uses=(),
         rules={"receipt": Part({"series": optional_id, "below": NOT_NEGATIVE}, optional=True)},
         check=_check_lists,
         checks_itself=True,

@@ -25,8 +25,8 @@ class CallContext:
 
     __slots__ = ("_ends_s", "_is_closed", "_metadata", "_outer", "_peer")
 
-    def __init__(self, outer: Context, timeout_ms: int = 0) -> None:
-        self._metadata = outer.invocation_metadata()
+    def __init__(self, outer: Context, timeout_ms: int = 0, metadata: Any = None) -> None:
+        self._metadata = metadata or outer.invocation_metadata()
         self._peer = outer.peer()
         self._outer = outer if isinstance(outer, CallContext) else None
         self._is_closed = False

@@ -6,32 +6,56 @@ import asyncio
 from collections import deque
 from collections.abc import AsyncIterator, Callable, Mapping
 from dataclasses import dataclass
-from typing import Self
+from functools import partial
+from typing import Any, Self
 
+import grpc
 from gaia.batch.v1 import batch_pb2
+from google.protobuf.message import DecodeError
 
+from gaia_grpc.common.channels import REQUIRE_LEADER
 from gaia_grpc.http2.duplex import Duplex
 from gaia_grpc.services.batches.merging import MOST_CALLS, Group, Merger, SmallCall, without_news
-from gaia_grpc.services.batches.single import CallContext, Result, perform
+from gaia_grpc.services.batches.single import CallContext, Result, failed, perform
 from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
 from gaia_grpc.services.port.budget import SMALL_BYTES
-from gaia_grpc.services.port.calls import UnaryCall
+from gaia_grpc.services.port.calls import StreamCall, UnaryCall
 from gaia_grpc.services.port.deadlines import Context
+from gaia_grpc.services.port.error_table import CallFailed
 
 MAX_OWED = 1_000
-"""Calls of a stream whose answers are not sent. Beyond it, flow control stops the client."""
+"""Calls of a stream whose answers are not sent, apart from waits and watches. Beyond it, flow
+control stops the client."""
+CHUNK_BYTES = 64 << 10
+"""The first chunk has only `SMALL_BYTES`, so that the client soon learns of the transfer."""
+CHUNKED_WRITE_TIMEOUT_S = 60.0
+"""Flow control grants room in large steps, which are far apart on a slow line."""
+WATCH_TASKS = "/gaia.task.v1.TaskService/WatchTasks"
+CANCELLED = batch_pb2.BatchedResult(code=grpc.StatusCode.CANCELLED.value[0], message="cancelled")
+
+Release = Callable[[], None]
 
 
 @dataclass(frozen=True, slots=True)
 class Parts:
     """All that the streams of a peer share."""
 
-    check: Callable[[batch_pb2.StreamCallsRequest], None]
-    handlers: Mapping[str, UnaryCall]
     merger: Merger
+    handlers: Mapping[str, UnaryCall]
+    batched: frozenset[str]
+    waiting: Mapping[str, Callable[[bytes], Any]]
+    """The parser of each request that has the field `wait`."""
+    watches: Mapping[str, StreamCall]
     hurry: Callable[[Context], None]
     """Ends the wait of the metrics that a connection has sent with `may_wait`."""
-    leader_address: Callable[[], str]
+
+    def waits(self, call: SmallCall) -> bool:
+        if (parse := self.waiting.get(call.method)) is None:
+            return call.method in self.watches
+        try:
+            return bool(parse(call.request).HasField("wait"))
+        except DecodeError:
+            return False  # its handler reports that
 
 
 class CallStream:
@@ -45,10 +69,16 @@ class CallStream:
         self._context = CallContext(context)
         self._parts = parts
         self._owed = 0
-        self._answers: deque[tuple[int, Result, Callable[[], None] | None]] = deque()
+        self._answers: deque[tuple[int, Result, Release | None]] = deque()
         """A large one counts in the peer's budget until its function is called."""
         self._received: batch_pb2.Receipt | None = None
-        self._has_greeted = False
+        self._large: deque[tuple[int, bytes, Release]] = deque()
+        """Responses that go in chunks. The first is sent up to `_offset`."""
+        self._offset = 0
+        self._cancellable: dict[int, asyncio.Task[None]] = {}
+        self._waits: set[asyncio.Task[None]] = set()
+        self._owes_heartbeat = True
+        self._sends_chunks = self._is_paused = False
         self.duplex = Duplex(requests, self._take, self._give)
         self._reading = asyncio.get_running_loop().create_task(self.duplex.read())
         self._reading.add_done_callback(lambda _: self._finish_if_done())
@@ -68,8 +98,12 @@ class CallStream:
             raise
 
     async def aclose(self) -> None:
-        """Reads no more. Calls that have begun go on."""
+        """Reads no more. Small writes that have begun go on."""
         self._context.close()
+        for task in self._cancellable.values():
+            task.cancel()
+        while self._large:
+            self._large.pop()[2]()
         while self._answers:
             if (release := self._answers.pop()[2]) is not None:
                 release()
@@ -80,19 +114,41 @@ class CallStream:
         if not self._owed and self._reading.done():
             self.duplex.finish()
 
+    @property
+    def min_write_timeout_s(self) -> float:
+        return CHUNKED_WRITE_TIMEOUT_S if self._sends_chunks else 0.0
+
     def _give(self) -> batch_pb2.StreamCallsResponse | None:
-        if self._has_greeted and not self._answers:
+        if not (self._owes_heartbeat or self._answers or self._large):
             return None
-        self._has_greeted = True
-        was_full = self._owed >= MAX_OWED
         message = self._take_answers()
-        if was_full and self._owed < MAX_OWED:
+        if self._owes_heartbeat:
+            self._owes_heartbeat = False
+            status, heartbeat = self._parts.merger.ingress.log.status(), message.heartbeat
+            heartbeat.node_id, heartbeat.cluster_id = status.node_id, status.cluster_id
+            heartbeat.writable = status.writable
+        if self._large:
+            self._add_chunk(message)
+        if self._is_paused and self._owed - len(self._waits) < MAX_OWED:
+            self._is_paused = False
             self.duplex.resume_reading()
         self._finish_if_done()
         return message
 
+    def _add_chunk(self, message: batch_pb2.StreamCallsResponse) -> None:
+        call_id, response, release = self._large[0]
+        end = self._offset + (CHUNK_BYTES if self._offset else SMALL_BYTES)
+        message.chunk_call_id, message.chunk = call_id, response[self._offset : end]
+        self._offset = end
+        if len(response) - end <= CHUNK_BYTES:
+            self._answers.append((call_id, response[end:], release))
+            self._large.popleft()
+            self._offset = 0
+
     def _take_answers(self) -> batch_pb2.StreamCallsResponse:
-        message = batch_pb2.StreamCallsResponse(leader_address=self._parts.leader_address())
+        leader_address = self._parts.merger.calls.leader_address()
+        message = batch_pb2.StreamCallsResponse(leader_address=leader_address)
+        max_bytes = CHUNK_BYTES if self._sends_chunks else MAX_ANSWER_SIZE_BYTES
         if self._received is not None:
             message.series, message.received_below = self._received.series, self._received.below
             self._received = None
@@ -102,7 +158,7 @@ class CallStream:
         while answers:
             call_id, result, release = answers[0]
             own_bytes = len(result) if isinstance(result, bytes) else result.ByteSize()
-            if size_bytes and size_bytes + own_bytes > MAX_ANSWER_SIZE_BYTES:
+            if size_bytes and size_bytes + own_bytes > max_bytes:
                 break
             size_bytes += own_bytes
             answers.popleft()
@@ -120,12 +176,19 @@ class CallStream:
         return message
 
     def _take(self, message: batch_pb2.StreamCallsRequest) -> None:
-        self._parts.check(message)
+        self._parts.merger.ingress.check(message)
+        self._sends_chunks |= message.accepts_chunks
+        for call_id in message.cancelled_call_ids[:]:
+            self._cancel(call_id)
         self._start_calls(message)
+        if message.ping:
+            self._owes_heartbeat = True
+            self.duplex.flush_soon()
         if message.hurry:
             # In turn after the calls before it, which have yet to reach their queue.
             asyncio.get_running_loop().call_soon(self._parts.hurry, self._context)
-        if self._owed >= MAX_OWED:
+        if self._owed - len(self._waits) >= MAX_OWED:
+            self._is_paused = True
             self.duplex.pause_reading()
 
     def _start_calls(self, message: batch_pb2.StreamCallsRequest) -> None:
@@ -136,8 +199,11 @@ class CallStream:
         columns = message.call_ids[:], message.methods[:], message.requests[:]
         for call in map(SmallCall, *columns, message.timeouts_ms[:], message.numbers[:]):
             self._owed += 1
-            kind = merger.kind_of(call)
-            if kind is None:
+            if self._parts.waits(call):
+                self._waits.add(self._start_cancellable(call))
+            elif call.method not in self._parts.batched:
+                self._start_cancellable(call)
+            elif (kind := merger.kind_of(call)) is None:
                 self.go_alone(call, CallContext(self._context, call.timeout_ms))
             elif kind == last_kind and len(groups[-1]) < MOST_CALLS:
                 groups[-1].append(call)
@@ -151,16 +217,61 @@ class CallStream:
             if receipt is not None and group.proposes:
                 receipt = without_news(receipt)
 
+    # --- calls that end when their caller leaves
+
+    def _start_cancellable(self, call: SmallCall) -> asyncio.Task[None]:
+        self._cancel(call.call_id)  # if a client reuses an id, nothing else could end that call
+        run = self._watch if call.method in self._parts.watches else self._perform_alone
+        task = self._parts.merger.start(run(call, CallContext(self._context, call.timeout_ms)))
+        self._cancellable[call.call_id] = task
+        task.add_done_callback(partial(self._forget, call.call_id))
+        return task
+
+    def _cancel(self, call_id: int) -> None:
+        if (task := self._cancellable.pop(call_id, None)) is not None:
+            task.cancel()
+
+    def _forget(self, call_id: int, task: asyncio.Task[None]) -> None:
+        self._waits.discard(task)
+        if self._cancellable.get(call_id) is task:
+            del self._cancellable[call_id]
+        if task.cancelled():
+            self.answer(call_id, CANCELLED)
+
+    async def _watch(self, call: SmallCall, context: Context) -> None:
+        async def send(message: Any) -> None:
+            data, taken = message.SerializeToString(), asyncio.Event()
+            release = self._parts.merger.calls.budget.hold(context.peer(), len(data))
+
+            def on_taken() -> None:
+                release()
+                taken.set()
+
+            self._owed += 1
+            self._answers.append((call.call_id, data, on_taken))
+            self.duplex.wake_writer()
+            await taken.wait()
+
+        own = CallContext(context, metadata=(*context.invocation_metadata(), REQUIRE_LEADER))
+        result = CANCELLED
+        try:
+            await self._parts.watches[call.method](call.request, own, send)
+        except CallFailed as failure:
+            result = failed(failure.wire)
+        self.answer(call.call_id, result)
+
     # --- merging.Answers
 
     def answer(self, call_id: int, result: Result) -> None:
-        release = None
         if isinstance(result, bytes) and len(result) > SMALL_BYTES and not self._context.is_closed:
             release = self._parts.merger.calls.budget.hold(self._context.peer(), len(result))
-        self._answers.append((call_id, result, release))
-        if release is not None:
+            (self._large if self._sends_chunks else self._answers).append(
+                (call_id, result, release)
+            )
             self.duplex.wake_writer()  # only that task counts the message in the budget
-        elif len(self._answers) == self._owed:
+            return
+        self._answers.append((call_id, result, None))
+        if len(self._answers) == self._owed - len(self._waits):
             self.duplex.flush()
         else:
             self.duplex.flush_soon()

@@ -62,7 +62,7 @@ OK, CANCELLED = grpc.StatusCode.OK.name, grpc.StatusCode.CANCELLED.name
 Behavior: TypeAlias = Callable[[Any, Context], Any]
 """A handler: returns an awaitable answer, or an async generator of answers.
 
-A stream of calls also has `OpenStream.owes_answers`, and its `duplex`."""
+A stream of calls also has `OpenStream.owes_answers`, `min_write_timeout_s`, and its `duplex`."""
 Send: TypeAlias = Callable[[Any], Awaitable[None]]
 """Hands one message of a stream to the client, and waits while the client does not read."""
 UnaryCall: TypeAlias = Callable[[Any, Context], Awaitable[Any]]
@@ -330,7 +330,8 @@ class Calls:
                 expire = partial(scope.reschedule, 0)
                 async for answer in answers:
                     stream.writing = True
-                    self._writes.add(stream, write_timeout_s, expire)
+                    least_s = getattr(answers, "min_write_timeout_s", 0)
+                    self._writes.add(stream, max(write_timeout_s, least_s), expire)
                     try:
                         await send(answer)
                     finally:

@@ -15,7 +15,7 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.client.calls import _carrier, _stream
+from gaia_grpc.client.calls import _link, _methods, _stream
 from gaia_grpc.errors import UnauthenticatedError, UnavailableError
 from gaia_grpc.services import tasks as task_service
 from gaia_grpc.services.batches import stream as served_stream
@@ -54,7 +54,7 @@ def enqueues(count: int, prefix: str = "r") -> list[task_pb2.EnqueueTaskRequest]
 
 async def alone(peer: ServedPeer, token: str, request: Any) -> tuple[str, str]:
     """Makes a single call; returns its code and the text of its error."""
-    call = peer.channel.unary_unary(_carrier.METHODS[type(request)][0])
+    call = peer.channel.unary_unary(_methods.streamed_method(type(request)).path)
     try:
         await call(request.SerializeToString(), **as_(token))
     except grpc.aio.AioRpcError as error:
@@ -62,12 +62,12 @@ async def alone(peer: ServedPeer, token: str, request: Any) -> tuple[str, str]:
     return "OK", ""
 
 
-@pytest.mark.parametrize("token", ["w1", "tablets", "pat"])
+@pytest.mark.parametrize("token", ["w1", "tablets", "pat", "kim"])
 async def test_answers_counters_and_audit_are_those_of_single_calls(
     token: str, tmp_path: Path
 ) -> None:
     publish = metrics_pb2.PublishMetricsRequest(batches=[BATCH])
-    requests = [*enqueues(2), enqueue("bad", ""), CLAIM, publish]
+    requests = [*enqueues(2), enqueue("bad", ""), CLAIM, publish, task_pb2.ListLimitsRequest()]
     seen = []
     for way in ("alone", "stream"):
         (tmp_path / way).mkdir()
@@ -90,13 +90,15 @@ async def test_answers_counters_and_audit_are_those_of_single_calls(
             seen.append((answers, counts, audit))
     assert seen[0] == seen[1]
     assert any(code == "PERMISSION_DENIED" for _, code, _ in audit) == (token != "pat")
-    assert bool(merged_of(peer)) == (token != "tablets")
+    assert bool(merged_of(peer)) == (token in ("w1", "pat"))
 
 
-async def test_a_stream_needs_the_token_of_a_worker_or_an_app() -> None:
+async def test_a_stream_needs_a_token_and_gives_it_no_further_rights() -> None:
     async with serve_school() as peer:
         assert (await failure_of(raw_stream(peer))).code is grpc.StatusCode.UNAUTHENTICATED
-        assert (await failure_of(raw_stream(peer, "kim"))).reason == "ROLE"
+        requests = enqueue("r"), task_pb2.GetQueueStatsRequest(), task_pb2.WatchTasksRequest()
+        results = await exchange(await raw_stream(peer, "kim"), *requests)
+        assert codes(results) == ["PERMISSION_DENIED"] * 3
 
 
 @pytest.mark.parametrize(
@@ -172,6 +174,7 @@ async def test_a_revoked_token_ends_its_calls_and_its_stream() -> None:
         ({"numbers": []}, "numbers"),
         ({"numbers": [1]}, "receipt.series"),
         ({"call_ids": range(1_001)}, "call_ids"),
+        ({"cancelled_call_ids": range(1_001)}, "cancelled_call_ids"),
         ({"receipt": {"series": "a b"}}, "receipt.series"),
         ({"receipt": {"series": "a" * 65}}, "receipt.series"),
         ({"receipt": {"series": "a", "below": -1}}, "receipt.below"),
@@ -300,13 +303,13 @@ async def test_a_cluster_below_the_level_gets_single_calls_and_is_asked_once() -
 
 async def test_an_idle_stream_closes_and_opens_again(monkeypatch: pytest.MonkeyPatch) -> None:
     async with serve_peer() as peer, streaming(peer) as client:
-        stream = stream_of(client.connection)
-        stream._idle_timer.cancel()
+        [link] = client.connection._supervisor._links
+        link._idle_timer.cancel()
         with monkeypatch.context() as patch:
-            patch.setattr(_stream, "IDLE_S", 0.001)
-            stream._close_if_idle()
+            patch.setattr(_link, "IDLE_S", 0.001)
+            link._close_if_idle()
             await eventually(lambda: not peer.port.calls.is_busy)
-        assert not client.connection._carrier._streams
+        assert not client.connection._supervisor._links
         await eventually(lambda: stream_of(client.connection) is not None)
         await client.tasks.enqueue("grade")
         assert len(merged_of(peer)) == 1
@@ -326,7 +329,7 @@ async def test_close_ends_running_calls_and_leaves_no_task() -> None:
         await client.close()
         assert claim.cancelled()
         assert not of_the_sdk()
-        assert not client.connection._carrier._streams
+        assert not client.connection._supervisor._links
         peer.node.answers.set()
 
 

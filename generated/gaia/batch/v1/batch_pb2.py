@@ -24,7 +24,7 @@ _sym_db = _symbol_database.Default()
 
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19gaia/batch/v1/batch.proto\x12\rgaia.batch.v1\"<\n\x0fRunBatchRequest\x12)\n\x05\x63\x61lls\x18\x01 \x03(\x0b\x32\x1a.gaia.batch.v1.BatchedCall\"B\n\x0b\x42\x61tchedCall\x12\x0e\n\x06method\x18\x01 \x01(\t\x12\x0f\n\x07request\x18\x02 \x01(\x0c\x12\x12\n\ntimeout_ms\x18\x03 \x01(\x05\"A\n\x10RunBatchResponse\x12-\n\x07results\x18\x01 \x03(\x0b\x32\x1c.gaia.batch.v1.BatchedResult\"X\n\rBatchedResult\x12\x10\n\x08response\x18\x01 \x01(\x0c\x12\x0c\n\x04\x63ode\x18\x02 \x01(\x05\x12\x0f\n\x07message\x18\x03 \x01(\t\x12\x16\n\x0estatus_details\x18\x04 \x01(\x0c\"\xa7\x01\n\x12StreamCallsRequest\x12\x10\n\x08\x63\x61ll_ids\x18\x01 \x03(\x03\x12\x0f\n\x07methods\x18\x02 \x03(\t\x12\x10\n\x08requests\x18\x03 \x03(\x0c\x12\x13\n\x0btimeouts_ms\x18\x04 \x03(\x05\x12\x0f\n\x07numbers\x18\x05 \x03(\x03\x12\'\n\x07receipt\x18\x06 \x01(\x0b\x32\x16.gaia.batch.v1.Receipt\x12\r\n\x05hurry\x18\x07 \x01(\x08\"6\n\x07Receipt\x12\x0e\n\x06series\x18\x01 \x01(\t\x12\r\n\x05\x62\x65low\x18\x02 \x01(\x03\x12\x0c\n\x04kept\x18\x03 \x03(\x03\"\xc3\x01\n\x13StreamCallsResponse\x12\x10\n\x08\x63\x61ll_ids\x18\x01 \x03(\x03\x12\x11\n\tresponses\x18\x02 \x03(\x0c\x12\x17\n\x0f\x66\x61iled_call_ids\x18\x03 \x03(\x03\x12.\n\x08\x66\x61ilures\x18\x04 \x03(\x0b\x32\x1c.gaia.batch.v1.BatchedResult\x12\x16\n\x0eleader_address\x18\x05 \x01(\t\x12\x16\n\x0ereceived_below\x18\x06 \x01(\x03\x12\x0e\n\x06series\x18\x07 \x01(\t2\xb5\x01\n\x0c\x42\x61tchService\x12K\n\x08RunBatch\x12\x1e.gaia.batch.v1.RunBatchRequest\x1a\x1f.gaia.batch.v1.RunBatchResponse\x12X\n\x0bStreamCalls\x12!.gaia.batch.v1.StreamCallsRequest\x1a\".gaia.batch.v1.StreamCallsResponse(\x01\x30\x01\x42\x17Z\x15gaia/batch/v1;batchv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19gaia/batch/v1/batch.proto\x12\rgaia.batch.v1\"<\n\x0fRunBatchRequest\x12)\n\x05\x63\x61lls\x18\x01 \x03(\x0b\x32\x1a.gaia.batch.v1.BatchedCall\"B\n\x0b\x42\x61tchedCall\x12\x0e\n\x06method\x18\x01 \x01(\t\x12\x0f\n\x07request\x18\x02 \x01(\x0c\x12\x12\n\ntimeout_ms\x18\x03 \x01(\x05\"A\n\x10RunBatchResponse\x12-\n\x07results\x18\x01 \x03(\x0b\x32\x1c.gaia.batch.v1.BatchedResult\"X\n\rBatchedResult\x12\x10\n\x08response\x18\x01 \x01(\x0c\x12\x0c\n\x04\x63ode\x18\x02 \x01(\x05\x12\x0f\n\x07message\x18\x03 \x01(\t\x12\x16\n\x0estatus_details\x18\x04 \x01(\x0c\"\xe9\x01\n\x12StreamCallsRequest\x12\x10\n\x08\x63\x61ll_ids\x18\x01 \x03(\x03\x12\x0f\n\x07methods\x18\x02 \x03(\t\x12\x10\n\x08requests\x18\x03 \x03(\x0c\x12\x13\n\x0btimeouts_ms\x18\x04 \x03(\x05\x12\x0f\n\x07numbers\x18\x05 \x03(\x03\x12\'\n\x07receipt\x18\x06 \x01(\x0b\x32\x16.gaia.batch.v1.Receipt\x12\r\n\x05hurry\x18\x07 \x01(\x08\x12\x0c\n\x04ping\x18\x08 \x01(\x08\x12\x1a\n\x12\x63\x61ncelled_call_ids\x18\t \x03(\x03\x12\x16\n\x0e\x61\x63\x63\x65pts_chunks\x18\n \x01(\x08\"6\n\x07Receipt\x12\x0e\n\x06series\x18\x01 \x01(\t\x12\r\n\x05\x62\x65low\x18\x02 \x01(\x03\x12\x0c\n\x04kept\x18\x03 \x03(\x03\"\x9a\x02\n\x13StreamCallsResponse\x12\x10\n\x08\x63\x61ll_ids\x18\x01 \x03(\x03\x12\x11\n\tresponses\x18\x02 \x03(\x0c\x12\x17\n\x0f\x66\x61iled_call_ids\x18\x03 \x03(\x03\x12.\n\x08\x66\x61ilures\x18\x04 \x03(\x0b\x32\x1c.gaia.batch.v1.BatchedResult\x12\x16\n\x0eleader_address\x18\x05 \x01(\t\x12\x16\n\x0ereceived_below\x18\x06 \x01(\x03\x12\x0e\n\x06series\x18\x07 \x01(\t\x12/\n\theartbeat\x18\x08 \x01(\x0b\x32\x1c.gaia.batch.v1.PeerHeartbeat\x12\r\n\x05\x63hunk\x18\t \x01(\x0c\x12\x15\n\rchunk_call_id\x18\n \x01(\x03\"F\n\rPeerHeartbeat\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x12\n\ncluster_id\x18\x02 \x01(\t\x12\x10\n\x08writable\x18\x03 \x01(\x08\x32\xb5\x01\n\x0c\x42\x61tchService\x12K\n\x08RunBatch\x12\x1e.gaia.batch.v1.RunBatchRequest\x1a\x1f.gaia.batch.v1.RunBatchResponse\x12X\n\x0bStreamCalls\x12!.gaia.batch.v1.StreamCallsRequest\x1a\".gaia.batch.v1.StreamCallsResponse(\x01\x30\x01\x42\x17Z\x15gaia/batch/v1;batchv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -41,11 +41,13 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_BATCHEDRESULT']._serialized_start=241
   _globals['_BATCHEDRESULT']._serialized_end=329
   _globals['_STREAMCALLSREQUEST']._serialized_start=332
-  _globals['_STREAMCALLSREQUEST']._serialized_end=499
-  _globals['_RECEIPT']._serialized_start=501
-  _globals['_RECEIPT']._serialized_end=555
-  _globals['_STREAMCALLSRESPONSE']._serialized_start=558
-  _globals['_STREAMCALLSRESPONSE']._serialized_end=753
-  _globals['_BATCHSERVICE']._serialized_start=756
-  _globals['_BATCHSERVICE']._serialized_end=937
+  _globals['_STREAMCALLSREQUEST']._serialized_end=565
+  _globals['_RECEIPT']._serialized_start=567
+  _globals['_RECEIPT']._serialized_end=621
+  _globals['_STREAMCALLSRESPONSE']._serialized_start=624
+  _globals['_STREAMCALLSRESPONSE']._serialized_end=906
+  _globals['_PEERHEARTBEAT']._serialized_start=908
+  _globals['_PEERHEARTBEAT']._serialized_end=978
+  _globals['_BATCHSERVICE']._serialized_start=981
+  _globals['_BATCHSERVICE']._serialized_end=1162
 # @@protoc_insertion_point(module_scope)

@@ -146,10 +146,17 @@ class StreamCallsRequest(_message.Message):
     NUMBERS_FIELD_NUMBER: _builtins.int
     RECEIPT_FIELD_NUMBER: _builtins.int
     HURRY_FIELD_NUMBER: _builtins.int
+    PING_FIELD_NUMBER: _builtins.int
+    CANCELLED_CALL_IDS_FIELD_NUMBER: _builtins.int
+    ACCEPTS_CHUNKS_FIELD_NUMBER: _builtins.int
     hurry: _builtins.bool
     """Asks the peer to log at once the metrics that this connection has sent with `may_wait`, and not to
     delay their responses.
     """
+    ping: _builtins.bool
+    """Asks for a `heartbeat`. A peer sends none by itself, so an idle stream costs nothing."""
+    accepts_chunks: _builtins.bool
+    """Lets the peer split large responses from now on, so that a slow connection is never silent."""
     @_builtins.property
     def call_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """Ids of the client's choice, which the answers repeat."""
@@ -177,6 +184,12 @@ class StreamCallsRequest(_message.Message):
     def receipt(self) -> Global___Receipt:
         """Says which numbered calls the client is done with. Required if a call has a number."""
 
+    @_builtins.property
+    def cancelled_call_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Calls whose callers have left. A wait, a watch or a call that no RunBatch may hold then fails
+        with CANCELLED; others continue. The end of the stream cancels the same calls.
+        """
+
     def __init__(
         self,
         *,
@@ -187,10 +200,13 @@ class StreamCallsRequest(_message.Message):
         numbers: _abc.Iterable[_builtins.int] | None = ...,
         receipt: Global___Receipt | None = ...,
         hurry: _builtins.bool = ...,
+        ping: _builtins.bool = ...,
+        cancelled_call_ids: _abc.Iterable[_builtins.int] | None = ...,
+        accepts_chunks: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["receipt", b"receipt"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["call_ids", b"call_ids", "hurry", b"hurry", "methods", b"methods", "numbers", b"numbers", "receipt", b"receipt", "requests", b"requests", "timeouts_ms", b"timeouts_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepts_chunks", b"accepts_chunks", "call_ids", b"call_ids", "cancelled_call_ids", b"cancelled_call_ids", "hurry", b"hurry", "methods", b"methods", "numbers", b"numbers", "ping", b"ping", "receipt", b"receipt", "requests", b"requests", "timeouts_ms", b"timeouts_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -245,12 +261,19 @@ class StreamCallsResponse(_message.Message):
     LEADER_ADDRESS_FIELD_NUMBER: _builtins.int
     RECEIVED_BELOW_FIELD_NUMBER: _builtins.int
     SERIES_FIELD_NUMBER: _builtins.int
+    HEARTBEAT_FIELD_NUMBER: _builtins.int
+    CHUNK_FIELD_NUMBER: _builtins.int
+    CHUNK_CALL_ID_FIELD_NUMBER: _builtins.int
     leader_address: _builtins.str
     """Client address of the leader, as in the trailer `gaia-leader`; empty if none is known."""
     received_below: _builtins.int
     """The highest `below` of this stream's receipts that the cluster has stored."""
     series: _builtins.str
     """The series of that receipt."""
+    chunk: _builtins.bytes
+    """The next bytes of a large response. Its last bytes come in `responses` of a later message."""
+    chunk_call_id: _builtins.int
+    """The call that `chunk` belongs to."""
     @_builtins.property
     def call_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """Ids of the calls that succeeded."""
@@ -267,6 +290,10 @@ class StreamCallsResponse(_message.Message):
     def failures(self) -> _containers.RepeatedCompositeFieldContainer[Global___BatchedResult]:
         """Their errors, in the same order."""
 
+    @_builtins.property
+    def heartbeat(self) -> Global___PeerHeartbeat:
+        """Set in the first message, and after each `ping`. Peers up to version 0.6.0 never set it."""
+
     def __init__(
         self,
         *,
@@ -277,11 +304,44 @@ class StreamCallsResponse(_message.Message):
         leader_address: _builtins.str = ...,
         received_below: _builtins.int = ...,
         series: _builtins.str = ...,
+        heartbeat: Global___PeerHeartbeat | None = ...,
+        chunk: _builtins.bytes = ...,
+        chunk_call_id: _builtins.int = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["heartbeat", b"heartbeat"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["call_ids", b"call_ids", "failed_call_ids", b"failed_call_ids", "failures", b"failures", "leader_address", b"leader_address", "received_below", b"received_below", "responses", b"responses", "series", b"series"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["call_ids", b"call_ids", "chunk", b"chunk", "chunk_call_id", b"chunk_call_id", "failed_call_ids", b"failed_call_ids", "failures", b"failures", "heartbeat", b"heartbeat", "leader_address", b"leader_address", "received_below", b"received_below", "responses", b"responses", "series", b"series"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___StreamCallsResponse: _TypeAlias = StreamCallsResponse  # noqa: Y015
+
+@_typing.final
+class PeerHeartbeat(_message.Message):
+    """PeerHeartbeat describes the peer at the other end of a stream."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NODE_ID_FIELD_NUMBER: _builtins.int
+    CLUSTER_ID_FIELD_NUMBER: _builtins.int
+    WRITABLE_FIELD_NUMBER: _builtins.int
+    node_id: _builtins.str
+    """Its name."""
+    cluster_id: _builtins.str
+    """Its cluster."""
+    writable: _builtins.bool
+    """Whether it accepts writes, as in `GetStatusResponse.writable`."""
+    def __init__(
+        self,
+        *,
+        node_id: _builtins.str = ...,
+        cluster_id: _builtins.str = ...,
+        writable: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cluster_id", b"cluster_id", "node_id", b"node_id", "writable", b"writable"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PeerHeartbeat: _TypeAlias = PeerHeartbeat  # noqa: Y015

@@ -66,6 +66,10 @@ class BatchServiceServicer(object):
         begins with a message without answers; below feature level 15 it says UNIMPLEMENTED instead. If
         the stream ends with the reason DRAINING or the code UNAUTHENTICATED, calls without an answer
         were not applied. After any other end, repeat each as if it had been sent alone.
+
+        If the first message has a `heartbeat`, the stream also carries WatchTasks, and each unary call
+        outside of AccessService, BatchService, ClusterService and SchoolService. Calls may wait. Each
+        message of a watch is a response with its call id, and a failure ends it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -1,0 +1,239 @@
+"""The failure detector. A link holds the open attempts of one caller on one connection.
+
+While an attempt is overdue, the link pings on its stream of calls, which every proxy keeps at one
+peer. The link is suspect if nothing arrives after a ping, or if the peer accepts no writes.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+import grpc
+from gaia.batch.v1.batch_pb2 import StreamCallsResponse
+
+from gaia_grpc.client.calls._stream import CallStream, StreamedCall, fail, no_response, rpc_error
+from gaia_grpc.client.channels import CHECK_TIMEOUT_S, PeerSet, Statuses
+from gaia_grpc.client.peer import Peer
+from gaia_grpc.client.rpc_errors import to_gaia_error
+from gaia_grpc.errors import OutcomeUnknownError, UnavailableError
+
+Metadata = tuple[tuple[str, str], ...]
+
+MIN_PATIENCE_S = 0.25
+"""An attempt is overdue after its patience. The ping then gets as long, plus three round trips."""
+MAX_PATIENCE_S = 2.0
+"""That of long polls and background metrics, so that thousands of them cost a peer little."""
+TICK_S = 0.025
+IDLE_S = 30.0
+"""An unused link closes after this time, or twice that. A refused stream is tried again then."""
+MIN_BYTES_PER_S = 125_000
+"""A ping may wait behind requests on so slow a line."""
+
+
+@dataclass(slots=True, eq=False)
+class Attempt:
+    """A wait for a response, for a message of a watch, or for the stream to open."""
+
+    result: asyncio.Future[Any]
+    began_s: float
+    patience_s: float
+    ends_s: float
+    deadline_s: float
+    """That of the whole call. It replaces `ends_s` while a large response arrives."""
+    size_bytes: int = 0
+    call: StreamedCall | None = None
+    is_rpc: bool = False
+    is_large: bool = False
+    """Whether it is an RPC of its own that may block the connection, and shows no progress."""
+    moved_to: str = ""
+
+    @property
+    def is_sent(self) -> bool:
+        return self.is_rpc or bool(self.call and self.call.call_id)
+
+
+class Link:
+    def __init__(
+        self,
+        peers: PeerSet,
+        peer: Peer,
+        metadata: Metadata | None,
+        on_suspect: Callable[[Link], None],
+        on_idle: Callable[[Link], None],
+    ) -> None:
+        """Without `metadata` it never opens a stream."""
+        self.peer, self.metadata = peer, metadata
+        self.attempts: dict[Attempt, None] = {}
+        self.stream: CallStream | None = None
+        self.is_open = self.has_heartbeats = self.was_used = self.is_closed = False
+        self.is_refused = metadata is None
+        self.is_writable, self.heartbeat_s = True, -math.inf
+        self.pinged_s: float | None = None
+        """Loop time of the ping that has no response yet."""
+        self._peers, self._on_suspect, self._on_idle = peers, on_suspect, on_idle
+        self._loop = asyncio.get_running_loop()
+        self._silent_s, self._max_silent_s = 0.0, MIN_PATIENCE_S
+        self._counted_s = self._doubted_until_s = -math.inf
+        self._is_overdue = self._was_stalled = self._is_idle = False
+        self._timer: asyncio.TimerHandle | None = None
+        self._due_s = math.inf
+        self._idle_timer = self._loop.call_later(IDLE_S, self._close_if_idle)
+
+    @property
+    def is_silent(self) -> bool:
+        return self._silent_s > self._max_silent_s
+
+    @property
+    def is_suspect(self) -> bool:
+        return self._is_overdue and (self.is_silent or not self.is_writable)
+
+    def add(self, attempt: Attempt) -> None:
+        """Watches an attempt, until its owner deletes it from `attempts`."""
+        self.attempts[attempt], self.was_used, self._is_idle = None, True, False
+        self._check_by(min(attempt.began_s + attempt.patience_s, attempt.ends_s))
+
+    def doubt(self) -> None:
+        """Checks the peer after a failure, although no attempt may ever become overdue."""
+        self._doubted_until_s = self._loop.time() + MAX_PATIENCE_S + self._max_silent_s
+        self._check_by(self._loop.time() + MIN_PATIENCE_S)
+
+    def hurry(self) -> None:
+        for attempt in self.attempts:
+            if self.stream and attempt.call and attempt.call.may_wait:
+                attempt.patience_s = MIN_PATIENCE_S
+                self._check_by(self._loop.time() + MIN_PATIENCE_S)
+                self.stream.hurry()
+
+    # --- heartbeats
+
+    def open(self) -> None:
+        """Begins to open the stream. The peer's first message counts as the response to a ping."""
+        if self.stream is None:
+            self.pinged_s = self._counted_s = self._loop.time()
+            rpc = self.peer.batches.StreamCalls(metadata=self.metadata)
+            self.stream = CallStream(rpc, self._on_message, self._on_end)
+
+    def ping(self) -> None:
+        self._is_idle = False
+        if self.pinged_s is None and not self.is_closed:
+            self.pinged_s = self._counted_s = self._loop.time()
+            if self.stream and self.has_heartbeats:
+                self.stream.ping()
+            elif self.is_open or self.is_refused:  # its status stands in for a heartbeat
+                look = self._peers.look_at(self.peer, CHECK_TIMEOUT_S, max_age_s=TICK_S)
+                look.add_done_callback(self._on_status)
+            else:
+                self.open()
+
+    def _on_message(self, message: StreamCallsResponse) -> None:
+        self._silent_s = 0.0
+        if message.chunk_call_id:
+            self.peer._busy_until_s = self._loop.time() + MAX_PATIENCE_S
+        if message.HasField("heartbeat"):
+            self.has_heartbeats, heartbeat = True, message.heartbeat
+            self.peer.note_response(heartbeat.cluster_id, heartbeat.node_id)
+            self._on_heartbeat(heartbeat.writable)
+        if not self.is_open:
+            self.is_open, self.pinged_s = True, None
+            self._end_opening()
+
+    def _on_status(self, look: asyncio.Task[Statuses]) -> None:
+        status = None if look.cancelled() else look.result()[0]
+        if status is None:
+            self.pinged_s, self.is_writable, self.heartbeat_s = None, False, self._loop.time()
+            return
+        # Behind a proxy, the status may come from another peer than the one that has the calls.
+        statuses = [status] * max(len(self.peer.node_ids), 1)
+        began = (each.began_s for each in self.attempts if each.patience_s < math.inf)
+        self._on_heartbeat(not self._peers.shows_failure(statuses, min(began, default=math.inf)))
+
+    def _on_heartbeat(self, is_writable: bool) -> None:
+        self.is_writable, self.heartbeat_s = is_writable, self._loop.time()
+        if self.pinged_s is not None:
+            self.peer._round_trip_s = self.heartbeat_s - self.pinged_s
+        self.pinged_s, self._silent_s = None, 0.0
+        if is_writable:
+            self._doubted_until_s = -math.inf
+
+    def _on_end(self, error: grpc.aio.AioRpcError) -> None:
+        cause = to_gaia_error(error)
+        is_lost = isinstance(cause, UnavailableError | OutcomeUnknownError)
+        # Plain RPCs then work, or bring their callers the reason.
+        self.is_refused = not (self.is_open or is_lost)
+        if is_lost:
+            self.is_writable, self.heartbeat_s = False, self._loop.time()
+        self.stream, self.pinged_s, self._silent_s = None, None, 0.0
+        self.is_open = self.has_heartbeats = False
+        self._end_opening(cause.message if is_lost else "")
+
+    def _end_opening(self, failure: str = "") -> None:
+        for attempt in self.attempts:
+            if not (attempt.is_rpc or attempt.call or attempt.result.done()):
+                if failure:
+                    fail(attempt.result, no_response(failure, is_sent=False))
+                else:
+                    attempt.result.set_result(None)
+
+    # --- deadlines and silence
+
+    def _check_by(self, at_s: float) -> None:
+        if at_s < self._due_s and not self.is_closed:
+            if self._timer is not None:
+                self._timer.cancel()
+            self._due_s, self._timer = at_s, self._loop.call_at(at_s, self._check)
+
+    def _check(self) -> None:
+        now_s = self._loop.time()
+        # After a stall of this process, responses may be waiting to be read.
+        self._was_stalled = now_s - self._due_s > MIN_PATIENCE_S and not self._was_stalled
+        self._due_s = math.inf
+        self._check_by(max(now_s if self._was_stalled else self._judge(now_s), now_s + TICK_S))
+
+    def _judge(self, now_s: float) -> float:
+        """Expires attempts, and pings for those that are overdue; returns when to check again."""
+        is_busy, next_s, size_bytes = now_s < self.peer._busy_until_s, math.inf, 0
+        patience_s = MIN_PATIENCE_S if now_s < self._doubted_until_s else math.inf
+        for each in self.attempts:
+            size_bytes += each.size_bytes
+            if (overdue_s := each.began_s + each.patience_s) <= now_s:
+                patience_s, overdue_s = min(patience_s, each.patience_s), math.inf
+            next_s = min(next_s, each.ends_s, overdue_s)
+            if (each.deadline_s if is_busy else each.ends_s) <= now_s:
+                late = rpc_error(grpc.StatusCode.DEADLINE_EXCEEDED, "Deadline Exceeded")
+                text = f"the stream to {self.peer.address} is not ready"
+                fail(each.result, late if each.is_sent else no_response(text, is_sent=False))
+        self._is_overdue = patience_s < math.inf
+        if not self._is_overdue:
+            return next_s
+        if now_s >= self.heartbeat_s + patience_s:
+            self.ping()
+        if self.pinged_s is not None and not is_busy:
+            # Only time in which this loop ran counts against the peer.
+            self._silent_s += min(now_s - self._counted_s, patience_s / 2)
+        self._counted_s = now_s
+        line_s = 3 * self.peer._round_trip_s + size_bytes / MIN_BYTES_PER_S
+        self._max_silent_s = patience_s + min(line_s, CHECK_TIMEOUT_S)
+        if self.is_suspect:
+            self._on_suspect(self)
+        is_waiting = self.pinged_s is not None
+        return min(next_s, now_s + patience_s / 4 if is_waiting else self.heartbeat_s + patience_s)
+
+    def _close_if_idle(self) -> None:
+        if self._is_idle and not self.attempts and not (self.stream and self.stream.sent):
+            self._on_idle(self)
+        else:
+            self._is_idle, self.is_refused = True, self.metadata is None
+            self._idle_timer = self._loop.call_later(IDLE_S, self._close_if_idle)
+
+    def close(self) -> None:
+        """Cancels the stream and all attempts."""
+        self.is_closed, self._is_overdue = True, False
+        for each in (self._timer, self._idle_timer, *(each.result for each in self.attempts)):
+            if each is not None:
+                each.cancel()
+        if self.stream is not None:
+            self.stream.close()

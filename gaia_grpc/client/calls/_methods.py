@@ -1,0 +1,72 @@
+"""Which calls can travel on a stream, which of them wait, and which may be large."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from functools import cache
+from operator import attrgetter
+from typing import Any, NamedTuple
+
+from gaia.metrics.v1 import metrics_pb2
+from google.protobuf.message import Message
+from google.protobuf.message_factory import GetMessageClass
+
+from gaia_grpc.client.calls import groups
+
+TRACING = "opentelemetry.instrumentation.grpc"
+"""This module gives each gRPC call a span, so a program that has it wants calls of their own."""
+LARGE_BYTES = 32 << 10
+"""A larger request is an RPC of its own, so that it does not block the stream."""
+LARGE_RESPONSES = ("ClaimTasks", "GetTask", "ListTasks", "ListAnswers", "Export")
+
+BATCHED = frozenset({*groups.METHODS, metrics_pb2.PublishMetricsRequest})
+"""Peers merge these calls. Up to version 0.6.0, their streams carry no others."""
+_STUBS: Mapping[str, str] = {
+    "AlertService": "alerts",
+    "AnswerService": "answers",
+    "ClassroomService": "classrooms",
+    "JoinService": "joining",
+    "LessonService": "lessons",
+    "LockService": "locks",
+    "MetricsService": "metrics",
+    "SessionService": "sessions",
+    "TaskService": "tasks",
+}
+
+
+class Method(NamedTuple):
+    path: str
+    response: Any
+    stub: Callable[[Any], Any]
+    """Returns it from a `Peer`."""
+    is_batched: bool
+    has_wait: bool
+
+
+@cache
+def streamed_method(request_type: Any) -> Method | None:
+    """Returns the RPC of a request; None if streams don't carry the calls of its service."""
+    request = request_type.DESCRIPTOR
+    for name, service in request.file.services_by_name.items():
+        for each in service.methods:
+            if name in _STUBS and each.input_type is request:
+                return Method(
+                    f"/{service.full_name}/{each.name}",
+                    GetMessageClass(each.output_type),
+                    attrgetter(f"{_STUBS[name]}.{each.name}"),
+                    request_type in BATCHED,
+                    "wait" in request.fields_by_name,
+                )
+    return None
+
+
+def may_wait(request: Message) -> bool:
+    """Returns whether the request brings metrics that nobody is waiting for."""
+    return type(request) is metrics_pb2.PublishMetricsRequest and request.may_wait
+
+
+def may_be_large(request: Message | None) -> bool:
+    """Returns whether the request or its response can keep a slow line busy."""
+    if request is None:
+        return False
+    return request.DESCRIPTOR.name.startswith(LARGE_RESPONSES) or request.ByteSize() > LARGE_BYTES

@@ -1,0 +1,118 @@
+"""The retry loop of all calls and watches."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from abc import ABC, abstractmethod
+from collections.abc import Callable
+from typing import Any, Protocol
+
+import grpc
+
+from gaia_grpc.client.calls._link import MIN_PATIENCE_S, Attempt, Link, Metadata
+from gaia_grpc.client.calls._stream import CallStream
+from gaia_grpc.client.calls._supervisor import Supervisor
+from gaia_grpc.client.retry import Attempts, Next
+from gaia_grpc.client.rpc_errors import leader_hint, to_gaia_error
+from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
+
+
+class Caller(Protocol):
+    """What an operation needs of its `Connection`."""
+
+    metadata: Metadata
+    draw: Callable[[], float]
+
+    def require_open(self) -> None: ...
+
+
+class Operation(ABC):
+    caller: Caller
+    supervisor: Supervisor
+    link: Link | None = None
+    """That of the last attempt."""
+    address: str | None = None
+    """Where the supervisor has sent the operation after a failure."""
+    deadline_s = math.inf
+    patience_s = MIN_PATIENCE_S
+    caught: tuple[type[GaiaError], ...] = (OutcomeUnknownError, UnavailableError)
+    _moved_to = ""
+
+    @abstractmethod
+    async def attempt(self) -> Any:
+        """Sets `link`, and tries once."""
+
+    @abstractmethod
+    def after_failure(self, failure: GaiaError, step: Next) -> Next:
+        """Prepares the next attempt; may change the step."""
+
+    @abstractmethod
+    def final_error(self, attempts: Attempts, pause_s: float) -> GaiaError | None:
+        """Returns an error if no time is left for a retry after this pause."""
+
+    async def run(self) -> Any:
+        attempts = None
+        while True:
+            cause: Exception | None
+            try:
+                return await self.attempt()
+            except grpc.aio.AioRpcError as error:
+                failure, cause = to_gaia_error(error), error
+                leader = leader_hint(error.trailing_metadata())
+            except self.caught as error:
+                failure, cause, leader = error, None, ""
+            attempts = attempts or Attempts(self.caller.draw)
+            if (step := self.after_failure(failure, attempts.after(failure))) is Next.RAISE:
+                raise failure from cause
+            pause_s = attempts.pause_s(step, fresh_peer=self._report(step, leader))
+            if (final := self.final_error(attempts, pause_s)) is not None:
+                raise final from cause or failure
+            await asyncio.sleep(pause_s)
+            self.caller.require_open()
+
+    def _report(self, step: Next, leader: str) -> bool:
+        """Tells the supervisor of a failure; returns whether the next peer seems to work."""
+        link, is_fresh = self.link, False
+        if self._moved_to:
+            self.address, self._moved_to, is_fresh = self._moved_to, "", True
+        elif link is not None:
+            if step is not Next.SAME_PEER:
+                self.address, is_fresh = self.supervisor.note_failure(link, step)
+            if leader != link.peer.address:
+                self.supervisor.note_leader(link, leader, redirects=step is Next.REDIRECT)
+        return is_fresh
+
+    def begin(self, timeout_s: float) -> Attempt:
+        loop = self.supervisor.loop
+        now_s = loop.time()
+        ends_s = min(now_s + timeout_s, self.deadline_s)
+        return Attempt(loop.create_future(), now_s, self.patience_s, ends_s, self.deadline_s)
+
+    async def wait(self, link: Link, attempt: Attempt, rpc: Any = None) -> Any:
+        """Waits for the result, or the end of `rpc`. Raises if the attempt expires or is moved."""
+        result = attempt.result
+        if rpc is not None:
+            attempt.is_rpc = True
+            rpc.add_done_callback(lambda _: None if result.done() else result.set_result(None))
+        link.add(attempt)
+        try:
+            return await result
+        finally:
+            del link.attempts[attempt]
+            self._moved_to = attempt.moved_to
+
+    async def open_stream(self, link: Link, timeout_s: float) -> CallStream | None:
+        """Returns the link's stream once it is open; None if the peer refuses it."""
+        if not (link.is_open or link.is_refused):
+            link.open()
+            await self.wait(link, self.begin(timeout_s))
+        if (stream := link.stream) is None or not link.is_open:
+            return None
+        # gRPC knows of a lost connection before this loop does. A call that was never sent must
+        # not end with an unknown outcome.
+        ready = grpc.ChannelConnectivity.READY
+        if not stream.gathered and link.peer.channel.get_state() is not ready:
+            self.supervisor.retire(link)
+            return None
+        return stream

@@ -1,0 +1,143 @@
+"""Reads the next message of a server stream, and reopens the stream as often as that needs."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections.abc import Callable, Coroutine
+from functools import partial
+from typing import Any
+
+from google.protobuf.message import Message
+
+from gaia_grpc.client.calls._link import MAX_PATIENCE_S, Link
+from gaia_grpc.client.calls._methods import streamed_method
+from gaia_grpc.client.calls._operation import Operation
+from gaia_grpc.client.calls._stream import StreamedCall
+from gaia_grpc.client.connection import Connection, Way
+from gaia_grpc.client.peer import Peer
+from gaia_grpc.client.retry import Attempts, Next
+from gaia_grpc.common.channels import REQUIRE_LEADER
+from gaia_grpc.errors import GaiaError, OutcomeUnknownError
+
+FIRST_MESSAGE_S = 5.0
+SPREAD_FROM_STREAMS = 100
+"""Each open stream costs its peer CPU time. So many are too many for the leader alone."""
+
+
+class Reader(Operation):
+    """Each `run` returns one message. `ResumableStream` describes the arguments."""
+
+    caller: Connection
+    caught = (GaiaError,)
+    failures = 0
+    rpc: Any = None
+    _way: Way[Any] | None = None
+    _read: Callable[[], Coroutine[Any, Any, Any]] | None = None
+
+    def __init__(
+        self,
+        connection: Connection,
+        stub: Callable[[Peer], Any],
+        make_request: Callable[[], Any],
+        silence_s: float,
+        timeout_s: float | None = None,
+        may_spread: bool = False,
+    ) -> None:
+        self.caller, self._stub, self._make_request = connection, stub, make_request
+        self._silence_s, self._timeout_s, self._may_spread = silence_s, timeout_s, may_spread
+        self.on_reconnect: Callable[[], object] = bool
+        self._cancel: Callable[[], object] = bool
+
+    async def attempt(self) -> Any:
+        within_s, link, way = self._silence_s, self.link, self._way
+        if self._read is None or link is None or link.is_closed or way is None:
+            self.drop()
+            self.link = None
+            way = await self.caller.way(self._make_request())
+            link = self._choose(way)
+            self._read = await self._open(link, way)
+            within_s, peers = max(within_s, FIRST_MESSAGE_S), self.supervisor.peers
+            if peers.is_shared(link.peer.address):  # the next attempt may reach another peer
+                within_s = FIRST_MESSAGE_S * (1 + self.failures // peers.members)
+        read = self.supervisor.loop.create_task(self._read())
+        read.add_done_callback(retrieve_error)
+        try:
+            await self.wait(link, self.begin(within_s), read)
+        finally:
+            read.cancel()
+        if read.cancelled() or not isinstance(message := read.result(), Message):
+            raise OutcomeUnknownError("the peer ended the stream")
+        self.failures = 0
+        way.arrived(message)
+        return message
+
+    def _choose(self, way: Way[Any]) -> Link:
+        supervisor = way.connection._supervised()
+        if self._way is not None and self.supervisor is not supervisor:
+            self.address = None  # it belongs to the cell that the school has left
+        self._way, self.supervisor, streams = way, supervisor, supervisor.peers.streams
+        spreads = self._may_spread and len(streams) >= SPREAD_FROM_STREAMS
+        share = self.caller.draw() if spreads else None
+        link = self.link = supervisor.choose(way.connection.metadata, self.address, share)
+        self.address = link.peer.address
+        streams.add(self)
+        return link
+
+    async def _open(self, link: Link, way: Way[Any]) -> Callable[[], Coroutine[Any, Any, Any]]:
+        await self.supervisor.peers.require(link.peer)
+        self.caller.require_open()
+        method, self.patience_s = streamed_method(way.request.__class__), MAX_PATIENCE_S
+        # A program may wait for thousands of results, which would fill a proxy with their RPCs.
+        if self._may_spread and method is not None and method.path.endswith("/WatchTasks"):
+            stream = await self.open_stream(link, FIRST_MESSAGE_S)
+            if stream is not None and link.has_heartbeats:
+                unread: asyncio.Queue[bytes | Exception] = asyncio.Queue()
+                data, result = way.request.SerializeToString(), self.supervisor.loop.create_future()
+                stream.start(
+                    call := StreamedCall(method.path, data, result, waits=True, unread=unread)
+                )
+                self._cancel = partial(stream.cancel, call)
+                return partial(_take, unread, method.response)
+        # A watch may last for days. Its progress messages replace both a deadline and pings.
+        metadata, self.patience_s = (*way.connection.metadata, REQUIRE_LEADER), math.inf
+        self.rpc = self._stub(link.peer)(way.request, metadata=metadata)
+        self._cancel = self.rpc.cancel
+        return partial(self.rpc.read)
+
+    def after_failure(self, failure: GaiaError, step: Next) -> Next:
+        self.drop()
+        if not self.failures:
+            self._failing_since_s = asyncio.get_running_loop().time()
+        self.failures += 1
+        if self._way is not None and self._way.leads_on(failure):
+            return Next.SAME_PEER
+        # A call gives up after several internal errors. A stream can continue at another peer.
+        is_internal = step is Next.RAISE and isinstance(failure, OutcomeUnknownError)
+        return Next.OTHER_PEER if is_internal else step
+
+    def final_error(self, attempts: Attempts, pause_s: float) -> GaiaError | None:
+        failing_s = asyncio.get_running_loop().time() - self._failing_since_s
+        if self._timeout_s is not None and failing_s >= self._timeout_s:
+            return attempts.final_error(read=True, timeout_s=self._timeout_s, request_id="")
+        self.on_reconnect()
+        return None
+
+    def drop(self) -> None:
+        """Cancels the stream."""
+        self._cancel()
+        self._cancel, self._read, self.rpc = bool, None, None
+        if self._way is not None:
+            self.supervisor.peers.streams.discard(self)
+
+
+def retrieve_error(task: asyncio.Task[Any]) -> None:
+    """Keeps asyncio from logging the error of a read whose caller has left."""
+    if not task.cancelled():
+        task.exception()
+
+
+async def _take(unread: asyncio.Queue[bytes | Exception], response: Any) -> Any:
+    if isinstance(item := await unread.get(), Exception):
+        raise item
+    return response.FromString(item)

@@ -1,0 +1,217 @@
+"""Chooses the link of each attempt, and replaces links that are suspect.
+
+Attempts move only once another link has a heartbeat of a peer that accepts writes. Until then,
+leaving would gain nothing, and a slow line or a busy client delays all links alike.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import random
+import sys
+from functools import partial
+from typing import Any
+
+from gaia_grpc.client.calls._link import (
+    MAX_PATIENCE_S,
+    MIN_PATIENCE_S,
+    TICK_S,
+    Attempt,
+    Link,
+    Metadata,
+)
+from gaia_grpc.client.calls._methods import TRACING
+from gaia_grpc.client.calls._series import Series
+from gaia_grpc.client.calls._stream import fail, no_response
+from gaia_grpc.client.calls._window import Windows
+from gaia_grpc.client.channels import SILENT_S, PeerSet
+from gaia_grpc.client.peer import Peer
+from gaia_grpc.client.retry import Next
+
+MAX_STREAMS = 1_000
+"""A gateway has one for each token that strangers bring. Beyond it, calls are plain RPCs."""
+MAX_SERIES = 1_000
+"""One for each token. A series that is forgotten only leaves its last outcomes to expire."""
+MAX_TRIALS = 12
+"""New links that one search keeps open while they have no response."""
+
+
+class Supervisor:
+    """The links of a client to the peers of one cluster."""
+
+    def __init__(self, peers: PeerSet) -> None:
+        self.peers = peers
+        self.windows = Windows()
+        self.loop = asyncio.get_running_loop()
+        self.share = random.random()
+        """Chooses the peer that gets the metrics for which nobody waits."""
+        self._links: dict[Link, None] = {}
+        self._current: dict[tuple[Peer, Metadata | None], Link] = {}
+        """Those that get new attempts."""
+        self._series: dict[Metadata | None, Series] = {}
+        self._searches: dict[Peer, asyncio.Task[None]] = {}
+        self._ending: set[asyncio.Task[Any]] = set()
+
+    def choose(
+        self, metadata: Metadata, address: str | None = None, share: float | None = None
+    ) -> Link:
+        """Returns the link to `address`, to the peer that `share` selects, or to the leader."""
+        peers = self.peers
+        if address is not None:
+            peer = peers.get(address)
+        else:
+            peer = peers.preferred if share is None else peers.spread(share, self.loop.time())
+        return self._link(peer, None if TRACING in sys.modules else peer.signed(metadata))
+
+    def _link(self, peer: Peer, metadata: Metadata | None) -> Link:
+        if (link := self._current.get((peer, metadata))) is None:
+            if metadata is not None and len(self._current) >= MAX_STREAMS:
+                return self._link(peer, None)
+            link = self._current[peer, metadata] = self._new_link(peer, metadata)
+        return link
+
+    def _new_link(self, peer: Peer, metadata: Metadata | None) -> Link:
+        link = Link(self.peers, peer, metadata, self._on_suspect, self._close_link)
+        self._links[link] = None
+        peer.calls += 1
+        return link
+
+    def series_of(self, link: Link) -> Series:
+        """Returns the series in which the next call on this link gets its number."""
+        series = self._series.get(link.metadata)
+        if series is None or series.is_full:
+            if len(self._series) >= MAX_SERIES:
+                del self._series[next(iter(self._series))]
+            series = self._series[link.metadata] = Series()
+        return series
+
+    def hurry(self) -> None:
+        for link in self._links:
+            link.hurry()
+
+    # --- what attempts report
+
+    def note_leader(self, link: Link, address: str, *, redirects: bool = False) -> None:
+        """Prefers the leader that a peer has named, unless it is silent from here."""
+        peers = self.peers
+        if address and address != peers.preferred.address:
+            known = self._current.get((peers.get(address), link.metadata))
+            if known is None or not known.is_silent:
+                # A peer that redirects does not forward, so the leader has to be asked itself.
+                (peers.follow if redirects else peers.suggest)(address, self.loop.time())
+
+    def note_failure(self, link: Link, step: Next) -> tuple[str, bool]:
+        """Returns the next address to try, and whether it has not failed just before."""
+        peers, peer, now_s = self.peers, link.peer, self.loop.time()
+        link.doubt()
+        if peers.is_shared(peer.address) and link.is_open and not link.has_heartbeats:
+            self.retire(link)  # no heartbeat will tell of the peer behind this stream
+        if step is Next.SILENT_PEER or peer is not peers.preferred:
+            peer.failed_at = now_s
+        if peer is peers.preferred:
+            peers.pass_over(peer, now_s, silent=False)
+        following = peers.preferred
+        return following.address, now_s - following.failed_at >= peers.SUSPECT_S
+
+    # --- failover
+
+    def _on_suspect(self, link: Link) -> None:
+        if link.peer not in self._searches:
+            task = self._searches[link.peer] = self.loop.create_task(self._replace(link))
+            task.add_done_callback(partial(self._searches.pop, link.peer))
+
+    async def _replace(self, link: Link) -> None:
+        """Pings other links, less and less often, until one is better or this one recovers."""
+        peers, began_s, trials = self.peers, self.loop.time(), list[Link]()
+        trial_s = began_s + MIN_PATIENCE_S
+        try:
+            while link.is_suspect:
+                now_s = self.loop.time()
+                known = [self._link(peers.get(each), link.metadata) for each in peers.addresses]
+                if now_s >= trial_s:
+                    trial_s = now_s + min(now_s - began_s, MAX_PATIENCE_S)
+                    self._add_trials(trials, link, known, now_s - began_s >= SILENT_S)
+                for each in (link, *known, *trials):
+                    each.ping()
+                await asyncio.sleep(min(max((now_s - began_s) / 4, TICK_S), MAX_PATIENCE_S / 2))
+                for each in (*known, *trials):
+                    is_good = each.is_writable and each.heartbeat_s >= now_s and each is not link
+                    if is_good and peers.may_call(each.peer) and link.is_suspect:
+                        trials = [other for other in trials if other is not each]
+                        await self._move(link, each)
+                        return
+        finally:
+            for each in trials:
+                self._close_link(each)
+
+    def _add_trials(self, trials: list[Link], link: Link, known: list[Link], connect: bool) -> None:
+        """Behind a load balancer, a new stream or a new connection may reach another peer.
+
+        Connections come later, since their handshakes would add to the load of a slow peer.
+        """
+        for each in list(trials):
+            if each.heartbeat_s > -math.inf or len(trials) >= MAX_TRIALS:
+                trials.remove(each)
+                self._close_link(each)
+        for each in known:
+            is_shared = self.peers.is_shared(each.peer.address)
+            if is_shared and each.peer is link.peer:
+                trials.append(self._new_link(each.peer, link.metadata))
+            if connect and (is_shared or each.pinged_s is not None):
+                trials.append(self._new_link(self.peers.connect(each.peer.address), link.metadata))
+
+    async def _move(self, link: Link, better: Link) -> None:
+        """Prefers `better`, and makes the attempts of the connection's suspect links retry."""
+        peers, peer, now_s = self.peers, link.peer, self.loop.time()
+        peer.failed_at, better.peer.failed_at = now_s, -math.inf
+        peers._replace(better.peer)
+        if peer.address == peers.preferred.address:
+            peers.follow(better.peer.address, now_s)
+        self._current[better.peer, better.metadata] = better
+        attempts: list[Attempt] = []
+        for each in [each for each in self._links if each.peer is peer and each.is_suspect]:
+            attempts += each.attempts
+            if peer is better.peer:
+                self.retire(each)
+        is_silent = link.is_silent
+        text = f"{peer.address} {'has stopped responding' if is_silent else 'accepts no writes'}"
+        for attempt in sorted(attempts, key=lambda each: (each.is_large, each.began_s)):
+            if attempt.is_large and is_silent:
+                # It may block the heartbeats itself, and would do the same at any other peer.
+                look = peers.look_anew(peer.address, max_age_s=MAX_PATIENCE_S)
+                if not peers.shows_failure(await asyncio.shield(look), attempt.began_s):
+                    await asyncio.sleep(MAX_PATIENCE_S)
+                    return
+                is_silent = False
+            attempt.moved_to = better.peer.address
+            fail(attempt.result, no_response(text, is_sent=attempt.is_sent))
+
+    def retire(self, link: Link) -> None:
+        """Gives a link no new attempts."""
+        if self._current.get(key := (link.peer, link.metadata)) is link:
+            del self._current[key]
+
+    def _close_link(self, link: Link) -> None:
+        if link.is_closed:
+            return
+        self.retire(link)
+        del self._links[link]
+        link.close()
+        link.peer.calls -= 1
+        tasks = list(link.stream.tasks) if link.stream else []
+        if self.peers._release(link.peer):
+            tasks.append(self.loop.create_task(link.peer.channel.close()))
+        for task in tasks:
+            self._ending.add(task)
+            task.add_done_callback(self._ending.discard)
+
+    async def close(self) -> None:
+        """Closes all links and channels, which cancels their calls."""
+        for search in self._searches.values():
+            search.cancel()
+        for link in list(self._links):
+            self._close_link(link)
+        if tasks := [*self._searches.values(), *self._ending]:
+            await asyncio.wait(tasks)
+        await self.peers.close()

@@ -1,0 +1,213 @@
+"""One unary call with all its attempts, each on the stream of its link or as a plain RPC."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import uuid
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from google.protobuf.message import Message
+
+from gaia_grpc.client.calls._link import MAX_PATIENCE_S, Link
+from gaia_grpc.client.calls._methods import (
+    LARGE_BYTES,
+    Method,
+    may_be_large,
+    may_wait,
+    streamed_method,
+)
+from gaia_grpc.client.calls._operation import Caller, Operation
+from gaia_grpc.client.calls._series import OWN_ID
+from gaia_grpc.client.calls._stream import CallStream, StreamedCall, no_response
+from gaia_grpc.client.calls._supervisor import Supervisor
+from gaia_grpc.client.calls._window import MIN_CALL_BYTES, MIN_WAIT_BYTES
+from gaia_grpc.client.peer import Peer
+from gaia_grpc.client.retry import Attempts, Next
+from gaia_grpc.client.rpc_errors import leader_hint
+from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
+
+REQUEST_ID = "request_id"
+MIN_ATTEMPT_S = 0.005
+MIN_RETRY_S = 0.25
+"""With less time than this left, a call is not repeated. A peer reserves 100 ms for its answer, so
+the attempt would only turn "definitely not applied" into an unknown outcome."""
+READ_PREFIXES = ("Get", "List", "Score", "Explain", "Export", "Find", "LookUp", "Watch")
+
+
+class UnaryCall(Operation):
+    _is_retry = False
+
+    def __init__(
+        self,
+        caller: Caller,
+        supervisor: Supervisor,
+        stub: Callable[[Peer], Any],
+        request: Any,
+        before_attempt: Callable[[Any], None] | None,
+    ) -> None:
+        self.caller, self.supervisor = caller, supervisor
+        self._stub, self._request, self._before_attempt = stub, request, before_attempt
+        self._size_bytes = request.ByteSize()
+        self._method = method = streamed_method(request.__class__)
+        self._waits = method is not None and method.has_wait and request.HasField("wait")
+        self._abandoned: list[Callable[[], object]] = []
+        """Cancels earlier attempts, at the end of the call. Before that, a peer that wakes up could
+        end a wait, and the caller would lose its place in the queue."""
+
+    async def perform(self, timeout_s: float, attempt_s: float) -> Any:
+        """Runs the call as soon as its window has room."""
+        self._timeout_s, self._attempt_s = timeout_s, attempt_s
+        self.deadline_s = self.supervisor.loop.time() + max(timeout_s, MIN_ATTEMPT_S)
+        windows = self.supervisor.windows
+        key = self.caller.metadata, type(self._request), self._waits
+        size = max(self._size_bytes, MIN_WAIT_BYTES if self._waits else MIN_CALL_BYTES)
+        if must_wait := not windows.try_acquire(key, size):
+            try:
+                async with asyncio.timeout_at(self._last_start_s):
+                    await windows.acquire(key, size)
+            except TimeoutError:
+                raise UnavailableError(
+                    f"the call was not sent within {timeout_s:g} s: too many earlier calls of this "
+                    "client have no response yet"
+                ) from None
+        try:
+            if must_wait:
+                self.caller.require_open()
+            return await self.run()
+        finally:
+            windows.release(key, size)
+            for cancel in self._abandoned:
+                cancel()
+
+    @property
+    def _last_start_s(self) -> float:
+        return self.deadline_s - min(MIN_RETRY_S, self._timeout_s / 4)
+
+    def after_failure(self, failure: GaiaError, step: Next) -> Next:
+        self._is_retry = True
+        if isinstance(failure, OutcomeUnknownError):
+            # Otherwise a call that needs more than one attempt's time would never end well.
+            self._attempt_s *= 4 if may_be_large(self._request) else 2
+            self.patience_s = min(2 * self.patience_s, MAX_PATIENCE_S)
+            if step is Next.RAISE and (request_id := assign_request_id(self._request)):
+                failure.metadata = {**failure.metadata, REQUEST_ID: request_id}
+        return step
+
+    def final_error(self, attempts: Attempts, pause_s: float) -> GaiaError | None:
+        if self.supervisor.loop.time() + pause_s < self._last_start_s:
+            return None
+        read, request_id = is_read(self._request), assign_request_id(self._request)
+        return attempts.final_error(read=read, timeout_s=self._timeout_s, request_id=request_id)
+
+    async def attempt(self) -> Any:
+        supervisor, method = self.supervisor, self._method
+        is_background = may_wait(self._request)
+        if is_background or self._waits:
+            self.patience_s = MAX_PATIENCE_S
+        share = supervisor.share if is_background and not self._is_retry else None
+        link = self.link = supervisor.choose(self.caller.metadata, None, share)
+        if not link.is_open or not supervisor.peers.may_call(link.peer):
+            await supervisor.peers.require(link.peer)
+            self.caller.require_open()
+        if method is not None and self._wants_stream(link, method):
+            stream = await self.open_stream(link, self._attempt_s)
+            if stream and (link.has_heartbeats or self._suits_older_peer(method)):
+                return await self._send_on(link, stream, method)
+        return await self._send_alone(link)
+
+    def _wants_stream(self, link: Link, method: Method) -> bool:
+        request = self._request
+        if self._size_bytes > LARGE_BYTES:
+            return False
+        if not (
+            link.was_used
+            or link.stream
+            or self.patience_s == MAX_PATIENCE_S
+            or may_be_large(request)
+        ):
+            return False  # many programs make only one call
+        if method.is_batched or self._stub(link.peer) is method.stub(link.peer):
+            return True
+        # The caller's own stub may leave out the token that the stream has.
+        return self._waits and link.metadata == self.caller.metadata
+
+    def _suits_older_peer(self, method: Method) -> bool:
+        """Its stream can't cancel a wait, and ends if a large response takes long."""
+        is_slow = self._waits or (self._is_retry and may_be_large(self._request))
+        return method.is_batched and not is_slow
+
+    async def _send_on(self, link: Link, stream: CallStream, method: Method) -> Any:
+        """The attempt has a number if it is the first with the SDK's id."""
+        request, attempt = self._request, self.begin(self._attempt_s)
+        timeout_ms = max(round((attempt.ends_s - attempt.began_s) * 1000), 1)
+        if timeout_ms > 1000:
+            timeout_ms -= timeout_ms % 100  # a peer merges only calls with equal timeouts
+        call = StreamedCall(method.path, b"", attempt.result, timeout_ms, attempt.ends_s)
+        request_id, series, answered = getattr(request, REQUEST_ID, None), None, False
+        if request_id == OWN_ID and method.is_batched and not self._waits:
+            series = call.series = self.supervisor.series_of(link)
+            call.number = series.open()
+            request.request_id = f"{series.name}.{call.number}"
+        elif request_id is not None:
+            assign_request_id(request)
+        try:
+            if self._before_attempt is not None:
+                self._before_attempt(request)
+            call.request = request.SerializeToString()
+            call.may_wait, call.waits = may_wait(request), self._waits
+            attempt.call, attempt.size_bytes = call, 0 if self._waits else self._size_bytes
+            stream.start(call)
+            data = await self.wait(link, attempt)
+            answered = True
+        finally:
+            if series is not None:
+                series.close(call.number, answered=answered)
+            if self._waits and call.call_id in stream.sent:
+                self._abandoned.append(partial(stream.cancel, call))
+            elif not answered:
+                stream.cancel(call)
+        self._succeeded(link, attempt.began_s, stream.leader_address)
+        return method.response.FromString(data)
+
+    async def _send_alone(self, link: Link) -> Any:
+        request, attempt = self._request, self.begin(self._attempt_s)
+        if (timeout_s := attempt.ends_s - attempt.began_s) <= 0:
+            raise no_response("its deadline has passed", is_sent=False)
+        assign_request_id(request)
+        if self._before_attempt is not None:
+            self._before_attempt(request)
+        if may_wait(request):
+            request.may_wait = False  # only a stream can end that wait
+        rpc = self._stub(link.peer)(request, timeout=timeout_s, metadata=self.caller.metadata)
+        self._abandoned.append(rpc.cancel)
+        attempt.ends_s = attempt.deadline_s = math.inf  # gRPC ends it
+        attempt.size_bytes, attempt.is_large = self._size_bytes, may_be_large(request)
+        await self.wait(link, attempt, rpc)
+        self._abandoned.pop()
+        response = await rpc
+        self._succeeded(link, attempt.began_s, leader_hint(await rpc.trailing_metadata()))
+        return response
+
+    def _succeeded(self, link: Link, began_s: float, leader: str) -> None:
+        peer = link.peer
+        peer._round_trip_s = min(peer._round_trip_s, self.supervisor.loop.time() - began_s)
+        self.supervisor.note_leader(link, leader)
+
+
+def assign_request_id(request: Message) -> str:
+    """Sets a new `request_id` if that field exists and is empty; returns the id."""
+    if REQUEST_ID not in request.DESCRIPTOR.fields_by_name:
+        return ""
+    current: str = getattr(request, REQUEST_ID)
+    if not current or current == OWN_ID:
+        current = uuid.uuid4().hex
+        setattr(request, REQUEST_ID, current)
+    return current
+
+
+def is_read(request: Message) -> bool:
+    """Returns whether the request changes nothing."""
+    return request.DESCRIPTOR.name.startswith(READ_PREFIXES)
