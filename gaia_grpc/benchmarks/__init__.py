@@ -28,6 +28,7 @@ monitoring.py       the price of /metrics and traces
 apply.py            the most expensive log entries that the limits admit
 snapshots.py        writes during a snapshot, and a start from it
 failover.py         the pause in writes after the leader is killed, stopped or paused
+outage.py           the recovery of a busy client after seconds without a quorum
 profile.py          the share of each part of the code in the leader's CPU time
 echo.py             a bare gRPC server, to compare with
 web/                web pages and browsers, through `gaia web`

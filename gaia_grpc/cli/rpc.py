@@ -1,4 +1,4 @@
-"""gRPC calls that the SDK does not have: `gaia call`, and snapshots of a certain peer."""
+"""gRPC calls that the SDK does not have, such as those of `gaia call`."""
 
 from __future__ import annotations
 

@@ -8,8 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import AsyncGenerator, Awaitable, Callable
-from contextlib import aclosing
+from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
 T = TypeVar("T")
@@ -17,16 +16,16 @@ T = TypeVar("T")
 HEDGE_DELAY_S = 1.0
 
 
-async def hedged_results(
-    attempt: Callable[[float], Awaitable[T]],
+async def hedged(
+    attempt: Callable[[float], Awaitable[T | None]],
     timeout_s: float,
-    delay_s: float,
+    delay_s: float = HEDGE_DELAY_S,
     max_attempts: float = math.inf,
     at_once: int = 1,
-) -> AsyncGenerator[T, None]:
-    """Yields the result of each attempt. `attempt` gets the remaining time as its timeout.
+) -> T | None:
+    """Returns the first result that is not None, or raises the first error.
 
-    The next attempt starts when one has ended, or after `delay_s`. Closing cancels all of them.
+    Each attempt gets the remaining time. The next one starts when one ends, or after `delay_s`.
     """
     now_s = asyncio.get_running_loop().time
     until_s, started = now_s() + timeout_s, at_once
@@ -38,17 +37,14 @@ async def hedged_results(
             )
             for each in [each for each in running if each in done]:
                 running.remove(each)
-                yield each.result()
-            if started < max_attempts and (left_s := until_s - now_s()) > 0:
-                started += 1
-                running.append(asyncio.ensure_future(attempt(left_s)))
+                if (result := each.result()) is not None:
+                    return result
+            for _ in range(len(done) or 1):
+                if started < max_attempts and (left_s := until_s - now_s()) > 0:
+                    started += 1
+                    running.append(asyncio.ensure_future(attempt(left_s)))
+        return None
     finally:
         for each in running:
             each.cancel()
         await asyncio.gather(*running, return_exceptions=True)
-
-
-async def hedged(attempt: Callable[[float], Awaitable[T]], timeout_s: float) -> T:
-    """Returns the result, or raises the error, of the attempt that ends first."""
-    async with aclosing(hedged_results(attempt, timeout_s, HEDGE_DELAY_S)) as results:
-        return await anext(results)

@@ -8,16 +8,17 @@ since a balancer of TCP keeps each connection at one peer.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Collection
-from contextlib import aclosing
-from functools import partial
+from collections.abc import AsyncIterator, Awaitable, Callable, Collection
+from contextlib import AsyncExitStack, asynccontextmanager
 from itertools import count
+from typing import Any
 
 import grpc
 
-from gaia_grpc.client._hedging import HEDGE_DELAY_S, hedged_results
+from gaia_grpc.client._hedging import HEDGE_DELAY_S, T, hedged
 from gaia_grpc.client.channels import PeerSet, Status
 from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
+from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.rpc_errors import to_gaia_error
 from gaia_grpc.common.addresses import split_target
 from gaia_grpc.common.channels import PEER_KEY, WRONG_PEER
@@ -27,18 +28,11 @@ TRIES_FOR_A_MEMBER = 10
 """A balancer that chooses at random misses one of three peers this often in 5 of a million runs."""
 IMMEDIATE_TRIES = 10
 RETRY_DELAY_S = 0.2
+"""After an election, a balancer leaves a peer out until its next health check has passed."""
 HEDGES = 20
 """At least so many attempts fit into a timeout."""
 
 Found = dict[str, Status | Exception]
-
-
-def retry_delay_s(tries: int) -> float:
-    """Returns the delay after so many tries that did not reach the peer.
-
-    After an election, a balancer leaves a peer out until its next health check has passed.
-    """
-    return 0 if tries < IMMEDIATE_TRIES else RETRY_DELAY_S
 
 
 async def call_peer(
@@ -50,43 +44,57 @@ async def call_peer(
 ) -> Response:
     """Makes a call that is safe to repeat at exactly one peer."""
     address, node_id = split_target(target)
-    peers = connection.peers
-    if not node_id:
-        peer = peers.hand_out(address)
-        peer.calls += 1
-        try:
-            return await method(peer)(request, timeout=timeout_s, metadata=connection.metadata)
-        except grpc.aio.AioRpcError as error:
-            raise to_gaia_error(error) from error
-        finally:
-            peer.calls -= 1
-    metadata, tries = (*connection.metadata, (PEER_KEY, node_id)), count()
+    if node_id:
 
-    async def attempt(left_s: float) -> Response | GaiaError:
-        await asyncio.sleep(wait_s := min(retry_delay_s(next(tries)), left_s / 2))
-        peer = peers.connect(address)
-        try:
-            return await method(peer)(request, timeout=left_s - wait_s, metadata=metadata)
-        except grpc.aio.AioRpcError as error:
-            return to_gaia_error(error)
-        finally:
-            await peer.channel.close()
+        def call(peer: Peer, **options: Any) -> Awaitable[Response]:
+            return method(peer)(request, **options)
 
-    failure: GaiaError | None = None
-    delay_s = min(HEDGE_DELAY_S, timeout_s / HEDGES)
-    max_attempts = TRIES_FOR_A_MEMBER * max(peers.members, 3)
-    async with aclosing(hedged_results(attempt, timeout_s, delay_s, max_attempts)) as outcomes:
-        async for outcome in outcomes:
-            if not isinstance(outcome, GaiaError):
-                return outcome
-            if outcome.instance_reason == WRONG_PEER:
-                continue
-            if not isinstance(outcome, UnavailableError | OutcomeUnknownError):
-                raise outcome
-            failure = outcome
-    raise failure or UnavailableError(
+        async with reach_peer(connection, address, node_id, call, timeout_s) as response:
+            return response
+    peer = connection.peers.hand_out(address)
+    peer.calls += 1
+    try:
+        return await method(peer)(request, timeout=timeout_s, metadata=connection.metadata)
+    except grpc.aio.AioRpcError as error:
+        raise to_gaia_error(error) from error
+    finally:
+        peer.calls -= 1
+
+
+@asynccontextmanager
+async def reach_peer(
+    connection: Connection,
+    address: str,
+    node_id: str,
+    call: Callable[..., Awaitable[T | None]],
+    timeout_s: float,
+) -> AsyncIterator[T]:
+    """Yields the first result of `call` that is not None, and keeps its connection open."""
+    peers, metadata, tries = connection.peers, (*connection.metadata, (PEER_KEY, node_id)), count()
+    failure: GaiaError = UnavailableError(
         f"{address} does not lead to {node_id}: use the client address of {node_id} itself"
     )
+
+    async def attempt(left_s: float) -> T | None:
+        nonlocal failure
+        wait_s = 0 if next(tries) < IMMEDIATE_TRIES else min(RETRY_DELAY_S, left_s / 2)
+        await asyncio.sleep(wait_s)
+        stack.push_async_callback((peer := peers.connect(address)).channel.close)
+        try:
+            return await call(peer, timeout=left_s - wait_s, metadata=metadata)
+        except grpc.aio.AioRpcError as error:
+            if isinstance(cause := to_gaia_error(error), UnavailableError | OutcomeUnknownError):
+                failure = cause
+            elif cause.instance_reason != WRONG_PEER:
+                raise cause from error
+        return None
+
+    delay_s = min(HEDGE_DELAY_S, timeout_s / HEDGES)
+    max_attempts = TRIES_FOR_A_MEMBER * max(peers.members, 3)
+    async with AsyncExitStack() as stack:
+        if (result := await hedged(attempt, timeout_s, delay_s, max_attempts)) is None:
+            raise failure
+        yield result
 
 
 async def find_behind_balancers(peers: PeerSet, found: Found, timeout_s: float) -> Found:
@@ -124,12 +132,13 @@ async def _search(
 ) -> dict[str, Status]:
     """Opens new connections until all members have responded."""
     found: dict[str, Status] = {}
-    ask, size = partial(peers._ask_anew, address), max(peers.members, 3)
-    asks = hedged_results(ask, timeout_s, timeout_s / HEDGES, TRIES_FOR_A_MEMBER * size, 2 * size)
-    async with aclosing(asks):
-        async for status in asks:
-            if status is not None and status.node_id:
-                found[status.node_id] = status
-                if {each.node_id for each in status.peers} <= {*found, *known}:
-                    break
+
+    async def ask(left_s: float) -> bool | None:
+        if (status := await peers._ask_anew(address, left_s)) is None or not status.node_id:
+            return None
+        found[status.node_id] = status
+        return {each.node_id for each in status.peers} <= {*found, *known} or None
+
+    size = max(peers.members, 3)
+    await hedged(ask, timeout_s, timeout_s / HEDGES, TRIES_FOR_A_MEMBER * size, 2 * size)
     return found

@@ -14,9 +14,9 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Callable, Coroutine, Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 from weakref import WeakSet
 
 import grpc
@@ -49,8 +49,6 @@ MAX_REPLACED = 4
 Status = cluster_pb2.GetStatusResponse
 Statuses = Sequence[Status | None]
 """None stands for a request without a response."""
-_Key = TypeVar("_Key")
-_Look = tuple[float, asyncio.Task[Statuses]]
 
 
 async def peer_status(peer: Peer, timeout: float) -> Status | None:
@@ -68,21 +66,6 @@ async def peer_status(peer: Peer, timeout: float) -> Status | None:
         status = Status()  # a rejection is a response too: the peer is there
     peer.note_response(status.cluster_id, status.node_id)
     return status
-
-
-def _share(
-    looks: dict[_Key, _Look],
-    key: _Key,
-    start: Callable[[], Coroutine[Any, Any, Statuses]],
-    max_age_s: float,
-) -> asyncio.Task[Statuses]:
-    """Returns the running or recent request under `key`, or starts one."""
-    now_s = asyncio.get_running_loop().time()
-    began_s, look = looks.get(key, (now_s, None))
-    if look is None or (look.done() and now_s - began_s >= max_age_s):
-        look = asyncio.create_task(start())
-        looks[key] = now_s, look
-    return look
 
 
 class PeerSet:
@@ -115,12 +98,9 @@ class PeerSet:
         self._lost: set[str] = set()
         self._lost_at = -math.inf
         """The members that the leader does not reach, and when the latest of them was noticed."""
-        self._looks: dict[Peer, _Look] = {}
-        """The newest request for each peer's status, with the loop time of its start."""
-        self._looks_anew: dict[str, _Look] = {}
-        """The same for the requests on new connections, by address."""
+        self._requests: dict[object, tuple[float, asyncio.Task[Any]]] = {}
+        """The newest request for a status of each kind, with the loop time of its start."""
         self._replaced: list[Peer] = []
-        self._checks: dict[str, asyncio.Task[bool]] = {}
         self.streams: WeakSet[object] = WeakSet()
         """The open streams at all these peers."""
 
@@ -295,12 +275,13 @@ class PeerSet:
         if peer.calls or peer.is_lent or self._peers[peer.address] is peer:
             return False
         self._replaced = [each for each in self._replaced if each is not peer]
-        self._looks.pop(peer, None)
+        if look := self._requests.pop(peer, None):
+            look[1].cancel()
         return True
 
     def look_anew(self, address: str, *, max_age_s: float) -> asyncio.Task[Statuses]:
         """Like `look_at`, but on new connections: one for each peer that may be at the address."""
-        return _share(self._looks_anew, address, lambda: self._look_anew(address), max_age_s)
+        return self._share(address, lambda: self._look_anew(address), max_age_s)
 
     async def _look_anew(self, address: str) -> Statuses:
         count = self.members if self.is_shared(address) else 1
@@ -349,11 +330,15 @@ class PeerSet:
 
     def _check(self, peer: Peer) -> asyncio.Task[bool]:
         """Returns the running check of the peer, or starts one."""
-        check = self._checks.get(peer.address)
-        if check is None:
-            check = self._checks[peer.address] = asyncio.create_task(self._compare(peer))
-            check.add_done_callback(lambda _: self._checks.pop(peer.address, None))
-        return check
+        return self._share(("check", peer.address), lambda: self._compare(peer), 0)
+
+    def _share(self, key: object, start: Callable[[], Any], max_age_s: float) -> asyncio.Task[Any]:
+        """Returns the running or recent request under `key`, or starts one."""
+        now_s = asyncio.get_running_loop().time()
+        began_s, task = self._requests.get(key, (now_s, None))
+        if task is None or (task.done() and now_s - began_s >= max_age_s):
+            self._requests[key] = now_s, asyncio.create_task(start())
+        return self._requests[key][1]
 
     async def _compare(self, peer: Peer) -> bool:
         patience_s = GIVEN_TIMEOUT_S if self._cluster_ids else CHECK_TIMEOUT_S
@@ -370,7 +355,7 @@ class PeerSet:
 
     def look_at(self, peer: Peer, timeout_s: float, *, max_age_s: float) -> asyncio.Task[Statuses]:
         """Returns a running or recent request for the peer's status, or starts one."""
-        return _share(self._looks, peer, lambda: self._look(peer, timeout_s), max_age_s)
+        return self._share(peer, lambda: self._look(peer, timeout_s), max_age_s)
 
     async def _look(self, peer: Peer, timeout_s: float) -> Statuses:
         found: Statuses = [None]
@@ -382,8 +367,7 @@ class PeerSet:
 
     async def close(self) -> None:
         """Closes every channel, which cancels the calls on it."""
-        timed = (*self._looks.values(), *self._looks_anew.values())
-        checks = [*self._checks.values(), *(task for _, task in timed)]
+        checks = [task for _, task in self._requests.values() if not task.done()]
         for check in checks:
             check.cancel()
         if checks:

@@ -15,14 +15,13 @@ import random
 import sys
 import uuid
 from collections.abc import Callable, Coroutine, Iterable
-from contextlib import aclosing
 from typing import Any, Generic, TypeVar
 
 import grpc
 from gaia.cluster.v1 import cluster_pb2
 from google.protobuf.message import Message
 
-from gaia_grpc.client._hedging import HEDGE_DELAY_S, hedged_results
+from gaia_grpc.client._hedging import hedged
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.calls._methods import TRACING
 from gaia_grpc.client.calls._supervisor import Supervisor
@@ -207,10 +206,8 @@ class Connection:
         peers, failures, asking = self.peers, dict[str, str](), dict.fromkeys(self.seeds, 0)
 
         async def ask(left_s: float) -> cluster_pb2.GetStatusResponse | None:
-            peer, request = (
-                peers.get(min(asking, key=asking.__getitem__)),
-                cluster_pb2.GetStatusRequest(),
-            )
+            peer = peers.get(min(asking, key=asking.__getitem__))
+            request = cluster_pb2.GetStatusRequest()
             asking[peer.address] = asking.pop(peer.address) + 1  # and last among its equals
             try:
                 status = await peer.cluster.GetStatus(
@@ -225,17 +222,13 @@ class Connection:
             peers.learn([(peer, status)])
             return status
 
-        async with aclosing(
-            hedged_results(ask, timeout, HEDGE_DELAY_S, at_once=len(asking))
-        ) as asks:
-            async for status in asks:
-                if status is not None:
-                    leader, now_s = status.leader_address, asyncio.get_running_loop().time()
-                    if leader and (check := peers.suggest(leader, now_s)):
-                        await asyncio.wait({check}, timeout=LEADER_WAIT_S)
-                    return status
-        seen = "; ".join(f"{address}: {text}" for address, text in sorted(failures.items()))
-        raise UnavailableError(f"no peer answered within {timeout:g} s ({seen})")
+        if (status := await hedged(ask, timeout, at_once=len(asking))) is None:
+            seen = "; ".join(f"{address}: {text}" for address, text in sorted(failures.items()))
+            raise UnavailableError(f"no peer answered within {timeout:g} s ({seen})")
+        leader, now_s = status.leader_address, asyncio.get_running_loop().time()
+        if leader and (check := peers.suggest(leader, now_s)):
+            await asyncio.wait({check}, timeout=LEADER_WAIT_S)
+        return status
 
     async def call(
         self,

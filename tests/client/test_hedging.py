@@ -7,7 +7,7 @@ import pytest
 
 from gaia_grpc.cli.connect import connect as connect_command
 from gaia_grpc.client import Client
-from gaia_grpc.client._hedging import hedged, hedged_results
+from gaia_grpc.client._hedging import hedged
 from tests.client.fake_peer import FakePeer
 
 SILENT_CALLS = 2
@@ -52,9 +52,7 @@ async def test_a_slow_attempt_can_still_win_and_the_others_are_cancelled():
         finally:
             cancelled.append(number)
 
-    results = hedged_results(attempt, 60, delay_s=0.01, max_attempts=3)
-    assert await anext(results) == "first"
-    await results.aclose()
+    assert await hedged(attempt, 60, delay_s=0.01, max_attempts=3) == "first"
     assert sorted(cancelled) == [2, 3]
     assert 60 == timeouts[0] > timeouts[1] > timeouts[2]
 
@@ -72,7 +70,10 @@ async def test_an_error_is_raised_without_another_attempt():
 
 
 async def test_no_attempt_starts_after_the_timeout():
-    async def attempt(left_s):
-        return left_s
+    attempts = []
 
-    assert [each async for each in hedged_results(attempt, 0, delay_s=60, max_attempts=2)] == [0]
+    async def attempt(left_s):
+        attempts.append(left_s)
+
+    assert await hedged(attempt, 0, delay_s=60, max_attempts=2) is None
+    assert attempts == [0]

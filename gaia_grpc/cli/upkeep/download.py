@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import threading
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.output import print_note
 from gaia_grpc.common.addresses import split_target
-from gaia_grpc.common.channels import PEER_KEY, WRONG_PEER
-from gaia_grpc.errors import GaiaError, UnavailableError
+from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnavailableError
 
 if TYPE_CHECKING:
     from gaia.cluster.v1 import cluster_pb2
@@ -25,10 +25,6 @@ ELECTION_WAIT_S = 10.0
 ELECTION_POLL_S = 0.5
 TIMEOUT_S = 600.0
 READ_TIMEOUT_S = 30.0
-MAX_DOWNLOADS = 30
-"""A load balancer may give each call to another peer, which refuses it."""
-FIRST_MESSAGE_S = 2.0
-"""Without health checks it also gives calls to a frozen peer. Each timeout doubles it."""
 
 
 def find_peers(addresses: list[str]) -> Running:
@@ -48,37 +44,19 @@ def download_backup(
     answers: Running, addresses: list[str], file: Path, passphrase: bytes
 ) -> Recovered:
     """Makes the leader take a snapshot, and saves it as a backup."""
-    import grpc
-
-    from gaia_grpc.cli.rpc import open_channel, to_command_error
-    from gaia_grpc.client._single_peers import retry_delay_s
-    from gaia_grpc.recovery import save_backup
-
     target, status = _choose_source(answers, addresses)
     if status.writable:
         status = _confirm(target)
     refusal = _take_snapshot(target, status)
-    address, behind = split_target(target)
-    patience_s = FIRST_MESSAGE_S if behind else TIMEOUT_S
-    for number in range(MAX_DOWNLOADS):
-        time.sleep(retry_delay_s(number))
-        with open_channel(address) as channel:
-            try:
-                head, stream = _open_download(channel, status.node_id, patience_s)
-                # A peer before 0.6.0 also serves a call that is meant for another one.
-                if head.cluster_id == status.cluster_id and head.index >= status.applied_index:
-                    pieces = (message.data for message in stream)
-                    return save_backup(file, head.index, head.term, head.sha256, pieces, passphrase)
-            except grpc.RpcError as error:
-                if error.code() is grpc.StatusCode.CANCELLED and patience_s < TIMEOUT_S:
-                    patience_s *= 2
-                elif not _is_other_peer(error):
-                    raise to_command_error(error) from error
-    raise refusal or UnavailableError(
-        f"no backup was written: {address} sent no snapshot with the current data (entry "
-        f"{status.applied_index}); if it is a load balancer, give --cluster the client address of "
-        f"{status.node_id} instead"
-    )
+    address = split_target(target)[0]
+    try:
+        return run_async(_download(address, status, file, passphrase))
+    except (UnavailableError, OutcomeUnknownError) as error:
+        raise refusal or UnavailableError(
+            f"no backup was written: {address} sent no snapshot with the current data (entry "
+            f"{status.applied_index}); if it is a load balancer, give --cluster the client address "
+            f"of {status.node_id} instead"
+        ) from error
 
 
 def _confirm(target: str) -> cluster_pb2.GetStatusResponse:
@@ -107,27 +85,43 @@ def _take_snapshot(target: str, status: cluster_pb2.GetStatusResponse) -> GaiaEr
     return None
 
 
-def _open_download(
-    channel: Any, node_id: str, patience_s: float
-) -> tuple[cluster_pb2.SnapshotFile, Any]:
-    """Returns the description of the peer's snapshot, and the stream of its content."""
-    from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
+async def _download(
+    address: str, status: cluster_pb2.GetStatusResponse, file: Path, passphrase: bytes
+) -> Recovered:
+    import asyncio
 
-    stream: Any = cluster_pb2_grpc.ClusterServiceStub(channel).DownloadSnapshot(
-        cluster_pb2.DownloadSnapshotRequest(), timeout=TIMEOUT_S, metadata=((PEER_KEY, node_id),)
-    )
-    silence = threading.Timer(patience_s, stream.cancel)
-    silence.start()
-    try:
-        return next(stream).file, stream
-    finally:
-        silence.cancel()
+    import grpc
+    from gaia.cluster.v1.cluster_pb2 import DownloadSnapshotRequest
 
+    from gaia_grpc.client import Client
+    from gaia_grpc.client._single_peers import reach_peer
+    from gaia_grpc.recovery import save_backup
 
-def _is_other_peer(error: Any) -> bool:
-    """Returns whether the call was refused by another peer, or by one without a snapshot."""
-    reason = dict(error.trailing_metadata() or ()).get("gaia-reason")
-    return reason == WRONG_PEER or error.code().name == "NOT_FOUND"
+    async def start(peer: Any, **options: Any) -> tuple[Any, Any] | None:
+        """A peer before 0.6.0 also serves a call that is meant for another one."""
+        stream = peer.cluster.DownloadSnapshot(DownloadSnapshotRequest(), **options)
+        try:
+            head = (await stream.read()).file
+        except grpc.aio.AioRpcError as error:
+            if error.code() is grpc.StatusCode.NOT_FOUND:
+                return None
+            raise
+        is_current = head.cluster_id == status.cluster_id and head.index >= status.applied_index
+        return (head, stream) if is_current else None
+
+    def pieces(loop: asyncio.AbstractEventLoop) -> Iterator[bytes]:
+        try:
+            while message := asyncio.run_coroutine_threadsafe(stream.read(), loop).result():
+                yield message.data
+        except grpc.aio.AioRpcError as error:
+            raise GaiaError(f"no backup was written: {error.details()}") from error
+
+    async with (
+        Client.connect(address, connect_timeout=0) as client,
+        reach_peer(client.connection, address, status.node_id, start, TIMEOUT_S) as (head, stream),
+    ):
+        content = head.index, head.term, head.sha256, pieces(asyncio.get_running_loop())
+        return await asyncio.to_thread(save_backup, file, *content, passphrase)
 
 
 def _is_source(status: cluster_pb2.GetStatusResponse) -> bool:

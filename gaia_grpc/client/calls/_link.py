@@ -9,13 +9,11 @@ from __future__ import annotations
 import asyncio
 import math
 from collections.abc import Callable
-from dataclasses import dataclass
-from typing import Any
 
 import grpc
 from gaia.batch.v1.batch_pb2 import StreamCallsResponse
 
-from gaia_grpc.client.calls._stream import CallStream, StreamedCall, fail, no_response, rpc_error
+from gaia_grpc.client.calls._stream import Attempt, CallStream
 from gaia_grpc.client.channels import CHECK_TIMEOUT_S, PeerSet, Statuses
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.rpc_errors import to_gaia_error
@@ -24,7 +22,7 @@ from gaia_grpc.errors import OutcomeUnknownError, UnavailableError
 Metadata = tuple[tuple[str, str], ...]
 
 MIN_PATIENCE_S = 0.25
-"""An attempt is overdue after its patience. The ping then gets as long, plus three round trips."""
+"""An attempt is overdue after its patience. A ping gets as long (up to 1 s), and 3 round trips."""
 MAX_PATIENCE_S = 2.0
 """That of long polls and background metrics, so that thousands of them cost a peer little."""
 TICK_S = 0.025
@@ -32,28 +30,6 @@ IDLE_S = 30.0
 """An unused link closes after this time, or twice that. A refused stream is tried again then."""
 MIN_BYTES_PER_S = 125_000
 """A ping may wait behind requests on so slow a line."""
-
-
-@dataclass(slots=True, eq=False)
-class Attempt:
-    """A wait for a response, for a message of a watch, or for the stream to open."""
-
-    result: asyncio.Future[Any]
-    began_s: float
-    patience_s: float
-    ends_s: float
-    deadline_s: float
-    """That of the whole call. It replaces `ends_s` while a large response arrives."""
-    size_bytes: int = 0
-    call: StreamedCall | None = None
-    is_rpc: bool = False
-    is_large: bool = False
-    """Whether it is an RPC of its own that may block the connection, and shows no progress."""
-    moved_to: str = ""
-
-    @property
-    def is_sent(self) -> bool:
-        return self.is_rpc or bool(self.call and self.call.call_id)
 
 
 class Link:
@@ -68,6 +44,8 @@ class Link:
         """Without `metadata` it never opens a stream."""
         self.peer, self.metadata = peer, metadata
         self.attempts: dict[Attempt, None] = {}
+        self.watches: set[object] = set()
+        """Open RPCs that need the connection, also while nobody reads them."""
         self.stream: CallStream | None = None
         self.is_open = self.has_heartbeats = self.was_used = self.is_closed = False
         self.is_refused = metadata is None
@@ -103,7 +81,7 @@ class Link:
 
     def hurry(self) -> None:
         for attempt in self.attempts:
-            if self.stream and attempt.call and attempt.call.may_wait:
+            if self.stream and attempt.may_wait:
                 attempt.patience_s = MIN_PATIENCE_S
                 self._check_by(self._loop.time() + MIN_PATIENCE_S)
                 self.stream.hurry()
@@ -172,9 +150,9 @@ class Link:
 
     def _end_opening(self, failure: str = "") -> None:
         for attempt in self.attempts:
-            if not (attempt.is_rpc or attempt.call or attempt.result.done()):
+            if not (attempt.is_sent or attempt.method or attempt.result.done()):
                 if failure:
-                    fail(attempt.result, no_response(failure, is_sent=False))
+                    attempt.abandon(failure)
                 else:
                     attempt.result.set_result(None)
 
@@ -203,9 +181,7 @@ class Link:
                 patience_s, overdue_s = min(patience_s, each.patience_s), math.inf
             next_s = min(next_s, each.ends_s, overdue_s)
             if (each.deadline_s if is_busy else each.ends_s) <= now_s:
-                late = rpc_error(grpc.StatusCode.DEADLINE_EXCEEDED, "Deadline Exceeded")
-                text = f"the stream to {self.peer.address} is not ready"
-                fail(each.result, late if each.is_sent else no_response(text, is_sent=False))
+                each.abandon(f"{self.peer.address} has not responded in time")
         self._is_overdue = patience_s < math.inf
         if not self._is_overdue:
             return next_s
@@ -216,14 +192,16 @@ class Link:
             self._silent_s += min(now_s - self._counted_s, patience_s / 2)
         self._counted_s = now_s
         line_s = 3 * self.peer._round_trip_s + size_bytes / MIN_BYTES_PER_S
-        self._max_silent_s = patience_s + min(line_s, CHECK_TIMEOUT_S)
+        self._max_silent_s = min(patience_s, MAX_PATIENCE_S / 2) + min(line_s, CHECK_TIMEOUT_S)
         if self.is_suspect:
             self._on_suspect(self)
         is_waiting = self.pinged_s is not None
-        return min(next_s, now_s + patience_s / 4 if is_waiting else self.heartbeat_s + patience_s)
+        return min(next_s, now_s + patience_s / 8 if is_waiting else self.heartbeat_s + patience_s)
 
     def _close_if_idle(self) -> None:
-        if self._is_idle and not self.attempts and not (self.stream and self.stream.sent):
+        if self._is_idle and not (
+            self.attempts or self.watches or (self.stream and self.stream.sent)
+        ):
             self._on_idle(self)
         else:
             self._is_idle, self.is_refused = True, self.metadata is None

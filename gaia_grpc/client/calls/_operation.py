@@ -10,8 +10,8 @@ from typing import Any, Protocol
 
 import grpc
 
-from gaia_grpc.client.calls._link import MIN_PATIENCE_S, Attempt, Link, Metadata
-from gaia_grpc.client.calls._stream import CallStream
+from gaia_grpc.client.calls._link import MIN_PATIENCE_S, Link, Metadata
+from gaia_grpc.client.calls._stream import Attempt, CallStream
 from gaia_grpc.client.calls._supervisor import Supervisor
 from gaia_grpc.client.retry import Attempts, Next
 from gaia_grpc.client.rpc_errors import leader_hint, to_gaia_error
@@ -93,7 +93,7 @@ class Operation(ABC):
         """Waits for the result, or the end of `rpc`. Raises if the attempt expires or is moved."""
         result = attempt.result
         if rpc is not None:
-            attempt.is_rpc = True
+            attempt.is_sent = True
             rpc.add_done_callback(lambda _: None if result.done() else result.set_result(None))
         link.add(attempt)
         try:

@@ -13,7 +13,6 @@ from google.protobuf.message import Message
 from gaia_grpc.client.calls._link import MAX_PATIENCE_S, Link
 from gaia_grpc.client.calls._methods import streamed_method
 from gaia_grpc.client.calls._operation import Operation
-from gaia_grpc.client.calls._stream import StreamedCall
 from gaia_grpc.client.connection import Connection, Way
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.retry import Attempts, Next
@@ -30,7 +29,7 @@ class Reader(Operation):
 
     caller: Connection
     caught = (GaiaError,)
-    failures = 0
+    failures, max_failures = 0, math.inf
     rpc: Any = None
     _way: Way[Any] | None = None
     _read: Callable[[], Coroutine[Any, Any, Any]] | None = None
@@ -92,17 +91,18 @@ class Reader(Operation):
         if self._may_spread and method is not None and method.path.endswith("/WatchTasks"):
             stream = await self.open_stream(link, FIRST_MESSAGE_S)
             if stream is not None and link.has_heartbeats:
-                unread: asyncio.Queue[bytes | Exception] = asyncio.Queue()
-                data, result = way.request.SerializeToString(), self.supervisor.loop.create_future()
-                stream.start(
-                    call := StreamedCall(method.path, data, result, waits=True, unread=unread)
-                )
+                call = self.begin(math.inf)
+                call.method, call.request = method.path, way.request.SerializeToString()
+                call.waits, call.unread = True, asyncio.Queue()
+                stream.start(call)
                 self._cancel = partial(stream.cancel, call)
-                return partial(_take, unread, method.response)
+                return partial(_take, call.unread, method.response)
         # A watch may last for days. Its progress messages replace both a deadline and pings.
         metadata, self.patience_s = (*way.connection.metadata, REQUIRE_LEADER), math.inf
         self.rpc = self._stub(link.peer)(way.request, metadata=metadata)
         self._cancel = self.rpc.cancel
+        link.watches.add(self.rpc)
+        self.rpc.add_done_callback(link.watches.discard)
         return partial(self.rpc.read)
 
     def after_failure(self, failure: GaiaError, step: Next) -> Next:
@@ -110,6 +110,8 @@ class Reader(Operation):
         if not self.failures:
             self._failing_since_s = asyncio.get_running_loop().time()
         self.failures += 1
+        if self.failures >= self.max_failures:
+            return Next.RAISE
         if self._way is not None and self._way.leads_on(failure):
             return Next.SAME_PEER
         # A call gives up after several internal errors. A stream can continue at another peer.

@@ -7,7 +7,6 @@ gather, for a few milliseconds at most. Deadlines and silence are the job of `_l
 from __future__ import annotations
 
 import asyncio
-import math
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
@@ -20,7 +19,6 @@ from gaia_grpc.client.calls._series import Series
 from gaia_grpc.client.rpc_errors import DETAILS_KEY, LEADER_KEY, UNREACHABLE, to_gaia_error
 from gaia_grpc.errors import (
     DrainingError,
-    GaiaError,
     OutcomeUnknownError,
     UnauthenticatedError,
     UnavailableError,
@@ -41,14 +39,24 @@ _STATUS_CODES = {code.value[0]: code for code in grpc.StatusCode}
 
 
 @dataclass(slots=True, eq=False)
-class StreamedCall:
-    """A call on a stream. `result` gets the serialized response, or the error of a plain RPC."""
+class Attempt:
+    """A wait for a response, for a message of a watch, or for the stream to open."""
 
-    method: str
-    request: bytes
     result: asyncio.Future[Any]
-    timeout_ms: int = 0
-    ends_s: float = math.inf
+    began_s: float
+    patience_s: float
+    ends_s: float
+    deadline_s: float
+    """That of the whole call. It replaces `ends_s` while a large response arrives."""
+    size_bytes: int = 0
+    is_sent: bool = False
+    is_large: bool = False
+    """Whether it is a plain RPC that may block the connection, and shows no progress."""
+    moved_to: str = ""
+
+    # Only on a stream:
+    method: str = ""
+    request: bytes = b""
     may_wait: bool = False
     waits: bool = False
     """Whether the peer holds it on purpose: a long poll or a watch."""
@@ -57,15 +65,19 @@ class StreamedCall:
     unread: asyncio.Queue[bytes | Exception] | None = None
     """A watch gets its messages and its error here."""
     call_id: int = 0
-    """0 until it is sent."""
     message: list[int] | None = None
     """Shared by the calls of a message: how many of them, that somebody waits for, are open."""
 
     def fail(self, error: Exception) -> None:
-        if self.unread is None:
-            fail(self.result, error)
-        else:
+        if self.unread is not None:
             self.unread.put_nowait(error)
+        elif not self.result.done():
+            self.result.set_exception(error)
+            self.result.exception()  # nobody may be waiting any more, which is no mistake
+
+    def abandon(self, cause: str) -> None:
+        unsent = UnavailableError(f"the call was not sent: {cause}", reason=UNREACHABLE)
+        self.fail(OutcomeUnknownError(cause) if self.is_sent else unsent)
 
 
 class CallStream:
@@ -80,8 +92,8 @@ class CallStream:
         self._loop = asyncio.get_running_loop()
         self._series: Series | None = None
         """The series whose receipts the messages carry."""
-        self.gathered: list[StreamedCall] = []
-        self.sent: dict[int, StreamedCall] = {}
+        self.gathered: list[Attempt] = []
+        self.sent: dict[int, Attempt] = {}
         self._cancelled: list[int] = []
         self._chunks: dict[int, list[bytes]] = {}
         self._last_id = self._on_their_way = 0
@@ -115,16 +127,16 @@ class CallStream:
             error = rpc_error(grpc.StatusCode.UNAVAILABLE, str(error or "the stream has ended"))
         cause = to_gaia_error(error)
         for call in (*self.gathered, *self.sent.values()):
-            if call.call_id and isinstance(cause, DrainingError | UnauthenticatedError):
+            if call.is_sent and isinstance(cause, DrainingError | UnauthenticatedError):
                 call.fail(rpc_error(error.code(), cause.message, *error.trailing_metadata() or ()))
             else:
-                call.fail(no_response(cause.message, is_sent=bool(call.call_id)))
+                call.abandon(cause.message)
         self.gathered, self.sent = [], {}
         self._on_end(error)
 
     # --- requests
 
-    def start(self, call: StreamedCall) -> None:
+    def start(self, call: Attempt) -> None:
         """Sends a call with the others of this moment."""
         self.gathered.append(call)
         if not call.may_wait and not self._is_pressing:
@@ -135,14 +147,14 @@ class CallStream:
         elif len(self.gathered) == 1:
             self._send_within(SHARE_S if self.sent else 0.0)
 
-    def cancel(self, call: StreamedCall) -> None:
+    def cancel(self, call: Attempt) -> None:
         """Forgets a call, and tells the peer that its caller has left."""
         call.result.cancel()
         if call.call_id in self.sent:
             self._take(call.call_id)
             self._cancelled.append(call.call_id)
             self._send_soon()
-        elif not call.call_id and call in self.gathered:
+        elif not call.is_sent and call in self.gathered:
             self.gathered.remove(call)
 
     def ping(self) -> None:
@@ -185,7 +197,7 @@ class CallStream:
             call_ids=[call.call_id for call in calls],
             methods=[call.method for call in calls],
             requests=[call.request for call in calls],
-            timeouts_ms=[call.timeout_ms for call in calls],
+            timeouts_ms=list(map(_timeout_ms, calls)),
             numbers=[call.number for call in calls],
             receipt=self._series.receipt() if self._series and calls else None,
             hurry=hurry,
@@ -194,8 +206,8 @@ class CallStream:
             accepts_chunks=True,
         )
 
-    def _take_gathered(self) -> list[StreamedCall]:
-        calls: list[StreamedCall] = []
+    def _take_gathered(self) -> list[Attempt]:
+        calls: list[Attempt] = []
         taken = size_bytes = 0
         now_s, pressing = self._loop.time(), [0]
         for call in self.gathered:
@@ -210,7 +222,7 @@ class CallStream:
                 calls.append(call)
                 size_bytes += len(call.request)
                 call.call_id = self._last_id = self._last_id + 1
-                self.sent[call.call_id] = call
+                self.sent[call.call_id], call.is_sent = call, True
                 if not (call.may_wait or call.waits):
                     call.message = pressing
                     pressing[0] += 1
@@ -246,7 +258,7 @@ class CallStream:
                 trailers = (DETAILS_KEY, result.status_details), (LEADER_KEY, self.leader_address)
                 self._take(call_id).fail(rpc_error(code, result.message, *trailers))
 
-    def _take(self, call_id: int) -> StreamedCall:
+    def _take(self, call_id: int) -> Attempt:
         call = self.sent.pop(call_id)
         self._chunks.pop(call_id, None)
         if call.message is not None:
@@ -262,13 +274,7 @@ def rpc_error(code: grpc.StatusCode, text: str, *trailers: Any) -> grpc.aio.AioR
     return grpc.aio.AioRpcError(code, grpc.aio.Metadata(), grpc.aio.Metadata(*trailers), text)
 
 
-def no_response(cause: str, *, is_sent: bool) -> GaiaError:
-    if is_sent:
-        return OutcomeUnknownError(cause)
-    return UnavailableError(f"the call was not sent: {cause}", reason=UNREACHABLE)
-
-
-def fail(result: asyncio.Future[Any], error: Exception) -> None:
-    if not result.done():
-        result.set_exception(error)
-        result.exception()  # nobody may be waiting any more, which is no mistake
+def _timeout_ms(call: Attempt) -> int:
+    """Rounds a long timeout down, since a peer merges only calls with equal timeouts."""
+    timeout_ms = 0 if call.unread else max(round((call.ends_s - call.began_s) * 1000), 1)
+    return timeout_ms - timeout_ms % 100 if timeout_ms > 1000 else timeout_ms

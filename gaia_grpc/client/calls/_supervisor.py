@@ -13,17 +13,10 @@ import sys
 from functools import partial
 from typing import Any
 
-from gaia_grpc.client.calls._link import (
-    MAX_PATIENCE_S,
-    MIN_PATIENCE_S,
-    TICK_S,
-    Attempt,
-    Link,
-    Metadata,
-)
+from gaia_grpc.client.calls._link import MAX_PATIENCE_S, MIN_PATIENCE_S, TICK_S, Link, Metadata
 from gaia_grpc.client.calls._methods import TRACING
 from gaia_grpc.client.calls._series import Series
-from gaia_grpc.client.calls._stream import fail, no_response
+from gaia_grpc.client.calls._stream import Attempt
 from gaia_grpc.client.calls._window import Windows
 from gaia_grpc.client.channels import SILENT_S, PeerSet
 from gaia_grpc.client.peer import Peer
@@ -124,14 +117,14 @@ class Supervisor:
     async def _replace(self, link: Link) -> None:
         """Pings other links, less and less often, until one is better or this one recovers."""
         peers, began_s, trials = self.peers, self.loop.time(), list[Link]()
-        trial_s = began_s + MIN_PATIENCE_S
+        trial_s, connect_s = began_s + MIN_PATIENCE_S, (link.pinged_s or began_s) + SILENT_S
         try:
             while link.is_suspect:
                 now_s = self.loop.time()
                 known = [self._link(peers.get(each), link.metadata) for each in peers.addresses]
                 if now_s >= trial_s:
-                    trial_s = now_s + min(now_s - began_s, MAX_PATIENCE_S)
-                    self._add_trials(trials, link, known, now_s - began_s >= SILENT_S)
+                    trial_s = now_s + min(MIN_PATIENCE_S + (now_s - began_s) / 4, MAX_PATIENCE_S)
+                    self._add_trials(trials, link, known, now_s >= connect_s)
                 for each in (link, *known, *trials):
                     each.ping()
                 await asyncio.sleep(min(max((now_s - began_s) / 4, TICK_S), MAX_PATIENCE_S / 2))
@@ -185,7 +178,7 @@ class Supervisor:
                     return
                 is_silent = False
             attempt.moved_to = better.peer.address
-            fail(attempt.result, no_response(text, is_sent=attempt.is_sent))
+            attempt.abandon(text)
 
     def retire(self, link: Link) -> None:
         """Gives a link no new attempts."""

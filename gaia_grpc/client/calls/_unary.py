@@ -21,7 +21,7 @@ from gaia_grpc.client.calls._methods import (
 )
 from gaia_grpc.client.calls._operation import Caller, Operation
 from gaia_grpc.client.calls._series import OWN_ID
-from gaia_grpc.client.calls._stream import CallStream, StreamedCall, no_response
+from gaia_grpc.client.calls._stream import CallStream
 from gaia_grpc.client.calls._supervisor import Supervisor
 from gaia_grpc.client.calls._window import MIN_CALL_BYTES, MIN_WAIT_BYTES
 from gaia_grpc.client.peer import Peer
@@ -141,11 +141,7 @@ class UnaryCall(Operation):
 
     async def _send_on(self, link: Link, stream: CallStream, method: Method) -> Any:
         """The attempt has a number if it is the first with the SDK's id."""
-        request, attempt = self._request, self.begin(self._attempt_s)
-        timeout_ms = max(round((attempt.ends_s - attempt.began_s) * 1000), 1)
-        if timeout_ms > 1000:
-            timeout_ms -= timeout_ms % 100  # a peer merges only calls with equal timeouts
-        call = StreamedCall(method.path, b"", attempt.result, timeout_ms, attempt.ends_s)
+        request, call = self._request, self.begin(self._attempt_s)
         request_id, series, answered = getattr(request, REQUEST_ID, None), None, False
         if request_id == OWN_ID and method.is_batched and not self._waits:
             series = call.series = self.supervisor.series_of(link)
@@ -156,11 +152,11 @@ class UnaryCall(Operation):
         try:
             if self._before_attempt is not None:
                 self._before_attempt(request)
-            call.request = request.SerializeToString()
+            call.method, call.request = method.path, request.SerializeToString()
             call.may_wait, call.waits = may_wait(request), self._waits
-            attempt.call, attempt.size_bytes = call, 0 if self._waits else self._size_bytes
+            call.size_bytes = 0 if self._waits else self._size_bytes
             stream.start(call)
-            data = await self.wait(link, attempt)
+            data = await self.wait(link, call)
             answered = True
         finally:
             if series is not None:
@@ -169,13 +165,13 @@ class UnaryCall(Operation):
                 self._abandoned.append(partial(stream.cancel, call))
             elif not answered:
                 stream.cancel(call)
-        self._succeeded(link, attempt.began_s, stream.leader_address)
+        self._succeeded(link, call.began_s, stream.leader_address)
         return method.response.FromString(data)
 
     async def _send_alone(self, link: Link) -> Any:
         request, attempt = self._request, self.begin(self._attempt_s)
         if (timeout_s := attempt.ends_s - attempt.began_s) <= 0:
-            raise no_response("its deadline has passed", is_sent=False)
+            raise UnavailableError("the call was not sent: its deadline has passed")
         assign_request_id(request)
         if self._before_attempt is not None:
             self._before_attempt(request)

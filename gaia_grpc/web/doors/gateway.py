@@ -31,10 +31,10 @@ from google.protobuf.descriptor import MethodDescriptor
 from google.protobuf.message_factory import GetMessageClass
 from starlette.types import Message, Send
 
+from gaia_grpc.client.calls._reader import Reader
 from gaia_grpc.client.connection import REQUEST_ID, Connection
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.rpc_errors import to_gaia_error
-from gaia_grpc.common.channels import REQUIRE_LEADER
 from gaia_grpc.errors import (
     DrainingError,
     GaiaError,
@@ -249,21 +249,14 @@ class _Rpc:
 
     async def _open(self, connection: Connection, request: Any) -> tuple[Any, Any]:
         """Returns a stream at the first peer that serves it, and its first message."""
-        peers = connection.peers
-        failure: GaiaError = UnavailableError("no peer answers")
-        for peer in (peers.preferred, *peers.after(peers.preferred.address)):
-            try:
-                await peers.require(peer)
-                # A read that is cancelled cancels its call.
-                call = self._stub(peer)(request, metadata=(*connection.metadata, REQUIRE_LEADER))
-                return call, await call.read()
-            except grpc.aio.AioRpcError as error:
-                failure = to_gaia_error(error)
-            except UnavailableError as error:
-                failure = error
-            if not isinstance(failure, UnavailableError | OutcomeUnknownError):
-                break
-        raise failure
+        reader = Reader(connection, self._stub, lambda: request, silence_s=0)
+        reader.max_failures = len(connection.addresses)
+        try:
+            message = await reader.run()
+        except asyncio.CancelledError:
+            reader.drop()
+            raise
+        return reader.rpc, message
 
 
 class Gateway:
