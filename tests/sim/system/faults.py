@@ -133,6 +133,14 @@ async def dead_connection(world, draw, peer):
 
 
 @fault
+async def forgotten_connections(world, draw, _):
+    """A firewall has lost its table of a worker's connections."""
+    worker = draw.choice([each for each in world.clients if "worker" in each.name])
+    with _held([end for each in worker.sockets for end in (each, each.other)]):
+        yield f"all connections of {worker.name} are silently dead", ""
+
+
+@fault
 async def late_requests(world, draw, peer):
     """New connections work, so a retry overtakes the first attempt."""
     port = draw.choice((PEER_PORT, CLIENT_PORT))

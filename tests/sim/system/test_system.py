@@ -63,6 +63,12 @@ def test_a_slow_cluster_replaces_its_leader(slowness):
     assert "fault blackout" in simulate(3, faults=["blackout"], **slowness)
 
 
+def test_a_waiting_claim_leaves_a_silently_dead_connection():
+    assert "silently dead" in simulate(
+        3181, faults=["forgotten_connections"], users=["two_schools"], seconds=60
+    )
+
+
 @pytest.mark.timeout(900)
 def test_fixed_seeds_find_no_fault():
     """The last of them lasts 21 minutes."""
