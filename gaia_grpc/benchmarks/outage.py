@@ -44,7 +44,16 @@ async def recover(bed: Bed) -> list[Figure]:
     )
     name, count = "usual latency again after an outage", len(latencies)
     return [
-        Figure(name, recovery_s, "s", how, first=15.0, operations=count, client_cpu_us=cpu_us),
+        Figure(
+            name,
+            recovery_s,
+            "s",
+            how,
+            first=15.0,
+            samples=count,
+            operations=count,
+            client_cpu_us=cpu_us,
+        ),
         Figure(
             "writes that succeed despite it",
             100 * (1 - failed / count),

@@ -129,6 +129,7 @@ OTHERS = "peers"
 ONE_OTHER = {"jetstream": JETSTREAM, "etcd": ETCD}
 ONLY_WHEN_NAMED = (
     "apply",
+    "outage",
     "million",
     "term",
     "devices",

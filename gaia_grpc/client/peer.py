@@ -87,8 +87,8 @@ class Peer:
         """Links and single calls that use this connection."""
         self._round_trip_s = _UNKNOWN_ROUND_TRIP_S
         """The time of the last ping, or of any faster call since."""
-        self._busy_until_s = -math.inf
-        """Until this loop time, a large response is arriving, and may delay all others."""
+        self._busy_until_s: dict[str, float] = {}
+        """For each node, until when a large response of it may delay its others."""
         self.is_lent = False
         """Whether a program has its stubs, and may use them at any time."""
         options: Any = (*CHANNEL_OPTIONS, SHUFFLE) if shuffle else CHANNEL_OPTIONS

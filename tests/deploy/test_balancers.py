@@ -17,6 +17,7 @@ from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import NOBODY_IS_LOST
 from tests.support.proxies import PROXIES, running_proxy
 from tests.support.quick_run import few
+from tests.support.served_peer import eventually
 
 pytestmark = [pytest.mark.e2e, pytest.mark.uncounted, pytest.mark.timeout(600)]
 
@@ -98,3 +99,30 @@ async def test_a_worker_alerts_and_a_backup_outlast_each_fault(proxy, secure, tr
             # The proxy may drop the injured peer between its status and the report.
             assert set(re.findall(r"(\w+) could not record", warnings)) <= {victim}, warnings
             await cluster.aio.heal()
+
+
+@pytest.mark.parametrize("proxy", PROXIES)
+async def test_waiting_calls_do_not_fill_a_proxy(proxy, cluster3, tmp_path):
+    """Each kind alone has more calls than the 512 connections of this nginx."""
+    async with (
+        running_proxy(proxy, cluster3.addresses, tmp_path / "proxy") as address,
+        Client.connect(address, discover_peers=False, timeout=PATIENCE_S) as client,
+    ):
+        name, tasks, locks = tmp_path.name, client.tasks, client.locks
+        task_id = (await tasks.enqueue(name)).task_id
+        await locks.acquire(name, owner="first", lease=300)
+        calls = [tasks.result(task_id) for _ in range(600)]
+        calls += [locks.acquire(name, owner=f"o{number}", wait=60) for number in range(600)]
+        waits = [asyncio.create_task(each) for each in calls]
+        links = client.connection._supervisor._links
+        await eventually(
+            lambda: (
+                sum(c.waits for at in links if at.stream for c in at.stream.sent.values())
+                >= len(waits)
+            )
+        )
+        assert (await client.cluster.status()).node_id, "a plain RPC gets through"
+        assert not any(each.done() for each in waits)
+        for each in waits:
+            each.cancel()
+        await asyncio.wait(waits)

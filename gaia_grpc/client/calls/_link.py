@@ -56,9 +56,9 @@ class Link:
         self._loop = asyncio.get_running_loop()
         self._silent_s, self._max_silent_s = 0.0, MIN_PATIENCE_S
         self._counted_s = self._doubted_until_s = -math.inf
-        self._is_overdue = self._was_stalled = self._is_idle = False
+        self._is_overdue = self._was_stalled = self.is_idle = False
         self._timer: asyncio.TimerHandle | None = None
-        self._due_s = math.inf
+        self._due_s, self._node_id = math.inf, ""
         self._idle_timer = self._loop.call_later(IDLE_S, self._close_if_idle)
 
     @property
@@ -69,9 +69,15 @@ class Link:
     def is_suspect(self) -> bool:
         return self._is_overdue and (self.is_silent or not self.is_writable)
 
+    @property
+    def pings_any_peer(self) -> bool:
+        """Whether its pings are requests for the status, which a proxy may give to any peer."""
+        asks_status = not self.has_heartbeats and (self.is_open or self.is_refused)
+        return asks_status and self._peers.may_be_balancer(self.peer.address)
+
     def add(self, attempt: Attempt) -> None:
         """Watches an attempt, until its owner deletes it from `attempts`."""
-        self.attempts[attempt], self.was_used, self._is_idle = None, True, False
+        self.attempts[attempt], self.was_used, self.is_idle = None, True, False
         self._check_by(min(attempt.began_s + attempt.patience_s, attempt.ends_s))
 
     def doubt(self) -> None:
@@ -96,27 +102,26 @@ class Link:
             self.stream = CallStream(rpc, self._on_message, self._on_end)
 
     def ping(self) -> None:
-        self._is_idle = False
         if self.pinged_s is None and not self.is_closed:
             self.pinged_s = self._counted_s = self._loop.time()
             if self.stream and self.has_heartbeats:
                 self.stream.ping()
             elif self.is_open or self.is_refused:  # its status stands in for a heartbeat
-                look = self._peers.look_at(self.peer, CHECK_TIMEOUT_S, max_age_s=TICK_S)
-                look.add_done_callback(self._on_status)
+                self._look().add_done_callback(self._on_status)
             else:
                 self.open()
 
     def _on_message(self, message: StreamCallsResponse) -> None:
         self._silent_s = 0.0
         if message.chunk_call_id:
-            self.peer._busy_until_s = self._loop.time() + MAX_PATIENCE_S
+            self.peer._busy_until_s[self._node_id] = self._loop.time() + MAX_PATIENCE_S
         if message.HasField("heartbeat"):
-            self.has_heartbeats, heartbeat = True, message.heartbeat
+            heartbeat = message.heartbeat
+            self.has_heartbeats, self._node_id = True, heartbeat.node_id
             self.peer.note_response(heartbeat.cluster_id, heartbeat.node_id)
             self._on_heartbeat(heartbeat.writable)
         if not self.is_open:
-            self.is_open, self.pinged_s = True, None
+            self.is_open, self.is_refused, self.pinged_s = True, False, None
             self._end_opening()
 
     def _on_status(self, look: asyncio.Task[Statuses]) -> None:
@@ -141,12 +146,29 @@ class Link:
         cause = to_gaia_error(error)
         is_lost = isinstance(cause, UnavailableError | OutcomeUnknownError)
         # Plain RPCs then work, or bring their callers the reason.
-        self.is_refused = not (self.is_open or is_lost)
+        self.is_refused = not is_lost
+        if isinstance(cause, OutcomeUnknownError):
+            self._check_proxy()
         if is_lost:
             self.is_writable, self.heartbeat_s = False, self._loop.time()
         self.stream, self.pinged_s, self._silent_s = None, None, 0.0
         self.is_open = self.has_heartbeats = False
         self._end_opening(cause.message if is_lost else "")
+
+    def _check_proxy(self) -> None:
+        """Falls back to plain RPCs if only they get through, as with a proxy that buffers."""
+
+        def decide(look: asyncio.Task[Statuses]) -> None:
+            status = None if look.cancelled() else look.result()[0]
+            if status is not None and status.writable and not self.is_open:
+                self.is_refused, self.pinged_s, self._silent_s = True, None, 0.0
+                self._end_opening()
+
+        if self.stream and not (self.is_open or self.is_refused or self.is_closed):
+            self._look().add_done_callback(decide)
+
+    def _look(self) -> asyncio.Task[Statuses]:
+        return self._peers.look_at(self.peer, CHECK_TIMEOUT_S, max_age_s=TICK_S)
 
     def _end_opening(self, failure: str = "") -> None:
         for attempt in self.attempts:
@@ -173,7 +195,8 @@ class Link:
 
     def _judge(self, now_s: float) -> float:
         """Expires attempts, and pings for those that are overdue; returns when to check again."""
-        is_busy, next_s, size_bytes = now_s < self.peer._busy_until_s, math.inf, 0
+        is_busy = now_s < self.peer._busy_until_s.get(self._node_id, -math.inf)
+        next_s, size_bytes = math.inf, 0
         patience_s = MIN_PATIENCE_S if now_s < self._doubted_until_s else math.inf
         for each in self.attempts:
             size_bytes += each.size_bytes
@@ -182,9 +205,12 @@ class Link:
             next_s = min(next_s, each.ends_s, overdue_s)
             if (each.deadline_s if is_busy else each.ends_s) <= now_s:
                 each.abandon(f"{self.peer.address} has not responded in time")
+                self._check_proxy()
         self._is_overdue = patience_s < math.inf
         if not self._is_overdue:
             return next_s
+        if self.pings_any_peer:
+            patience_s = MIN_PATIENCE_S  # it takes several pings to meet a frozen one
         if now_s >= self.heartbeat_s + patience_s:
             self.ping()
         if self.pinged_s is not None and not is_busy:
@@ -199,12 +225,13 @@ class Link:
         return min(next_s, now_s + patience_s / 8 if is_waiting else self.heartbeat_s + patience_s)
 
     def _close_if_idle(self) -> None:
-        if self._is_idle and not (
+        if self.is_idle and not (
             self.attempts or self.watches or (self.stream and self.stream.sent)
         ):
             self._on_idle(self)
         else:
-            self._is_idle, self.is_refused = True, self.metadata is None
+            self.is_idle = True
+            self.is_refused &= self.metadata is None or self.stream is not None
             self._idle_timer = self._loop.call_later(IDLE_S, self._close_if_idle)
 
     def close(self) -> None:

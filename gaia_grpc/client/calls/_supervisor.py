@@ -62,6 +62,7 @@ class Supervisor:
             if metadata is not None and len(self._current) >= MAX_STREAMS:
                 return self._link(peer, None)
             link = self._current[peer, metadata] = self._new_link(peer, metadata)
+        link.is_idle = False
         return link
 
     def _new_link(self, peer: Peer, metadata: Metadata | None) -> Link:
@@ -124,7 +125,7 @@ class Supervisor:
                 known = [self._link(peers.get(each), link.metadata) for each in peers.addresses]
                 if now_s >= trial_s:
                     trial_s = now_s + min(MIN_PATIENCE_S + (now_s - began_s) / 4, MAX_PATIENCE_S)
-                    self._add_trials(trials, link, known, now_s >= connect_s)
+                    self._add_trials(trials, link, known, link.pings_any_peer or now_s >= connect_s)
                 for each in (link, *known, *trials):
                     each.ping()
                 await asyncio.sleep(min(max((now_s - began_s) / 4, TICK_S), MAX_PATIENCE_S / 2))
@@ -148,8 +149,10 @@ class Supervisor:
                 trials.remove(each)
                 self._close_link(each)
         for each in known:
-            is_shared = self.peers.is_shared(each.peer.address)
-            if is_shared and each.peer is link.peer:
+            is_shared = each.peer.address == link.peer.address and self.peers.is_shared(
+                link.peer.address
+            )
+            if is_shared:
                 trials.append(self._new_link(each.peer, link.metadata))
             if connect and (is_shared or each.pinged_s is not None):
                 trials.append(self._new_link(self.peers.connect(each.peer.address), link.metadata))

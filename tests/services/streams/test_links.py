@@ -1,0 +1,170 @@
+"""Heartbeats, waits, watches, chunks and the window, between the SDK and a served peer."""
+
+import asyncio
+
+import pytest
+from gaia.batch.v1.batch_pb2 import StreamCallsRequest
+from gaia.task.v1 import task_pb2
+from gaia.task.v1.task_pb2_grpc import TaskServiceStub
+
+from gaia_grpc.client import Client
+from gaia_grpc.client.calls import _stream, _window
+from gaia_grpc.errors import UnauthenticatedError, UnavailableError
+from gaia_grpc.services.batches import stream as served
+from tests.support.patience import PATIENCE_S
+from tests.support.secure_peer import serve_school
+from tests.support.served_peer import eventually, serve_peer
+from tests.support.streamed_calls import (
+    cancel,
+    hide_others,
+    merged_of,
+    message_of,
+    raw_stream,
+    stream_of,
+    streaming,
+)
+
+
+async def test_a_heartbeat_names_the_peer_and_its_present_health():
+    async with serve_peer() as peer:
+        stream, status = await raw_stream(peer), peer.node.status()
+        for writable in (False, True):
+            peer.node.set_status(writable=writable)
+            await stream.write(StreamCallsRequest(ping=True))
+            found = (await stream.read()).heartbeat
+            assert (found.node_id, found.cluster_id) == (status.node_id, status.cluster_id)
+            assert found.writable == writable
+
+
+async def test_a_link_pings_only_for_an_overdue_attempt():
+    async with serve_peer() as peer, streaming(peer) as client:
+        [link] = client.connection._supervisor._links
+        peer.node.answers.clear()
+        call, last_s = asyncio.create_task(client.tasks.enqueue("slow")), link.heartbeat_s
+        await eventually(lambda: link.heartbeat_s > last_s)
+        peer.node.answers.set()
+        await call
+        await eventually(lambda: link.pinged_s is None)
+        assert link._judge(link.heartbeat_s + 3600) == float("inf")
+        assert link.pinged_s is None
+
+
+async def test_a_stall_of_the_client_is_not_silence_of_the_peer():
+    async with serve_peer() as peer, streaming(peer, timeout=300, attempt_timeout=300) as client:
+        [link] = client.connection._supervisor._links
+        peer.node.answers.clear()
+        call = asyncio.create_task(client.tasks.enqueue("slow"))
+        await eventually(lambda: bool(link.attempts))
+        link.ping()
+        now_s = asyncio.get_running_loop().time() + 20
+        link._judge(now_s)
+        assert not link.is_silent
+        for step in range(100):
+            link._judge(now_s + step / 10)
+        assert link.is_silent
+        peer.node.answers.set()
+        await call
+
+
+async def test_waits_do_not_stop_reading_and_end_with_their_caller_or_stream(monkeypatch):
+    monkeypatch.setattr(served, "MAX_OWED", 2)
+    async with serve_peer() as peer, streaming(peer) as client:
+        await client.locks.acquire("a", owner="first")
+        waits = [
+            asyncio.create_task(client.locks.acquire("a", owner=name, request_id=name, wait=60))
+            for name in "bcde"
+        ]
+        await eventually(lambda: peer.port.calls.running == 4)
+        assert len(stream_of(client.connection).sent) == 4
+        await client.tasks.enqueue("beside")
+        await cancel(waits[0])
+        async with asyncio.timeout(30):  # before the waits end by themselves
+            await eventually(lambda: peer.port.calls.running == 3)
+            other = await raw_stream(peer)
+            await other.write(message_of(*[task_pb2.WatchTasksRequest()] * 2, call_ids=[1, 1]))
+            await eventually(lambda: peer.port.calls.streams == 1)
+            other.cancel()
+            await client.close()
+            await eventually(lambda: not peer.port.calls.is_busy)
+        await eventually(lambda: not peer.port.calls.budget.unsent_bytes)
+
+
+@pytest.mark.parametrize("size", [served.SMALL_BYTES, 2 * served.CHUNK_BYTES, 1 << 20])
+async def test_a_large_response_comes_in_chunks_only_on_request(size):
+    payload = bytes(number % 251 for number in range(size))
+    async with serve_peer() as peer, streaming(peer) as client:
+        task_id = (await client.tasks.enqueue("large", payload)).task_id
+        found = await asyncio.gather(*(client.tasks.get(task_id) for _ in range(3)))
+        assert [each.task.payload for each in found] == [payload] * 3
+        for accepts in (False, True):
+            stream = await raw_stream(peer)
+            request = task_pb2.GetTaskRequest(task_id=task_id)
+            await stream.write(message_of(request, accepts_chunks=accepts))
+            assert len((await stream.read()).chunk) == accepts * served.SMALL_BYTES
+            stream.cancel()
+        await eventually(lambda: not peer.port.calls.budget.unsent_bytes)
+
+
+async def test_a_watch_that_nobody_reads_ends_and_resumes_without_a_gap(monkeypatch):
+    monkeypatch.setattr(_stream, "MAX_UNREAD", 2)
+    async with serve_peer() as peer, streaming(peer) as client, asyncio.timeout(PATIENCE_S):
+        task_id = (await client.tasks.enqueue("watched")).task_id
+        async with client.tasks.watch(task_id=task_id, interval=0.1) as watch:
+            while (await watch.next()).kind != task_pb2.WATCH_KIND_COMPLETE:
+                pass
+            await eventually(lambda: not peer.port.calls.streams)
+            await client.tasks.cancel(task_id)
+            assert (await watch.next()).task.state == task_pb2.TASK_STATE_CANCELLED
+            assert watch.reconnects
+
+
+@pytest.mark.parametrize(("size", "fitting"), [(0, 4), (2 * _window.MIN_CALL_BYTES, 2)])
+async def test_calls_beyond_the_window_wait_and_are_never_sent_late(monkeypatch, size, fitting):
+    monkeypatch.setattr(_window, "WINDOW_BYTES", 4 * _window.MIN_CALL_BYTES)
+    async with serve_peer() as peer, streaming(peer) as client:
+        peer.node.answers.clear()
+        calls = [asyncio.create_task(client.tasks.enqueue("a", bytes(size))) for _ in range(9)]
+        await eventually(lambda: peer.port.calls.running >= fitting)
+        with pytest.raises(UnavailableError, match="too many earlier calls"):
+            await client.tasks.enqueue("late", timeout=0.05)
+        await client.tasks.stats()  # another method has a window of its own
+        assert peer.port.calls.running == fitting
+        await cancel(calls.pop())
+        peer.node.answers.set()
+        await asyncio.gather(*calls)
+        assert [each.task_type async for each in client.tasks.list()] == ["a"] * 8
+        assert not any(vars(client.connection._supervisor.windows).values())
+
+
+async def test_retries_after_an_unknown_outcome_stay_on_a_stream():
+    async with serve_peer() as peer, streaming(peer) as client:
+        peer.node.answers.clear()
+        calls = asyncio.gather(*(client.tasks.enqueue("once") for _ in range(20)))
+        await eventually(lambda: bool(merged_of(peer)))
+        (lost := stream_of(client.connection)).close()
+        await eventually(lambda: stream_of(client.connection) not in (lost, None))
+        await eventually(lambda: len(stream_of(client.connection).sent) == 20)
+        peer.node.answers.set()
+        ids = {each.task_id for each in await calls}
+        assert {each.task_id async for each in client.tasks.list()} == ids
+
+
+async def test_a_stub_without_the_clients_token_does_not_borrow_that_of_the_stream():
+    async with serve_school() as peer:
+        hide_others(peer)
+        async with Client.connect(peer.address, connect_timeout=0) as client:
+            client.peer().signed = lambda metadata: (*metadata, ("authorization", "Bearer pat"))
+            await eventually(lambda: stream_of(client.connection) is not None)
+            await client.tasks.stats()
+            bare, request = TaskServiceStub(client.peer().channel), task_pb2.GetQueueStatsRequest()
+            with pytest.raises(UnauthenticatedError):
+                await client.call(lambda _: bare.GetQueueStats, request)
+
+
+@pytest.mark.parametrize("fault", ["breaks", "buffers"])
+async def test_calls_get_through_a_proxy_that_passes_no_stream_of_calls(monkeypatch, fault):
+    monkeypatch.setattr(served.CallStream, "_give", lambda _: 1 / 0 if fault == "breaks" else None)
+    async with serve_peer() as peer:
+        hide_others(peer)
+        async with Client.connect(peer.address, attempt_timeout=0.3) as client:
+            assert len({(await client.tasks.enqueue("a")).task_id for _ in range(3)}) == 3
