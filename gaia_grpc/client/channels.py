@@ -41,8 +41,8 @@ SILENT_S = 2.0
 the load of a slow peer worse."""
 HEALTH_CHECK_S = 5.0
 """For so long after the loss of a peer, a load balancer may still give it calls."""
-# Deprecated, and without effect.
 NEW_CONNECTION_S = 2.0
+# Deprecated, and without effect.
 RENEW_EVERY_S = 0.5
 MAX_REPLACED = 4
 
@@ -257,7 +257,7 @@ class PeerSet:
     # --- new connections to the same address ---
 
     def renew(self, peer: Peer) -> None:
-        """Deprecated: replaces a connection, as the SDK does by itself."""
+        """Gives later calls a new connection to the same address."""
         if self._peers[peer.address] is peer:
             self._replace(self.connect(peer.address))
 
@@ -279,15 +279,15 @@ class PeerSet:
             look[1].cancel()
         return True
 
-    def look_anew(self, address: str, *, max_age_s: float) -> asyncio.Task[Statuses]:
+    def look_anew(
+        self, address: str, *, max_age_s: float, timeout_s: float = NEW_CONNECTION_S
+    ) -> asyncio.Task[Statuses]:
         """Like `look_at`, but on new connections: one for each peer that may be at the address."""
-        return self._share(address, lambda: self._look_anew(address), max_age_s)
+        return self._share(address, lambda: self._look_anew(address, timeout_s), max_age_s)
 
-    async def _look_anew(self, address: str) -> Statuses:
+    async def _look_anew(self, address: str, timeout_s: float) -> Statuses:
         count = self.members if self.is_shared(address) else 1
-        return await asyncio.gather(
-            *(self._ask_anew(address, CHECK_TIMEOUT_S) for _ in range(count))
-        )
+        return await asyncio.gather(*(self._ask_anew(address, timeout_s) for _ in range(count)))
 
     async def _ask_anew(self, address: str, timeout_s: float) -> Status | None:
         peer = self.connect(address)

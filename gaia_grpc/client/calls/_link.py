@@ -66,6 +66,10 @@ class Link:
         return self._silent_s > self._max_silent_s
 
     @property
+    def is_busy(self) -> bool:
+        return self._loop.time() < self.peer._busy_until_s.get(self._node_id, -math.inf)
+
+    @property
     def is_suspect(self) -> bool:
         return self._is_overdue and (self.is_silent or not self.is_writable)
 
@@ -195,8 +199,7 @@ class Link:
 
     def _judge(self, now_s: float) -> float:
         """Expires attempts, and pings for those that are overdue; returns when to check again."""
-        is_busy = now_s < self.peer._busy_until_s.get(self._node_id, -math.inf)
-        next_s, size_bytes = math.inf, 0
+        is_busy, next_s, size_bytes = self.is_busy, math.inf, 0
         patience_s = MIN_PATIENCE_S if now_s < self._doubted_until_s else math.inf
         for each in self.attempts:
             size_bytes += each.size_bytes

@@ -18,6 +18,8 @@ TRACING = "opentelemetry.instrumentation.grpc"
 LARGE_BYTES = 32 << 10
 """A larger request is an RPC of its own, so that it does not block the stream."""
 LARGE_RESPONSES = ("ClaimTasks", "GetTask", "ListTasks", "ListAnswers", "Export")
+RENEWALS = ("/Heartbeat", "/ExtendClaim", "/RenewLock")
+"""These calls can't wait for the end of a large response."""
 
 BATCHED = frozenset({*groups.METHODS, metrics_pb2.PublishMetricsRequest})
 """Peers merge these calls. Up to version 0.6.0, their streams carry no others."""

@@ -51,7 +51,7 @@ class Attempt:
     size_bytes: int = 0
     is_sent: bool = False
     is_large: bool = False
-    """Whether it is a plain RPC that may block the connection, and shows no progress."""
+    """Whether it may block the connection without any chunk that shows progress."""
     moved_to: str = ""
 
     # Only on a stream:

@@ -98,6 +98,9 @@ class Supervisor:
     def note_failure(self, link: Link, step: Next) -> tuple[str, bool]:
         """Returns the next address to try, and whether it has not failed just before."""
         peers, peer, now_s = self.peers, link.peer, self.loop.time()
+        if link.is_busy and link.is_open and step is Next.SILENT_PEER:
+            peers.renew(peer)  # the large response keeps the old connection
+            return peer.address, True
         link.doubt()
         if peers.is_shared(peer.address) and link.is_open and not link.has_heartbeats:
             self.retire(link)  # no heartbeat will tell of the peer behind this stream
@@ -175,7 +178,8 @@ class Supervisor:
         for attempt in sorted(attempts, key=lambda each: (each.is_large, each.began_s)):
             if attempt.is_large and is_silent:
                 # It may block the heartbeats itself, and would do the same at any other peer.
-                look = peers.look_anew(peer.address, max_age_s=MAX_PATIENCE_S)
+                timeout_s = MAX_PATIENCE_S / 2 + 6 * better.peer._round_trip_s
+                look = peers.look_anew(peer.address, max_age_s=timeout_s, timeout_s=timeout_s)
                 if not peers.shows_failure(await asyncio.shield(look), attempt.began_s):
                     await asyncio.sleep(MAX_PATIENCE_S)
                     return

@@ -14,6 +14,7 @@ from google.protobuf.message import Message
 from gaia_grpc.client.calls._link import MAX_PATIENCE_S, Link
 from gaia_grpc.client.calls._methods import (
     LARGE_BYTES,
+    RENEWALS,
     Method,
     may_be_large,
     may_wait,
@@ -155,6 +156,9 @@ class UnaryCall(Operation):
             call.method, call.request = method.path, request.SerializeToString()
             call.may_wait, call.waits = may_wait(request), self._waits
             call.size_bytes = 0 if self._waits else self._size_bytes
+            call.is_large = not link.has_heartbeats and may_be_large(request)
+            if method.path.endswith(RENEWALS):
+                call.deadline_s = call.ends_s
             stream.start(call)
             data = await self.wait(link, call)
             answered = True
@@ -181,6 +185,8 @@ class UnaryCall(Operation):
         self._abandoned.append(rpc.cancel)
         attempt.ends_s = attempt.deadline_s = math.inf  # gRPC ends it
         attempt.size_bytes, attempt.is_large = self._size_bytes, may_be_large(request)
+        if self._waits and link.pings_any_peer:
+            attempt.patience_s /= 4  # each retry may reach the same frozen peer
         await self.wait(link, attempt, rpc)
         self._abandoned.pop()
         response = await rpc

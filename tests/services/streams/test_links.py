@@ -9,8 +9,10 @@ from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
 from gaia_grpc.client import Client
 from gaia_grpc.client.calls import _stream, _window
+from gaia_grpc.client.retry import Next
 from gaia_grpc.errors import UnauthenticatedError, UnavailableError
 from gaia_grpc.services.batches import stream as served
+from gaia_grpc.testing.network import Network
 from tests.support.patience import PATIENCE_S
 from tests.support.secure_peer import serve_school
 from tests.support.served_peer import eventually, serve_peer
@@ -19,6 +21,7 @@ from tests.support.streamed_calls import (
     hide_others,
     merged_of,
     message_of,
+    open_stream,
     raw_stream,
     stream_of,
     streaming,
@@ -168,3 +171,27 @@ async def test_calls_get_through_a_proxy_that_passes_no_stream_of_calls(monkeypa
         hide_others(peer)
         async with Client.connect(peer.address, attempt_timeout=0.3) as client:
             assert len({(await client.tasks.enqueue("a")).task_id for _ in range(3)}) == 3
+
+
+@pytest.mark.slow
+async def test_a_slow_response_outlasts_its_attempt_and_renewals_pass_it():
+    async with serve_peer() as peer, streaming(peer) as near:
+        task_id = (await near.tasks.enqueue("large", bytes(1 << 20))).task_id
+        session_id = (await peer.register()).session_id
+        with Network() as network:
+            address = network.link("app", "peer", peer.address)
+            network.limit("peer", ["app"], 400_000)
+            async with Client.connect(address, attempt_timeout=1, timeout=PATIENCE_S) as client:
+                await open_stream(client.connection)
+                first, attempts = client.peer(), []
+                request = task_pb2.GetTaskRequest(task_id=task_id)
+                get = client.call(
+                    lambda at: at.tasks.GetTask, request, before_attempt=attempts.append
+                )
+                large, [link] = asyncio.create_task(get), client.connection._supervisor._links
+                await eventually(lambda: link.is_busy)
+                client.connection._supervisor.note_failure(link, Next.SILENT_PEER)
+                assert client.peer() is not first
+                await client.sessions.heartbeat(session_id)
+                assert len((await large).task.payload) == 1 << 20
+                assert len(attempts) == 1
