@@ -41,8 +41,8 @@ SILENT_S = 2.0
 the load of a slow peer worse."""
 HEALTH_CHECK_S = 5.0
 """For so long after the loss of a peer, a load balancer may still give it calls."""
-NEW_CONNECTION_S = 2.0
 # Deprecated, and without effect.
+NEW_CONNECTION_S = 2.0
 RENEW_EVERY_S = 0.5
 MAX_REPLACED = 4
 
@@ -279,15 +279,27 @@ class PeerSet:
             look[1].cancel()
         return True
 
-    def look_anew(
-        self, address: str, *, max_age_s: float, timeout_s: float = NEW_CONNECTION_S
-    ) -> asyncio.Task[Statuses]:
+    def look_anew(self, address: str, *, max_age_s: float) -> asyncio.Task[Statuses]:
         """Like `look_at`, but on new connections: one for each peer that may be at the address."""
-        return self._share(address, lambda: self._look_anew(address, timeout_s), max_age_s)
+        return self._share(address, lambda: self._look_anew(address), max_age_s)
 
-    async def _look_anew(self, address: str, timeout_s: float) -> Statuses:
-        count = self.members if self.is_shared(address) else 1
-        return await asyncio.gather(*(self._ask_anew(address, timeout_s) for _ in range(count)))
+    async def _look_anew(self, address: str) -> Statuses:
+        """On a busy line all responses are late, so the first sets the time for the others."""
+        now_s, count = (
+            asyncio.get_running_loop().time,
+            self.members if self.is_shared(address) else 1,
+        )
+        began_s, found = now_s(), list[Status | None]()
+
+        async def ask() -> None:
+            found.append(await self._ask_anew(address, 3 * CHECK_TIMEOUT_S))
+            if not limit.expired():
+                limit.reschedule(now_s() + max(CHECK_WAIT_S, 2 * (now_s() - began_s)))
+
+        with suppress(TimeoutError):
+            async with asyncio.timeout(CHECK_TIMEOUT_S) as limit:
+                await asyncio.gather(*(ask() for _ in range(count)), return_exceptions=True)
+        return found + [None] * (count - len(found))
 
     async def _ask_anew(self, address: str, timeout_s: float) -> Status | None:
         peer = self.connect(address)

@@ -82,7 +82,13 @@ class Link:
     def add(self, attempt: Attempt) -> None:
         """Watches an attempt, until its owner deletes it from `attempts`."""
         self.attempts[attempt], self.was_used, self.is_idle = None, True, False
-        self._check_by(min(attempt.began_s + attempt.patience_s, attempt.ends_s))
+        overdue_s = attempt.began_s + attempt.patience_s
+        if overdue_s < self._due_s or attempt.ends_s < self._due_s:
+            self._check_by(min(overdue_s, attempt.ends_s))
+
+    def note_round_trip(self, attempt: Attempt) -> None:
+        """A round trip takes no longer than an attempt that has its response."""
+        self.peer._round_trip_s = min(self.peer._round_trip_s, self._loop.time() - attempt.began_s)
 
     def doubt(self) -> None:
         """Checks the peer after a failure, although no attempt may ever become overdue."""
@@ -117,6 +123,8 @@ class Link:
 
     def _on_message(self, message: StreamCallsResponse) -> None:
         self._silent_s = 0.0
+        if self.stream and (ids := message.call_ids) and (last := self.stream.sent.get(ids[-1])):
+            self.note_round_trip(last)
         if message.chunk_call_id:
             self.peer._busy_until_s[self._node_id] = self._loop.time() + MAX_PATIENCE_S
         if message.HasField("heartbeat"):

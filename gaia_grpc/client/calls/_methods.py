@@ -18,7 +18,7 @@ TRACING = "opentelemetry.instrumentation.grpc"
 LARGE_BYTES = 32 << 10
 """A larger request is an RPC of its own, so that it does not block the stream."""
 LARGE_RESPONSES = ("ClaimTasks", "GetTask", "ListTasks", "ListAnswers", "Export")
-RENEWALS = ("/Heartbeat", "/ExtendClaim", "/RenewLock")
+RENEWALS = ("Heartbeat", "ExtendClaim", "RenewLock")
 """These calls can't wait for the end of a large response."""
 
 BATCHED = frozenset({*groups.METHODS, metrics_pb2.PublishMetricsRequest})
@@ -43,6 +43,7 @@ class Method(NamedTuple):
     """Returns it from a `Peer`."""
     is_batched: bool
     has_wait: bool
+    is_renewal: bool
 
 
 @cache
@@ -58,6 +59,7 @@ def streamed_method(request_type: Any) -> Method | None:
                     attrgetter(f"{_STUBS[name]}.{each.name}"),
                     request_type in BATCHED,
                     "wait" in request.fields_by_name,
+                    each.name in RENEWALS,
                 )
     return None
 

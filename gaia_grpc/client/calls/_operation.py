@@ -112,7 +112,7 @@ class Operation(ABC):
         # gRPC knows of a lost connection before this loop does. A call that was never sent must
         # not end with an unknown outcome.
         ready = grpc.ChannelConnectivity.READY
-        if not stream.gathered and link.peer.channel.get_state() is not ready:
+        if link.peer.channel.get_state() is not ready:
             self.supervisor.retire(link)
             return None
         return stream

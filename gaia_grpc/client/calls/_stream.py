@@ -276,5 +276,5 @@ def rpc_error(code: grpc.StatusCode, text: str, *trailers: Any) -> grpc.aio.AioR
 
 def _timeout_ms(call: Attempt) -> int:
     """Rounds a long timeout down, since a peer merges only calls with equal timeouts."""
-    timeout_ms = 0 if call.unread else max(round((call.ends_s - call.began_s) * 1000), 1)
+    timeout_ms = 0 if call.unread else int((call.ends_s - call.began_s) * 1000) + 1
     return timeout_ms - timeout_ms % 100 if timeout_ms > 1000 else timeout_ms

@@ -89,7 +89,7 @@ class Supervisor:
     def note_leader(self, link: Link, address: str, *, redirects: bool = False) -> None:
         """Prefers the leader that a peer has named, unless it is silent from here."""
         peers = self.peers
-        if address and address != peers.preferred.address:
+        if address and address != peers._preferred:
             known = self._current.get((peers.get(address), link.metadata))
             if known is None or not known.is_silent:
                 # A peer that redirects does not forward, so the leader has to be asked itself.
@@ -128,7 +128,7 @@ class Supervisor:
                 known = [self._link(peers.get(each), link.metadata) for each in peers.addresses]
                 if now_s >= trial_s:
                     trial_s = now_s + min(MIN_PATIENCE_S + (now_s - began_s) / 4, MAX_PATIENCE_S)
-                    self._add_trials(trials, link, known, link.pings_any_peer or now_s >= connect_s)
+                    self._add_trials(trials, link, known, now_s >= connect_s)
                 for each in (link, *known, *trials):
                     each.ping()
                 await asyncio.sleep(min(max((now_s - began_s) / 4, TICK_S), MAX_PATIENCE_S / 2))
@@ -151,14 +151,15 @@ class Supervisor:
             if each.heartbeat_s > -math.inf or len(trials) >= MAX_TRIALS:
                 trials.remove(each)
                 self._close_link(each)
-        for each in known:
-            is_shared = each.peer.address == link.peer.address and self.peers.is_shared(
-                link.peer.address
-            )
-            if is_shared:
-                trials.append(self._new_link(each.peer, link.metadata))
-            if connect and (is_shared or each.pinged_s is not None):
-                trials.append(self._new_link(self.peers.connect(each.peer.address), link.metadata))
+        peers, address = self.peers, link.peer.address
+        addresses = [each.peer.address for each in known if connect and each.pinged_s is not None]
+        if link.pings_any_peer and link.is_silent:
+            # With a fixed number, round robin could give each retry to the same frozen peer.
+            addresses = [address] * random.randint(2, peers.members + 1)
+        elif peers.is_shared(address):
+            trials.append(self._new_link(peers.get(address), link.metadata))
+            addresses += [address] if connect and address not in addresses else []
+        trials += [self._new_link(peers.connect(each), link.metadata) for each in addresses]
 
     async def _move(self, link: Link, better: Link) -> None:
         """Prefers `better`, and makes the attempts of the connection's suspect links retry."""
@@ -178,8 +179,7 @@ class Supervisor:
         for attempt in sorted(attempts, key=lambda each: (each.is_large, each.began_s)):
             if attempt.is_large and is_silent:
                 # It may block the heartbeats itself, and would do the same at any other peer.
-                timeout_s = MAX_PATIENCE_S / 2 + 6 * better.peer._round_trip_s
-                look = peers.look_anew(peer.address, max_age_s=timeout_s, timeout_s=timeout_s)
+                look = peers.look_anew(peer.address, max_age_s=MAX_PATIENCE_S)
                 if not peers.shows_failure(await asyncio.shield(look), attempt.began_s):
                     await asyncio.sleep(MAX_PATIENCE_S)
                     return

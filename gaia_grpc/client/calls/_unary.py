@@ -14,7 +14,6 @@ from google.protobuf.message import Message
 from gaia_grpc.client.calls._link import MAX_PATIENCE_S, Link
 from gaia_grpc.client.calls._methods import (
     LARGE_BYTES,
-    RENEWALS,
     Method,
     may_be_large,
     may_wait,
@@ -63,7 +62,7 @@ class UnaryCall(Operation):
         self._timeout_s, self._attempt_s = timeout_s, attempt_s
         self.deadline_s = self.supervisor.loop.time() + max(timeout_s, MIN_ATTEMPT_S)
         windows = self.supervisor.windows
-        key = self.caller.metadata, type(self._request), self._waits
+        key = hash((self.caller.metadata, type(self._request), self._waits))
         size = max(self._size_bytes, MIN_WAIT_BYTES if self._waits else MIN_CALL_BYTES)
         if must_wait := not windows.try_acquire(key, size):
             try:
@@ -105,16 +104,18 @@ class UnaryCall(Operation):
 
     async def attempt(self) -> Any:
         supervisor, method = self.supervisor, self._method
-        is_background = may_wait(self._request)
+        is_background = self._is_background = may_wait(self._request)
         if is_background or self._waits:
             self.patience_s = MAX_PATIENCE_S
         share = supervisor.share if is_background and not self._is_retry else None
         link = self.link = supervisor.choose(self.caller.metadata, None, share)
-        if not link.is_open or not supervisor.peers.may_call(link.peer):
+        if not supervisor.peers.may_call(link.peer):
             await supervisor.peers.require(link.peer)
             self.caller.require_open()
         if method is not None and self._wants_stream(link, method):
-            stream = await self.open_stream(link, self._attempt_s)
+            stream = link.stream
+            if not (stream and stream.gathered):  # else a call of this moment has checked it
+                stream = await self.open_stream(link, self._attempt_s)
             if stream and (link.has_heartbeats or self._suits_older_peer(method)):
                 return await self._send_on(link, stream, method)
         return await self._send_alone(link)
@@ -154,10 +155,10 @@ class UnaryCall(Operation):
             if self._before_attempt is not None:
                 self._before_attempt(request)
             call.method, call.request = method.path, request.SerializeToString()
-            call.may_wait, call.waits = may_wait(request), self._waits
+            call.may_wait, call.waits = self._is_background, self._waits
             call.size_bytes = 0 if self._waits else self._size_bytes
             call.is_large = not link.has_heartbeats and may_be_large(request)
-            if method.path.endswith(RENEWALS):
+            if method.is_renewal:
                 call.deadline_s = call.ends_s
             stream.start(call)
             data = await self.wait(link, call)
@@ -169,7 +170,7 @@ class UnaryCall(Operation):
                 self._abandoned.append(partial(stream.cancel, call))
             elif not answered:
                 stream.cancel(call)
-        self._succeeded(link, call.began_s, stream.leader_address)
+        self.supervisor.note_leader(link, stream.leader_address)
         return method.response.FromString(data)
 
     async def _send_alone(self, link: Link) -> Any:
@@ -179,7 +180,7 @@ class UnaryCall(Operation):
         assign_request_id(request)
         if self._before_attempt is not None:
             self._before_attempt(request)
-        if may_wait(request):
+        if self._is_background:
             request.may_wait = False  # only a stream can end that wait
         rpc = self._stub(link.peer)(request, timeout=timeout_s, metadata=self.caller.metadata)
         self._abandoned.append(rpc.cancel)
@@ -190,13 +191,9 @@ class UnaryCall(Operation):
         await self.wait(link, attempt, rpc)
         self._abandoned.pop()
         response = await rpc
-        self._succeeded(link, attempt.began_s, leader_hint(await rpc.trailing_metadata()))
+        link.note_round_trip(attempt)
+        self.supervisor.note_leader(link, leader_hint(await rpc.trailing_metadata()))
         return response
-
-    def _succeeded(self, link: Link, began_s: float, leader: str) -> None:
-        peer = link.peer
-        peer._round_trip_s = min(peer._round_trip_s, self.supervisor.loop.time() - began_s)
-        self.supervisor.note_leader(link, leader)
 
 
 def assign_request_id(request: Message) -> str:

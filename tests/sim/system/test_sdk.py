@@ -1,0 +1,17 @@
+"""Distant clients of the SDK make progress while their peer or their connection fails."""
+
+import json
+
+import pytest
+
+from tests.sim.system.test_system import FAST, run
+
+
+@pytest.mark.parametrize(
+    ("fault", "has_balancer"),
+    [("freeze", False), ("partition", False), ("late_requests", False), ("late_requests", True)],
+)
+def test_a_distant_client_moves_on(fault, has_balancer):
+    plan = {"client_round_trip_s": 0.3, "seconds": 40, "users": ["sdk_locks", "lessons"]}
+    plan |= {"faults": [fault], "has_balancer": has_balancer}
+    assert f"fault {fault}" in run("--strict", "--seeds", "2", "--plan", json.dumps(FAST | plan))
