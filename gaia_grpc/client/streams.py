@@ -1,9 +1,7 @@
 """Server streams that continue at another peer after a failure.
 
-`ResumableStream` opens the stream, notices silence, and changes to another peer after any failure
-that is not a rejection. Its owner makes the request for each connect. No message is lost: if the
-caller is cancelled or its time is up, the pending read stays, since cancelling it would end the
-whole RPC.
+`ResumableStream` reconnects through `calls/_reader.py`, and its owner makes each request. If the
+caller is cancelled or its time is up, the pending read stays, so no message is lost.
 """
 
 from __future__ import annotations

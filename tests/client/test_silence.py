@@ -14,6 +14,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.client import Client, silence
 from gaia_grpc.client.calls._link import Link
 from gaia_grpc.errors import OutcomeUnknownError
+from gaia_grpc.testing.network import Network
 from tests.client.conftest import Connect
 from tests.client.fake_peer import Context, FakePeer, never
 from tests.support.patience import PATIENCE_S
@@ -207,17 +208,25 @@ async def test_a_call_stays_longer_at_each_further_peer(peers, connect):
     assert 2 <= sum(len(peer.of("EnqueueTask")) for peer in peers) <= 4
 
 
-async def test_waits_all_leave_a_silent_peer(peers, connect):
+@pytest.mark.slow
+async def test_the_waits_of_a_distant_client_all_leave_a_silent_peer(peers):
     stopped, other = peers
-    client = await connect(stopped, other)
 
     async def grant(request, context):
         return AcquireLockResponse(acquired=True)
 
     stopped.answers = {"AcquireLock": never, "GetStatus": never}
     other.answers, other.status.writable = {"AcquireLock": grant}, True
-    waits = [client.locks.acquire(f"l{n}", owner="a", wait=2 * PATIENCE_S) for n in range(50)]
-    assert all(each.acquired for each in await asyncio.wait_for(asyncio.gather(*waits), PATIENCE_S))
+    with Network() as network:
+        addresses = [network.link("app", each.address, each.address) for each in peers]
+        for each in peers:
+            network.delay(each.address, "app", 0.3)
+        async with Client.connect(addresses, discover_peers=False) as client:
+            waits = [
+                client.locks.acquire(f"l{n}", owner="a", wait=2 * PATIENCE_S) for n in range(50)
+            ]
+            responses = await asyncio.wait_for(asyncio.gather(*waits), PATIENCE_S)
+    assert len(stopped.of("AcquireLock")) == sum(each.acquired for each in responses) == 50
 
 
 async def test_the_deprecated_watch_still_tells_a_response_from_silence(peers, connect):
