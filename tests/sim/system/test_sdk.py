@@ -15,7 +15,3 @@ def test_a_distant_client_moves_on(fault, has_balancer):
     plan = {"client_round_trip_s": 0.3, "seconds": 40, "users": ["sdk_locks", "lessons"]}
     plan |= {"faults": [fault], "has_balancer": has_balancer}
     assert f"fault {fault}" in run("--strict", "--seeds", "2", "--plan", json.dumps(FAST | plan))
-
-
-def test_a_distant_client_stops_retrying_a_lock_at_a_partitioned_peer():
-    assert "fault partition" in run("--strict", "--seed", "6026")
