@@ -133,11 +133,13 @@ async def dead_connection(world, draw, peer):
 
 
 @fault
-async def forgotten_connections(world, draw, _):
-    """A firewall has lost its table of a worker's connections."""
-    worker = draw.choice([each for each in world.clients if "worker" in each.name])
-    with _held([end for each in worker.sockets for end in (each, each.other)]):
-        yield f"all connections of {worker.name} are silently dead", ""
+async def forgotten_connection(world, draw, _):
+    """A firewall has forgotten one connection of each worker. Calls on the others succeed."""
+    workers = [each for each in world.clients if "worker" in each.name and each.sockets]
+    chosen = [draw.choice(each.sockets) for each in workers]
+    with _held([end for each in chosen for end in (each, each.other)]):
+        yield f"connections are silently dead: {', '.join(map(str, chosen))}", ""
+        await asyncio.sleep(world.plan.max_wait_s + 6)  # until a new task would be overdue
 
 
 @fault

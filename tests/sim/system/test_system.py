@@ -65,7 +65,7 @@ def test_a_slow_cluster_replaces_its_leader(slowness):
 
 def test_a_waiting_claim_leaves_a_silently_dead_connection():
     assert "silently dead" in simulate(
-        3181, faults=["forgotten_connections"], users=["two_schools"], seconds=60
+        3181, faults=["forgotten_connection"], users=["two_schools"], seconds=80
     )
 
 
