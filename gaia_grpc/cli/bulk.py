@@ -9,7 +9,7 @@ import typer
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.ask import ask
-from gaia_grpc.cli.compaction import compact_all
+from gaia_grpc.cli.compaction import erase_expired_tasks, erase_tasks
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
@@ -17,7 +17,7 @@ from gaia_grpc.cli.output import counted, print_json, print_note
 from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.task_view import parse_state
 from gaia_grpc.client._bulk import update_all
-from gaia_grpc.errors import ConfigError, GaiaError, UnavailableError
+from gaia_grpc.errors import ConfigError, GaiaError
 
 COUNT_TIMEOUT_S = 60.0
 DONE = {"cancel": "cancelled", "requeue": "requeued", "delete": "deleted"}
@@ -84,6 +84,8 @@ def run_bulk(
     done = ask(cluster, lambda peer: peer.tasks.BulkUpdateTasks, request, COUNT_TIMEOUT_S)
     if school := SCHOOL.get():
         print_note(f"only tasks whose account is {school} match, not all that this school enqueued")
+    if verb == "delete" and not (dry_run or done.count):
+        erase_expired_tasks(cluster)
     if tasks.task_id and not done.count:
         raise ConfigError(f"{tasks.task_id} is unfinished or unknown, or the options exclude it")
     matching = counted(done.count, "task")
@@ -145,8 +147,5 @@ def delete_tasks(
         task_type, state, error_type, older_than, newer_than, account, fair_key, task_id
     )
     done = run_bulk(cluster, "delete", tasks, dry_run=dry_run, yes=yes, json_output=json_output)
-    if done.applied_index and (left := compact_all(cluster, done.applied_index)):
-        raise UnavailableError(
-            f"deleted, but some disks still hold the tasks: {'; '.join(left)}. Each peer erases "
-            "them by itself once it has caught up"
-        )
+    if done.applied_index:
+        erase_tasks(cluster, done.applied_index)
