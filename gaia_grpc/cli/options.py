@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Coroutine, Iterable
+from collections.abc import Callable, Coroutine, Iterable, Iterator
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Any, TypeVar
@@ -82,15 +82,19 @@ def _restore_transport(before: str | None) -> None:
         os.environ[TRANSPORT] = before
 
 
+def walk_commands(command: Any, path: str = "") -> Iterator[tuple[str, Any]]:
+    """Yields a command and all below it, each with its words, like `tasks policy put`."""
+    yield path, command
+    for name, below in getattr(command, "commands", {}).items():
+        yield from walk_commands(below, f"{path} {name}".lstrip())
+
+
 def add_beside_cluster(command: Any, pattern: Callable[..., None]) -> None:
     """Adds the options of `pattern` to all commands below `command` that have `--cluster`."""
     app = typer.Typer(add_completion=False)
     app.command()(pattern)
     options = typer.main.get_command(app).params
-    waiting = [command]
-    while waiting:
-        each = waiting.pop()
-        waiting += getattr(each, "commands", {}).values()
+    for _, each in walk_commands(command):
         if any(known.name == "cluster" for known in each.params):
             each.params.extend(options)
 
