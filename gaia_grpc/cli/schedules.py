@@ -11,8 +11,15 @@ from gaia_grpc.cli import task_options
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import duration_text, parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
-from gaia_grpc.cli.output import ListByDefault, print_cut_off, print_json, print_table, time_text
-from gaia_grpc.client._schedules import missed_runs_of
+from gaia_grpc.cli.output import (
+    ListByDefault,
+    print_cut_off,
+    print_json,
+    print_note,
+    print_table,
+    time_text,
+)
+from gaia_grpc.client._schedules import missed_runs_of, step_warning
 
 app = typer.Typer(
     help="Create tasks at intervals or by a cron expression.",
@@ -87,6 +94,8 @@ def put_schedule(
     )
     request = task_pb2.PutScheduleRequest(schedule=schedule)
     _show(ask(cluster, lambda peer: peer.tasks.PutSchedule, request).schedule, json_output)
+    if warning := step_warning(cron):
+        print_note(f"warning: {warning}")
 
 
 @app.command("pause")

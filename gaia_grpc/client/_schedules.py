@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import logging
+import re
 from collections.abc import AsyncIterator
 from typing import Literal
 
@@ -13,6 +15,30 @@ from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 from gaia_grpc.client.task_specs import new_tasks, optional_duration
 from gaia_grpc.errors import InvalidArgumentError
+
+LOG = logging.getLogger("gaia_grpc.schedules")
+_STEP_FIELDS = (
+    ("minute", 60, "hour", 60),
+    ("hour", 3_600, "day", 24),
+    ("day", 86_400, "month", 31),
+)
+"""The first fields of a cron expression: unit, its seconds, period, and units in that period."""
+
+
+def step_warning(cron: str) -> str:
+    """Returns a warning if a step such as `*/90` is not the interval that it looks like."""
+    for word, (unit, unit_s, period, length) in zip(cron.split(), _STEP_FIELDS, strict=False):
+        found = re.fullmatch(r"(?:\*|[0-9]+|0-59|0-23|1-31)/0*([1-9][0-9]{0,8})", word)
+        step = int(found[1]) if found else 1
+        # No step divides every month, so only one that exceeds them all is surely a mistake.
+        is_misleading = step > length if unit == "day" else length % step != 0
+        if is_misleading:
+            return (
+                f"`{word}` does not mean every {step} {unit}s, because cron restarts the count "
+                f"each {period}; for that interval use `--every {step}{unit[0]}`, or "
+                f"`every={step * unit_s}` in the SDK"
+            )
+    return ""
 
 
 def missed_runs_of(word: str) -> task_pb2.MissedRuns.ValueType:
@@ -63,6 +89,8 @@ class SchedulesApi:
             allow_overlap=allow_overlap,
             missed_runs=missed_runs_of(missed_runs),
         )
+        if warning := step_warning(cron):
+            LOG.warning("schedule %r: %s", name, warning)
         request = task_pb2.PutScheduleRequest(schedule=schedule, request_id=request_id)
         return await self._connection.call(
             lambda peer: peer.tasks.PutSchedule, request, timeout=timeout

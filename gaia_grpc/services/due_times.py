@@ -18,6 +18,7 @@ from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.errors import FieldViolation
+from gaia_grpc.services.cron_dialects import other_option, translate
 
 FIELDS = ("minute", "hour", "day-of-month", "month", "day-of-week")
 """As cronsim names them in its errors."""
@@ -40,8 +41,8 @@ TIMES_PER_TURN = 50
 def check_times(schedule: task_pb2.Schedule) -> Iterator[FieldViolation]:
     if schedule.HasField("interval") == bool(schedule.cron):
         yield FieldViolation("schedule.cron", "or an interval is required, but not both")
-    elif schedule.cron and (wrong := _cron_error(ALIASES.get(schedule.cron, schedule.cron))):
-        yield FieldViolation("schedule.cron", f"{wrong}; {EXAMPLE}")
+    elif schedule.cron and (wrong := _cron_error(schedule.cron)):
+        yield FieldViolation("schedule.cron", _advice(schedule.cron) or f"{wrong}; {EXAMPLE}")
     if schedule.time_zone and not schedule.cron:
         yield FieldViolation("schedule.time_zone", "goes only with cron")
     try:
@@ -52,7 +53,17 @@ def check_times(schedule: task_pb2.Schedule) -> Iterator[FieldViolation]:
         )
 
 
+def _advice(expression: str) -> str:
+    equivalent = translate(expression)
+    if equivalent == expression or _cron_error(equivalent):
+        return other_option(expression)
+    return f"is not supported in this form: write `{equivalent}`"
+
+
 def _cron_error(expression: str) -> str:
+    expression = ALIASES.get(expression, expression)
+    if expression.startswith("@"):
+        return f"is none of {', '.join(ALIASES)}"
     words = list(re.finditer(r"\S+", expression))
     if len(words) != len(FIELDS):
         return f"has {len(words)} fields, but needs 5: {', '.join(FIELDS)}"

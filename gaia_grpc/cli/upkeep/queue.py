@@ -2,13 +2,23 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from contextlib import suppress
+
+from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.task_view import pause_text
 from gaia_grpc.cli.upkeep.finding import Finding
-from gaia_grpc.errors import GaiaError, UnimplementedError
+from gaia_grpc.client import Client
+from gaia_grpc.errors import GaiaError, NotFoundError, UnimplementedError
+
+FINISHED = (
+    task_pb2.TASK_STATE_COMPLETED,
+    task_pb2.TASK_STATE_FAILED,
+    task_pb2.TASK_STATE_CANCELLED,
+)
 
 
 async def check_queue(addresses: Sequence[str], timeout_s: float) -> list[Finding]:
@@ -21,14 +31,14 @@ async def check_queue(addresses: Sequence[str], timeout_s: float) -> list[Findin
                 texts.append(f"{name} is {pause_text(pause)}; `gaia tasks resume {name}` ends that")
             with suppress(UnimplementedError):  # peers of an older version
                 async for each in client.schedules.list():
-                    name, why, last = each.name, each.status.stop_reason, each.status.last_task_id
+                    name, why = each.name, each.status.stop_reason
                     if why:
                         texts.append(f"the schedule {name} is stopped, as {why}: put or delete it")
                     elif each.status.paused:
                         texts.append(
                             f"the schedule {name} is paused: `gaia schedules resume {name}`"
                         )
-                    elif last and last in each.status.last_skip_reason:
+                    elif last := await _blocking_task(client, each.status):
                         texts.append(
                             f"the schedule {name} skipped its last run, because {last} was "
                             f"unfinished: see `gaia tasks explain {last}`, or cancel that task"
@@ -36,3 +46,12 @@ async def check_queue(addresses: Sequence[str], timeout_s: float) -> list[Findin
     except GaiaError as error:
         texts.append(f"not checked: {error.message}")
     return [Finding("queue", True, text, warning=True) for text in texts]
+
+
+async def _blocking_task(client: Client, status: task_pb2.ScheduleStatus) -> str:
+    """Returns the id of the task that caused the last skip, if it is still unfinished."""
+    if named := re.search(r"\bt-[0-9]+", status.last_skip_reason):
+        with suppress(NotFoundError):
+            if (await client.tasks.get(named[0])).task.state not in FINISHED:
+                return named[0]
+    return ""
