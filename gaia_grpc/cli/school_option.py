@@ -6,15 +6,25 @@ settings are changed.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextvars import ContextVar
+from functools import wraps
 from typing import Annotated, Any
 
 import typer
 
-from gaia_grpc.cli.options import add_beside_cluster
+from gaia_grpc.cli.options import add_beside_cluster, walk_commands
+from gaia_grpc.cli.output import print_note
 
 SCHOOL: ContextVar[str | None] = ContextVar("school", default=None)
 """That of the running command."""
+SHARED_CHANGES = {
+    "locks release": "locks",
+    "tasks policy delete": "task policies",
+    "tasks policy put": "task policies",
+    "worker": "workers",
+}
+"""The commands that affect all schools of a cell, and what the schools share."""
 
 
 def _take(school_id: str | None) -> None:
@@ -40,3 +50,16 @@ def _pattern(
 def add_option(command: Any) -> None:
     """Adds `--school` to a command and all below it."""
     add_beside_cluster(command, _pattern)
+    for path, each in walk_commands(command, command.name):
+        if path in SHARED_CHANGES:
+            each.callback = _with_note(each.callback, SHARED_CHANGES[path])
+
+
+def _with_note(callback: Callable[..., object], shared: str) -> Callable[..., object]:
+    @wraps(callback)
+    def run(**options: object) -> object:
+        if school := SCHOOL.get():
+            print_note(f"this applies to all schools in the cell of {school}: they share {shared}")
+        return callback(**options)
+
+    return run
