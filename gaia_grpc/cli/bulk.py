@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
+import os
+import shlex
 import sys
 from typing import Annotated
 
@@ -13,10 +16,11 @@ from gaia_grpc.cli.compaction import erase_expired_tasks, erase_tasks
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
-from gaia_grpc.cli.output import counted, print_json, print_note
+from gaia_grpc.cli.output import counted, print_json, print_note, printable
 from gaia_grpc.cli.school_option import SCHOOL
-from gaia_grpc.cli.task_view import parse_state
+from gaia_grpc.cli.task_view import parse_state, state_text
 from gaia_grpc.client._bulk import update_all
+from gaia_grpc.common.credentials import VARIABLE
 from gaia_grpc.errors import ConfigError, GaiaError
 
 COUNT_TIMEOUT_S = 60.0
@@ -35,7 +39,7 @@ NewerOption = Annotated[
 ]
 AccountOption = Annotated[str | None, typer.Option("--account", help="Only tasks of this account.")]
 FairKeyOption = Annotated[str | None, typer.Option("--fair-key", help="Only this fair key.")]
-DryRunOption = Annotated[bool, typer.Option("--dry-run", help="Only count the matching tasks.")]
+DryRunOption = Annotated[bool, typer.Option("--dry-run", help="Only show what would happen.")]
 YesOption = Annotated[bool, typer.Option("--yes", help="Do not ask before acting on a filter.")]
 
 
@@ -48,6 +52,7 @@ def make_filter(
     account: str | None,
     fair_key: str | None,
     task_id: str | None = None,
+    cancel_id: int | None = None,
 ) -> task_pb2.TaskFilter:
     # An unset shell variable would otherwise widen the filter.
     if "" in (task_type, state, error_type, account, fair_key, task_id):
@@ -61,6 +66,7 @@ def make_filter(
         account=account or "",
         fair_key=fair_key or "",
         task_id=task_id or "",
+        cancel_id=cancel_id or 0,
     )
 
 
@@ -82,13 +88,11 @@ def run_bulk(
         action=action, filter=tasks, reason=reason, dry_run=True
     )
     done = ask(cluster, lambda peer: peer.tasks.BulkUpdateTasks, request, COUNT_TIMEOUT_S)
-    if school := SCHOOL.get():
-        print_note(f"only tasks whose account is {school} match, not all that this school enqueued")
     if verb == "delete" and not (dry_run or done.count):
         erase_expired_tasks(cluster)
     if tasks.task_id and not done.count:
         raise ConfigError(f"{tasks.task_id} is unfinished or unknown, or the options exclude it")
-    matching = counted(done.count, "task")
+    matching = _effect(done, "fail")
     if not dry_run and done.count:
         if not yes and not sys.stdin.isatty():
             raise ConfigError(f"this would {verb} {matching}: add --yes")
@@ -100,14 +104,44 @@ def run_bulk(
         print_json(done)
     elif dry_run:
         print(f"would {verb} {matching}")
+        _show_examples(done)
     else:
-        print(f"{DONE[verb]} {counted(done.count, 'task')}")
+        print(f"{DONE[verb]} {_effect(done, 'failed')}")
+        if done.cancel_id:
+            print(_undo_advice(cluster, done.cancel_id))
     if not done.count and verb == "delete":
         print_note("only finished tasks can be deleted: cancel unfinished ones first")
     if done.skipped:
-        print_note(f"skipped {counted(done.skipped, 'task')}: requeue their dependencies first")
-        raise typer.Exit(1)
+        skipped = f"{'would skip' if dry_run else 'skipped'} {counted(done.skipped, 'task')}"
+        print_note(f"{skipped}: requeue their dependencies first")
+        if not dry_run:
+            raise typer.Exit(1)
     return done
+
+
+def _effect(done: task_pb2.BulkUpdateTasksResponse, fail: str) -> str:
+    others = f" and {fail} {counted(done.dependents, 'dependent task')}" if done.dependents else ""
+    return counted(done.count, "task") + others
+
+
+def _show_examples(done: task_pb2.BulkUpdateTasksResponse) -> None:
+    for task in done.examples:
+        words = (task.task_id, task.task_type, state_text(task), task.school_id)
+        print(printable("  " + "  ".join(filter(None, words))))
+    if 0 < len(done.examples) < done.count:
+        print(f"  and {done.count - len(done.examples):,} more")
+
+
+def _undo_advice(cluster: str, cancel_id: int) -> str:
+    """The id is valid only in its cell, so the command must reach the same one."""
+    words = ["gaia", "tasks", "requeue", "--cancel-id", str(cancel_id)]
+    if cluster != os.environ.get("GAIA_CLUSTER", DEFAULT_CLUSTER):
+        words += ["--cluster", cluster]
+    if credentials := os.environ.get(VARIABLE):
+        words += ["--credentials", credentials]
+    if school := SCHOOL.get():
+        words += ["--school", school]
+    return f"to undo: {shlex.join(words)}"
 
 
 async def _update(
@@ -120,11 +154,20 @@ async def _update(
     hidden = not sys.stderr.isatty()
     with Progress(*columns, console=Console(stderr=True), transient=True, disable=hidden) as bar:
         line = bar.add_task(verb, total=total)
+        cancel_id = 0
+
+        def advance(step: task_pb2.BulkUpdateTasksResponse) -> None:
+            nonlocal cancel_id
+            cancel_id = step.cancel_id
+            bar.advance(line, step.count)
+
         try:
             async with connect(cluster) as client:
-                return await update_all(client.connection, request, lambda n: bar.advance(line, n))
-        except GaiaError:
+                return await update_all(client.connection, request, advance)
+        except (GaiaError, asyncio.CancelledError):
             print_note(f"stopped after {bar.tasks[0].completed:,.0f} of {total:,}; run it again")
+            if cancel_id:
+                print_note(_undo_advice(cluster, cancel_id))
             raise
 
 

@@ -73,8 +73,7 @@ FailedOption = Annotated[
     bool,
     typer.Option(
         "--failed",
-        help="All dead letters that match --type and --error-type, of all schools. "
-        "Does not ask first.",
+        help="All dead letters that match --type and --error-type. Does not ask first.",
     ),
 ]
 DependentsOption = Annotated[
@@ -82,6 +81,16 @@ DependentsOption = Annotated[
     typer.Option(
         "--with-dependents",
         help="Also requeue the tasks that failed because they depend on these.",
+    ),
+]
+CancelIdOption = Annotated[
+    int | None,
+    typer.Option(
+        "--cancel-id",
+        min=1,
+        max=(1 << 63) - 1,
+        metavar="ID",
+        help="Undo the bulk cancel that printed this id.",
     ),
 ]
 IdsArgument = Annotated[
@@ -100,6 +109,7 @@ def requeue_tasks(
     newer_than: bulk.NewerOption = None,
     account: bulk.AccountOption = None,
     fair_key: bulk.FairKeyOption = None,
+    cancel_id: CancelIdOption = None,
     dry_run: bulk.DryRunOption = False,
     yes: bulk.YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -109,28 +119,25 @@ def requeue_tasks(
 
     If a task can't be requeued, the command says why, continues with the others and exits with 1.
     """
-    if failed and (school := SCHOOL.get()):
-        # ListTasks, which finds the dead letters, is not restricted to a school.
-        raise ConfigError(
-            "--failed does not go with --school or GAIA_SCHOOL: it would also requeue other "
-            f"schools' tasks. Use --state failed for the tasks whose account is {school}, or name "
-            "the tasks. For the failed tasks of all schools, give --cluster and no school"
-        )
     if failed and dry_run and not (task_ids or with_dependents):
         failed, state = False, state or "failed"
     if task_ids or failed:  # scripts for 0.5.0 may pass empty values
         task_type, error_type = task_type or None, error_type or None
     tasks = bulk.make_filter(
-        task_type, state, error_type, older_than, newer_than, account, fair_key
+        task_type, state, error_type, older_than, newer_than, account, fair_key, cancel_id=cancel_id
     )
     if not (task_ids or failed or with_dependents):
         bulk.run_bulk(cluster, "requeue", tasks, dry_run=dry_run, yes=yes, json_output=json_output)
         return
-    if bool(task_ids) == failed:
+    if not (task_ids or failed):
+        raise ConfigError(
+            "--with-dependents goes with ids or --failed; --cancel-id covers dependents by itself"
+        )
+    if task_ids and failed:
         raise ConfigError("name the tasks, or all dead letters with --failed (not both)")
     if task_ids and (tasks.ListFields() or dry_run):
         raise ConfigError("a filter and --dry-run do not go with ids of tasks")
-    if state or older_than or newer_than or account or fair_key or dry_run:
+    if state or older_than or newer_than or account or fair_key or cancel_id or dry_run:
         raise ConfigError("for these options, write --state failed instead of --failed")
     named = task_ids or []
     if len(named) == 1:
@@ -159,7 +166,8 @@ async def _list_dead_letters(
 ) -> list[task_pb2.Task]:
     found: list[task_pb2.Task] = []
     async for task in client.tasks.list(state=task_pb2.TASK_STATE_FAILED, task_type=task_type):
-        if error_type in ("", task.last_error_type):
+        is_own = SCHOOL.get() in (None, task.school_id or task.account)
+        if is_own and error_type in ("", task.last_error_type):
             found.append(task)
         if len(found) == most:
             break

@@ -143,7 +143,7 @@ def pause_type(
     )
     pause = ask(cluster, lambda peer: peer.tasks.PauseTaskType, request).pause
     (print_json if json_output else show_pause)(pause)
-    _warn_of_other_schools()
+    _warn_of_other_schools(pause)
     by_type = task_pb2.GetQueueStatsRequest(by_type=True)
     types = ask(cluster, lambda peer: peer.tasks.GetQueueStats, by_type).types
     if all(each.task_type != task_type for each in types):
@@ -161,13 +161,14 @@ def resume_type(
     if json_output:
         print_json(pause)
     else:
-        print(f"{pause.task_type} is resumed")
-    _warn_of_other_schools()
+        school = f" for {pause.school_id}" if pause.school_id else ""
+        print(printable(f"{pause.task_type} is resumed{school}"))
+    _warn_of_other_schools(pause)
 
 
-def _warn_of_other_schools() -> None:
-    if school := SCHOOL.get():
-        print_note(f"this applies to all schools in the cell of {school}: they share the queue")
+def _warn_of_other_schools(pause: task_pb2.TaskTypePause) -> None:
+    if (school := SCHOOL.get()) and not pause.school_id:
+        print_note(f"this applies to all schools in the cell of {school}, until its upgrade")
 
 
 def show_pause(pause: task_pb2.TaskTypePause) -> None:

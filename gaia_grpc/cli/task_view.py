@@ -30,7 +30,7 @@ def show_task(task: task_pb2.Task, json_output: bool) -> None:
         (
             ("task_id", task.task_id),
             ("type", task.task_type),
-            ("state", enum_word(task_pb2.TaskState.Name, task.state, "TASK_STATE")),
+            ("state", state_text(task)),
             ("priority", task.priority),
             ("affinity", task.affinity),
             ("retries", retries_text(task, " of ")),
@@ -69,9 +69,15 @@ def parse_state(word: str) -> task_pb2.TaskState.ValueType:
         raise ConfigError(f"--state: {word!r} is not {STATES}") from error
 
 
+def state_text(task: task_pb2.Task) -> str:
+    word = enum_word(task_pb2.TaskState.Name, task.state, "TASK_STATE")
+    return f"{word} (paused)" if task.HasField("pause") else word
+
+
 def pause_text(pause: task_pb2.TaskTypePause) -> str:
     end = f" until {time_text(pause.end_time)}" if pause.HasField("end_time") else ""
-    return f"paused since {time_text(pause.start_time)}{end} UTC: {pause.reason}"
+    school = f" for {pause.school_id}" if pause.school_id else ""
+    return f"paused{school} since {time_text(pause.start_time)}{end} UTC: {pause.reason}"
 
 
 def retries_text(task: task_pb2.Task, between: str) -> str:
@@ -90,6 +96,10 @@ def usage_text(usage: Usage) -> str:
 def _optional_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
     """Returns rows for fields that only few tasks have."""
     rows: list[tuple[str, object]] = []
+    if task.school_id:
+        rows.append(("school", task.school_id))
+    if task.HasField("pause"):
+        rows.append(("pause", pause_text(task.pause)))
     if task.HasField("deadline_time"):
         rows.append((f"deadline ({LOG_TIME}, UTC)", time_text(task.deadline_time)))
     if task.depends_on:

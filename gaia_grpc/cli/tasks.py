@@ -35,7 +35,14 @@ from gaia_grpc.cli.output import (
     printable,
 )
 from gaia_grpc.cli.task_output import show_output
-from gaia_grpc.cli.task_view import STATES, parse_state, retries_text, show_task, usage_text
+from gaia_grpc.cli.task_view import (
+    STATES,
+    parse_state,
+    retries_text,
+    show_task,
+    state_text,
+    usage_text,
+)
 from gaia_grpc.client.task_results import result_of
 from gaia_grpc.errors import ConfigError
 
@@ -73,7 +80,7 @@ def list_tasks(
             (
                 task.task_id,
                 task.task_type,
-                enum_word(task_pb2.TaskState.Name, task.state, "TASK_STATE"),
+                state_text(task),
                 task.priority,
                 task.affinity,
                 retries_text(task, "/"),

@@ -24,13 +24,15 @@ def task_filter(
     account: str | None = None,
     fair_key: str | None = None,
     task_id: TaskRef | None = None,
+    cancel_id: int | None = None,
 ) -> task_pb2.TaskFilter:
     """Returns a filter for `cancel_all`, `requeue_all` and `delete_all`.
 
     A task must match all that is set. Its age counts from its creation. An empty string raises
-    `ValueError`, since it would silently widen the filter.
+    `ValueError`, since it would silently widen the filter. With the `cancel_id` of a response of
+    `cancel_all`, `requeue_all` undoes exactly that cancel.
     """
-    if "" in (task_type, error_type, account, fair_key, task_id):
+    if "" in (task_type, error_type, account, fair_key, task_id) or cancel_id == 0:
         raise ValueError("a value of the filter is empty: fill it in, or leave it out")
     return task_pb2.TaskFilter(
         task_type=task_type or "",
@@ -41,25 +43,27 @@ def task_filter(
         account=account or "",
         fair_key=fair_key or "",
         task_id=task_id_of(task_id) if task_id else "",
+        cancel_id=cancel_id or 0,
     )
 
 
 async def update_all(
     connection: Connection,
     request: task_pb2.BulkUpdateTasksRequest,
-    on_step: Callable[[int], object] = lambda count: None,
+    on_step: Callable[[task_pb2.BulkUpdateTasksResponse], object] = lambda step: None,
 ) -> task_pb2.BulkUpdateTasksResponse:
-    """Makes all steps of a bulk action; returns their sums. `on_step` gets each step's count."""
-    count = skipped = 0
+    """Makes all steps of a bulk action; returns their sums. `on_step` gets each response."""
+    count = skipped = dependents = 0
     while True:
         request.request_id = ""
         step: task_pb2.BulkUpdateTasksResponse = await connection.call(
             lambda peer: peer.tasks.BulkUpdateTasks, request
         )
-        on_step(step.count + step.skipped)
+        on_step(step)
+        dependents += step.dependents
         count, skipped = count + step.count, skipped + step.skipped
         if request.dry_run or not step.next_page_token:
-            step.count, step.skipped = count, skipped
+            step.count, step.skipped, step.dependents = count, skipped, dependents
             return step
         request.page_token = step.next_page_token
 
@@ -73,7 +77,8 @@ class BulkActions(TaskReads):
     ) -> task_pb2.BulkUpdateTasksResponse:
         """Cancels the unfinished tasks that match a `task_filter` and exist now.
 
-        The response's `count` says how many. With `dry_run` they are only counted.
+        The response's `count` says how many, and `dependents` how many others fail with them.
+        With `dry_run` they are only counted.
         """
         request = task_pb2.BulkUpdateTasksRequest(
             action=task_pb2.BULK_ACTION_CANCEL,

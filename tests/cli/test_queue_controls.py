@@ -37,7 +37,9 @@ def test_a_pause_is_shown_by_the_policies_the_explanation_and_the_doctor(gaia, c
 def test_a_bulk_action_asks_first_and_covers_only_what_it_has_counted(gaia, client, monkeypatch):
     client.tasks.enqueue_batch(["bad"] * 70)
     cancel = ("tasks", "cancel", "--type", "bad")
-    assert gaia(*cancel, "--dry-run")[:2] == (0, "would cancel 70 tasks\n")
+    first, *examples, last = gaia(*cancel, "--dry-run")[1].splitlines()
+    assert (first, last) == ("would cancel 70 tasks", "  and 65 more")
+    assert [line.split()[1:] for line in examples] == [["bad", "pending"]] * 5
     code, _, error = gaia(*cancel)
     assert (code, "cancel 70 tasks: add --yes" in error) == (2, True)
     replies = [True, False]
@@ -49,7 +51,7 @@ def test_a_bulk_action_asks_first_and_covers_only_what_it_has_counted(gaia, clie
     monkeypatch.setattr(sys.stdin, "isatty", lambda: True)
     monkeypatch.setattr(bulk.typer, "confirm", confirm)
     assert gaia(*cancel)[:2] == (1, "")
-    assert gaia(*cancel)[:2] == (0, "cancelled 71 tasks\n")
+    assert gaia(*cancel)[1].startswith("cancelled 71 tasks\n")
     requeued = gaia("tasks", "requeue", "--type", "bad", "--state", "cancelled", "--yes", "--json")
     assert json.loads(requeued[1])["count"] == "71"
 
@@ -87,24 +89,35 @@ def test_a_requeue_for_a_school_never_covers_the_tasks_of_another(gaia, client, 
             assert gaia("budgets", "set", account, "5")[0] == 0
             with pytest.raises(TaskFailedError):
                 client.tasks.result(client.tasks.enqueue("shared", account=account, max_retries=0))
-    for more in ((), ("--dry-run",), ("--with-dependents",), ("--type", "shared", "--yes")):
-        code, printed, error = gaia("tasks", "requeue", "--failed", "--school", "oak", *more)
-        assert (code, printed, "--state failed" in error) == (2, "", True)
     monkeypatch.setenv("GAIA_SCHOOL", "oak")
-    assert gaia("tasks", "requeue", "--failed")[0] == 2
-    assert dead() == ["elm", "elm", "oak"]
-    _, printed, note = gaia("tasks", "requeue", "--state", "failed", "--dry-run")
-    assert (printed, "whose account is oak" in note) == ("would requeue 1 task\n", True)
-    assert gaia("tasks", "requeue", "--state", "failed", "--yes")[1] == "requeued 1 task\n"
+    assert dead() == ["oak"]
+    assert gaia("tasks", "requeue", "--failed", "--dry-run")[1].startswith("would requeue 1 task\n")
+    assert gaia("tasks", "requeue", "--failed")[1] == "requeued 1 of 1 task\n"
+    monkeypatch.delenv("GAIA_SCHOOL")
     assert dead() == ["elm", "elm"]
 
 
-def test_a_pause_for_a_school_warns_that_it_applies_to_all_schools(gaia):
+def test_list_and_get_show_the_pause_of_a_school(gaia):
+    oak = ("--school", "oak")
     assert gaia("schools", "put", "oak")[0] == 0
-    for school in ((), ("--school", "oak")):
-        for command in (("pause", "common", "--reason", "a bug"), ("resume", "common")):
-            code, _, note = gaia("tasks", *command, *school)
-            assert (code, "all schools" in note) == (0, bool(school))
+    own, _ = (gaia("tasks", "enqueue", "common", *school)[1].split()[0] for school in (oak, ()))
+    assert "paused for oak" in gaia("tasks", "pause", "common", "--reason", "a bug", *oak)[1]
+    rows = gaia("tasks", "list", "--type", "common")[1].splitlines()[1:]
+    assert ["pending (paused)" in row for row in rows] == [True, False]
+    assert "a bug" in gaia("tasks", "get", own)[1]
+    assert "gaia tasks resume common --school oak" in gaia("doctor")[1]
+    assert "name the school" in gaia("tasks", "resume", "common")[2]
+    assert gaia("tasks", "resume", "common", *oak) == (0, "common is resumed for oak\n", "")
+
+
+def test_a_bulk_cancel_prints_the_command_that_undoes_it(gaia, client):
+    client.tasks.cancel(client.tasks.enqueue("draft"))
+    client.tasks.enqueue_batch(["draft", new_task("notice", depends_on="#0")])
+    cancel = ("tasks", "cancel", "--type", "draft")
+    assert "would cancel 1 task and fail 1 dependent task" in gaia(*cancel, "--dry-run")[1]
+    done, undo = gaia(*cancel, "--yes")[1].splitlines()
+    assert done == "cancelled 1 task and failed 1 dependent task"
+    assert gaia(*undo.removeprefix("to undo: gaia").split(), "--yes")[1] == "requeued 2 tasks\n"
 
 
 def test_a_requeue_says_what_it_has_skipped(gaia, client):

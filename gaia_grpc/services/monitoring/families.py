@@ -118,8 +118,9 @@ def _of_queue(stats: task_pb2.GetQueueStatsResponse) -> Iterator[Metric]:
             tasks.add_metric([OTHER_TYPES, state], count)
     yield tasks
     paused = _labelled("gaia_task_type_paused", "1 while a type of tasks is paused", "type")
-    counts = {each.task_type: 1 for each in stats.pauses[:MOST_TYPES]}
-    yield _by_label(paused, {**counts, OTHER_TYPES: len(stats.pauses) - len(counts)})
+    names = sorted({each.task_type for each in stats.pauses})
+    counts = dict.fromkeys(names[:MOST_TYPES], 1)
+    yield _by_label(paused, {**counts, OTHER_TYPES: len(names) - len(counts)})
     yield _gauge("gaia_claims_waiting", "Callers that wait for a task", stats.waiting_claims)
     for name, text, count in (
         ("gaia_tasks_enqueued", "Tasks ever added", stats.enqueued_total),

@@ -137,6 +137,12 @@ TASK_CONTROL_LEVEL: Final = 26
 """Types of tasks can be paused, and tasks changed in bulk or created by schedules."""
 OUTPUT_LEVEL: Final = 26
 """An attempt can write output."""
+TASK_SCHOOL_LEVEL: Final = 27
+"""A task records its school, which has its own idempotency keys and pauses."""
+UNDO_LEVEL: Final = 27
+"""A task records the bulk cancel that ended it."""
+SCHEDULE_BACKLOG_LEVEL: Final = 27
+"""Missed runs of a schedule stay due, and a schedule keeps its owner."""
 SHARED_WAITS_LEVEL: Final = 27
 """The attempts of a request share its wait, and say how long they need to accept a grant."""
 

@@ -1,7 +1,7 @@
 """Keeps a call that names a school within it, in open and in secure clusters.
 
-It narrows the call's `Sight`, which the tables obey. Tasks, sessions, locks and operational alerts
-belong to no school: the schools of a cell share them.
+It narrows the call's `Sight`, which the tables obey. The schools of a cell share workers, locks
+and operational alerts, and may read each other's tasks.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 Apply knows no calendar. A timer marks a schedule as due, and the leader then proposes a RunSchedule
 with the times (services/schedule_runner.py). That command names the revision that it was computed
-from, so a repeated or late one does nothing.
+from, so a repeated or late one does nothing. A due time stays due until `checked_time` passes it.
 
 A record is only replaced as a whole: a protobuf message that is changed in place keeps the memory
 of all its old strings.
@@ -10,6 +10,7 @@ of all its old strings.
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from copy import deepcopy
@@ -22,6 +23,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.state.access.record import OPERATOR
 from gaia_grpc.state.access.table import AccessTable
 from gaia_grpc.state.base import page_tokens, refusal, topics
+from gaia_grpc.state.base.commands import SCHEDULE_BACKLOG_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
@@ -37,6 +39,9 @@ MAX_DUE_AT_ONCE: Final = 50
 MAX_AGE_MS: Final = 60_000
 RETRY_MS: Final = 10_000
 """A run that finds the queue full is retried after this time."""
+LATE_MS: Final = 60_000
+"""A run that is later counts as missed."""
+OUTAGE_TEXT: Final = "the cluster was not available at the due time"
 TIMER: Final = "schedule"
 KEY_SCOPE: Final = "(schedules)"
 """Stands for the principal in idempotency keys. No principal can have this name."""
@@ -57,6 +62,7 @@ class ScheduleTable:
             self._records, lambda _, record: record.SerializeToString(deterministic=True)
         )
         context.timers.register(TIMER, self._mark_due)
+        tasks.open_runs.on_idle = self._continue
         self.parts: Sequence[Part] = (records_section("schedule", self._frozen, self._load),)
         self.commands: Mapping[str, CommandHandler] = {
             "put_schedule": self.put,
@@ -79,23 +85,38 @@ class ScheduleTable:
         """Keeps `checked_time` unless the due times change, so that a deployment loses no run."""
         context, name = self._context, self._full_name(body.name)
         self._tasks.check_template(_spec(body.task), "schedule.task")
-        old = self._changeable(name) if name in self._records else None
+        old = self._records.get(name)
+        keeps_owner = False
+        if old is not None and self._has_backlog and old.owner != context.owner:
+            keeps_owner = context.secure and not self._owner_fault(old, context.now_ms)
+            is_same = _digest(body) in (_digest(old.schedule), old.owner_digest)
+            if not is_same:
+                self._changeable(name)
+            elif keeps_owner and not self._may_change(old):
+                return self._result(old)  # another replica of the owner's app has started
+        elif old is not None:
+            self._changeable(name)
         if old is None and len(self._records) >= MAX_SCHEDULES:
             message = f"there may be {MAX_SCHEDULES} schedules; delete one first"
             raise refusal.full("TOO_MANY_SCHEDULES", message)
         record = ScheduleRecord(schedule=body, owner=context.owner)
         record.schedule.name, status = name, record.schedule.status
         status.CopyFrom(old.schedule.status if old else task_pb2.ScheduleStatus())
-        status.created_by = context.principal
+        if old is not None and keeps_owner:
+            record.owner, record.owner_digest = old.owner, old.owner_digest or _digest(old.schedule)
+        else:
+            status.created_by = context.principal
         if old is None or _timing(old.schedule) != _timing(body):
             status.checked_time.FromMilliseconds(context.now_ms)
+        else:
+            record.is_behind = old.is_behind
         self._replace(record, AT_ONCE_MS)
         return self._result(record)
 
     def set_paused(self, body: task_pb2.SetSchedulePausedRequest) -> command_pb2.CommandResult:
         record = self._changeable(body.name)
         if (status := record.schedule.status).paused != body.paused:
-            status.paused = body.paused
+            status.paused, record.is_behind = body.paused, False
             status.checked_time.FromMilliseconds(self._context.now_ms)
             self._replace(record, AT_ONCE_MS)
         return self._result(record)
@@ -125,27 +146,57 @@ class ScheduleTable:
         return command_pb2.CommandResult(done=command_pb2.Done())
 
     def _run(self, record: ScheduleRecord, body: command_pb2.RunSchedule) -> int:
-        """Creates the tasks or counts them as skipped; returns the time of the next timer."""
+        """Creates, skips or postpones the runs; returns the time of the next timer."""
         status, now_ms = record.schedule.status, self._context.now_ms
-        reason = (self._stop_reason(record, now_ms) or self._overlap(record)) if body.due_ms else ""
-        if body.due_ms and not reason:
-            keys = [f"{body.name}@{timestamp(due_ms).ToJsonString()}" for due_ms in body.due_ms]
+        due, reason = body.due_ms[:], ""
+        waiting: list[int] = []
+        delay_reason = status.last_skip_reason if record.is_behind else OUTAGE_TEXT
+        if due and not (reason := self._stop_reason(record, now_ms)):
+            if blocking_id := self._blocking_id(record):
+                reason = f"{blocking_id} was unfinished"
+            if self._takes_turns(record, body):
+                due, waiting = ([], due) if blocking_id else (due[:1], due[1:])
+        if due and not reason:
+            keys = [f"{body.name}@{timestamp(due_ms).ToJsonString()}" for due_ms in due]
             try:
                 self._enqueue(record, keys)
             except Refused as error:
                 status.last_skip_reason = reason = error.refusal.message
                 if error.refusal.retry_after_ms:
+                    record.is_behind = self._has_backlog
                     return now_ms + RETRY_MS
-        if skipped := body.missed + (len(body.due_ms) if reason else 0):
+        skipped = body.missed + (len(due) if reason else 0)
+        if skipped or waiting:
             status.skipped_total += skipped
-            status.last_skip_reason = reason or "the cluster was not available at the due time"
-        status.checked_time.FromMilliseconds(body.checked_ms)
-        return body.next_ms
+            status.last_skip_reason = reason or delay_reason
+        record.is_behind = bool(waiting) or (record.is_behind and 0 < body.next_ms <= now_ms)
+        status.checked_time.FromMilliseconds(waiting[0] - 1 if waiting else body.checked_ms)
+        if not waiting:
+            return body.next_ms
+        if self._tasks.open_runs.oldest_id(body.name):
+            # Its end starts the next run. The timer only keeps the count of skipped runs current.
+            return max(body.next_ms, now_ms + LATE_MS)
+        return now_ms + RETRY_MS if reason else AT_ONCE_MS
+
+    def _takes_turns(self, record: ScheduleRecord, body: command_pb2.RunSchedule) -> bool:
+        """Whether these are missed runs, each of which waits until earlier tasks have finished."""
+        schedule, late_ms = record.schedule, self._context.now_ms - body.due_ms[0]
+        if schedule.allow_overlap or schedule.missed_runs == task_pb2.MISSED_RUNS_NONE:
+            return False
+        is_missed = record.is_behind or body.missed + len(body.due_ms) > 1 or late_ms > LATE_MS
+        return is_missed and self._has_backlog
+
+    def _continue(self, name: str) -> None:
+        record = self._records.get(name)
+        if record is not None and record.is_behind:
+            self._replace(deepcopy(record), AT_ONCE_MS)
 
     def _enqueue(self, record: ScheduleRecord, keys: Sequence[str]) -> command_pb2.CommandResult:
         specs = [_spec(record.schedule.task, key) for key in keys]
         with self._as_creator(record):
-            result = self._tasks.enqueue(command_pb2.EnqueueTasks(tasks=specs))
+            result = self._tasks.enqueue(
+                command_pb2.EnqueueTasks(tasks=specs), record.schedule.name
+            )
         record.schedule.status.last_task_id = result.tasks.tasks[-1].task_id
         record.schedule.status.runs_total += result.tasks.existing[:].count(False)
         return result
@@ -163,6 +214,10 @@ class ScheduleTable:
 
     # --- rules
 
+    @property
+    def _has_backlog(self) -> bool:
+        return self._context.feature_level >= SCHEDULE_BACKLOG_LEVEL
+
     def _full_name(self, name: str) -> str:
         prefix = self._prefix()
         return name if name.startswith(prefix) else prefix + name
@@ -176,27 +231,38 @@ class ScheduleTable:
         record = self._records.get(self._full_name(name))
         if record is None:
             raise refusal.not_found("schedule", name)
-        caller, owner = map(self._access.numbered, (self._context.owner, record.owner))
-        if caller and owner and caller is not owner and caller.role != OPERATOR:
+        if not self._may_change(record):
             message = "the schedule belongs to another principal"
             raise refused(refusal.PERMISSION_DENIED, "NOT_YOURS", message, transient=True)
         return deepcopy(record)
 
+    def _may_change(self, record: ScheduleRecord) -> bool:
+        caller, owner = map(self._access.numbered, (self._context.owner, record.owner))
+        return caller is None or owner is None or caller is owner or caller.role == OPERATOR
+
+    def _owner_fault(self, record: ScheduleRecord, now_ms: int) -> str:
+        owner = self._access.numbered(record.owner)
+        if owner is None:
+            return "its creator is not a principal of this cluster"
+        now_ms += self._context.calendar.token_lag_ms
+        if not any(each.alive(now_ms) for each in owner.credentials):
+            return f"its creator {owner.principal_id} has no valid token"
+        return ""
+
     def _stop_reason(self, record: ScheduleRecord, now_ms: int) -> str:
-        if self._context.secure:
-            owner = self._access.numbered(record.owner)
-            if owner is None:
-                return "its creator is not a principal of this cluster"
-            now_ms += self._context.calendar.token_lag_ms
-            if not any(each.alive(now_ms) for each in owner.credentials):
-                return f"its creator {owner.principal_id} has no valid token"
+        if self._context.secure and (fault := self._owner_fault(record, now_ms)):
+            return fault
         school_id = _school_of(record.schedule.name)
         return "its school has left" if school_id and not self._schools.is_open(school_id) else ""
 
-    def _overlap(self, record: ScheduleRecord) -> str:
-        last = self._tasks.find(task_id := record.schedule.status.last_task_id)
-        is_open = last is not None and last.state in OPEN_STATES
-        return f"{task_id} was unfinished" if is_open and not record.schedule.allow_overlap else ""
+    def _blocking_id(self, record: ScheduleRecord) -> str:
+        """A task from before `SCHEDULE_BACKLOG_LEVEL` is known only while it is the newest."""
+        schedule = record.schedule
+        if schedule.allow_overlap:
+            return ""
+        last = self._tasks.find(schedule.status.last_task_id)
+        last_id = last.task_id if last is not None and last.state in OPEN_STATES else ""
+        return self._tasks.open_runs.oldest_id(schedule.name) or last_id
 
     # --- queries
 
@@ -228,6 +294,8 @@ class ScheduleTable:
     def _shown(self, record: ScheduleRecord, now_ms: int, *, payload: bool) -> task_pb2.Schedule:
         schedule = deepcopy(record.schedule)
         schedule.status.stop_reason = self._stop_reason(record, now_ms)
+        if self._has_backlog:
+            schedule.status.blocking_task_id = self._blocking_id(record)
         if not payload:
             schedule.task.ClearField("payload")
         return schedule
@@ -268,6 +336,14 @@ class ScheduleTable:
 
 def _school_of(name: str) -> str:
     return name.rpartition("/")[0]
+
+
+def _digest(schedule: task_pb2.Schedule) -> bytes:
+    bare = deepcopy(schedule)
+    bare.ClearField("name")
+    bare.ClearField("status")
+    bare.missed_runs = bare.missed_runs or task_pb2.MISSED_RUNS_LATEST
+    return hashlib.sha256(bare.SerializeToString(deterministic=True)).digest()
 
 
 def _timing(schedule: task_pb2.Schedule) -> tuple[int, str, str]:

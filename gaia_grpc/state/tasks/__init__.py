@@ -5,13 +5,13 @@
     claims.py            ClaimTasks: takes tasks at once, or waits
     assignment.py        which session gets which task
     pending_index.py     the order of pending tasks, with lazy_heap.py and age.py (priority by age)
-    account_heaps.py     that order by account, for claims that must pass an account
     lines.py             tasks with a fair key, of which only the first is in that order
     metering.py          books each attempt: to its task, its session's limit and its account
     waits.py             the order of waiting claims
     endings.py           after a claim: retry, COMPLETED, FAILED; deadlines
     policies.py          retries, delays and timeouts of each task type
     pauses.py            task types that are paused
+    open_runs.py         the unfinished tasks of each schedule
     bulk.py              cancels, requeues and deletes tasks by a filter
     output.py            the output that an attempt writes and callers read
     dependencies.py      tasks that wait for others

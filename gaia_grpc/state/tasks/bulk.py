@@ -3,6 +3,9 @@
 The state keeps nothing about a bulk action. Its page token holds the range of task numbers that is
 left, and the log time at which it began. So it can continue at any peer, and a repeated step does
 not requeue a task that has failed again since.
+
+A dry run selects and skips tasks by the same functions. Its token also holds the tasks that it
+would have changed and that later tasks depend on.
 """
 
 from __future__ import annotations
@@ -17,10 +20,12 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import page_tokens, refusal
+from gaia_grpc.state.base.commands import UNDO_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import TaskEndings
 from gaia_grpc.state.tasks.record import (
+    BLOCKED,
     CANCELLED,
     FAILED,
     FINISHED_STATES,
@@ -36,6 +41,7 @@ from gaia_grpc.state.tasks.store import TaskStore
 MAX_CHANGED: Final = 50
 """Few enough that a write which arrives meanwhile hardly waits; `make bench ONLY=bulk`."""
 MAX_EXAMINED: Final = 1_000
+MAX_EXAMPLES: Final = 5
 CANCEL: Final = task_pb2.BULK_ACTION_CANCEL
 REQUEUE: Final = task_pb2.BULK_ACTION_REQUEUE
 STATES: Final[Mapping[int, tuple[State, ...]]] = {
@@ -44,7 +50,8 @@ STATES: Final[Mapping[int, tuple[State, ...]]] = {
     task_pb2.BULK_ACTION_DELETE: FINISHED_STATES,
 }
 _NO_SHARE: Final = Share()
-_RANGE: Final = re.compile("([0-9]{1,20}) ([0-9]{1,20}) ([0-9]{1,20})")
+_RANGE: Final = re.compile("([0-9]{1,20}) ([0-9]{1,20}) ([0-9]{1,20})(?: ([0-9]{1,18}))?")
+_CHANGED: Final = re.compile("([0-9]{1,20}):([0-9]{1,20})")
 
 
 @dataclass(slots=True)
@@ -54,6 +61,8 @@ class _Range:
     first: int
     last: int
     began_ms: int
+    cancel_id: int = 0
+    """The log index of the first step."""
 
 
 class BulkActions:
@@ -71,14 +80,22 @@ class BulkActions:
         self._dependencies = dependencies
         self._check_room = check_room
 
+    @property
+    def _has_undo(self) -> bool:
+        return self._context.feature_level >= UNDO_LEVEL
+
     def update(self, body: task_pb2.BulkUpdateTasksRequest) -> command_pb2.CommandResult:
         """Performs one step. A full queue ends it early, and refuses the next one."""
-        left = self._range(body, self._context.now_ms)
+        left = self._range(body, body.page_token, self._context.now_ms)
+        if body.action == CANCEL and self._has_undo:
+            left.cancel_id = left.cancel_id or self._context.index
+        dead_letters = self._store.totals.dead_letters
         step = task_pb2.BulkUpdateTasksResponse()
         for task in self._matching(body, left):
             if step.count + step.skipped == MAX_CHANGED or not self._context.work.has_room():
                 break
             if body.action == CANCEL:
+                self._store.note_cancel(task, left.cancel_id)
                 self._endings.cancel(task, body.reason)
             elif body.action == REQUEUE:
                 try:
@@ -87,28 +104,62 @@ class BulkActions:
                     if step.count:
                         break
                     raise
-                if not self._dependencies.requeue_all([task]):
+                if self._dependencies.failed_dependency(task):
                     step.skipped += 1
                     continue
+                is_undo = self._has_undo and body.filter.cancel_id != 0
+                self._dependencies.requeue(task, is_undo=is_undo)
             else:
                 self._store.delete(task)
             step.count += 1
+        if left.cancel_id:
+            step.cancel_id = left.cancel_id
+            step.dependents = self._store.totals.dead_letters - dead_letters
         step.next_page_token = _token(body, left)
         return command_pb2.CommandResult(bulk_update=step)
 
     def count(self, body: task_pb2.BulkUpdateTasksRequest, now_ms: int) -> query_pb2.QueryResult:
-        left = self._range(body, now_ms)
+        """Performs one step of a dry run. Each task comes after its dependencies."""
+        store, (token, _, earlier) = self._store, body.page_token.partition(" ")
+        left = self._range(body, token, now_ms)
         found = query_pb2.TaskCount(page_token=_token(body, left, always=True))
-        found.count = len(list(self._matching(body, left)))
-        found.next_page_token = _token(body, left)
+        changed = {int(number): int(last) for number, last in _CHANGED.findall(earlier)}
+        matches, end = self._test(body, left.began_ms), max([left.last, *changed.values()])
+        for examined, task in enumerate(store.after(left.first - 1)):
+            if task.number > end:
+                break
+            if examined == MAX_EXAMINED:
+                left.first = task.number
+                needed = [f"{each}:{last}" for each, last in changed.items() if last >= left.first]
+                found.next_page_token = " ".join((_token(body, left, always=True), *needed))
+                break
+            if task.number > left.last or not matches(task):
+                if body.action != CANCEL or not self._waits_for(task, changed):
+                    continue
+                found.dependents += 1
+            elif body.action == REQUEUE and self._dependencies.failed_dependency(task, changed):
+                found.skipped += 1
+                continue
+            else:
+                found.count += 1
+                if found.count <= MAX_EXAMPLES:
+                    store.show(task, found.examples.add())
+            if dependents := store.extras.dependents_of(task.number):
+                changed[task.number], end = dependents[-1], max(end, dependents[-1])
         return query_pb2.QueryResult(count_tasks=found)
 
-    def _range(self, body: task_pb2.BulkUpdateTasksRequest, now_ms: int) -> _Range:
+    def _waits_for(self, task: Task, numbers: Mapping[int, int]) -> bool:
+        extra = self._store.extras.get(task.number) if task.state == BLOCKED else None
+        return extra is not None and any(each in numbers for each in extra.waiting_for)
+
+    def _range(self, body: task_pb2.BulkUpdateTasksRequest, token: str, now_ms: int) -> _Range:
         """Checks the request, and returns what is left of its tasks."""
         states = STATES.get(body.action)
         if states is None:
             raise refusal.invalid("action", "action is required")
-        if not body.filter.ListFields():
+        # Older versions don't know cancel_id, so below its level it must have no effect.
+        names_set = {field.name for field, _ in body.filter.ListFields()}
+        if not names_set or (names_set == {"cancel_id"} and not self._has_undo):
             raise refusal.invalid("filter", "the filter is empty, and would match every task")
         if body.filter.state and body.filter.state not in states:
             names = ", ".join(map(state_name, states))
@@ -119,11 +170,11 @@ class BulkActions:
         )
         if body.filter.HasField("newer_than") and newer <= older:
             raise refusal.invalid("filter.newer_than", "newer_than must be longer than older_than")
-        if body.page_token:
-            numbers = _RANGE.fullmatch(page_tokens.decode(_selection(body), body.page_token))
-            if numbers is None:
+        if token:
+            numbers = _RANGE.fullmatch(page_tokens.decode(_selection(body), token))
+            if numbers is None or (numbers[4] and not self._has_undo):
                 raise refusal.invalid("page_token", "the page_token is not one of this action")
-            return _Range(*map(int, numbers.groups()))
+            return _Range(*map(int, numbers.groups("0")))
         if body.filter.task_id:
             number = task_number_of(body.filter.task_id)
             return _Range(number, min(number, self._store.last_number), now_ms)
@@ -155,7 +206,8 @@ class BulkActions:
         wanted, sight = body.filter, self._context.sight
         states = (wanted.state,) if wanted.state else STATES[body.action]
         task_type, error_type, fair_key = wanted.task_type, wanted.error_type, wanted.fair_key
-        accounts = [each for each in (wanted.account, sight.school_id if sight else "") if each]
+        account, school_id = wanted.account, sight.school_id if sight else ""
+        cancel_id = wanted.cancel_id if self._has_undo else 0
         newest_ms = began_ms - wanted.older_than.ToMilliseconds()
         newer_than_ms = wanted.newer_than.ToMilliseconds()
         oldest_ms = began_ms - newer_than_ms if newer_than_ms else 0
@@ -169,7 +221,9 @@ class BulkActions:
                 and (task.state in OPEN_STATES or task.update_ms <= began_ms)
                 and error_type in ("", extra.error_type if extra else "")
                 and fair_key in ("", share.fair_key)
-                and all(each == share.account for each in accounts)
+                and account in ("", share.account)
+                and school_id in ("", task.school)
+                and cancel_id in (0, task.cancel_id)
             )
 
         return matches
@@ -182,4 +236,5 @@ def _selection(body: task_pb2.BulkUpdateTasksRequest) -> task_pb2.BulkUpdateTask
 def _token(body: task_pb2.BulkUpdateTasksRequest, left: _Range, *, always: bool = False) -> str:
     if left.first > left.last and not always:
         return ""
-    return page_tokens.encode(_selection(body), f"{left.first} {left.last} {left.began_ms}")
+    text = f"{left.first} {left.last} {left.began_ms} {left.cancel_id or ''}"
+    return page_tokens.encode(_selection(body), text.rstrip())

@@ -9,7 +9,7 @@ fewer than that limit and task.max_dependents together.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from typing import Final
 
 from gaia.command.v1 import snapshot_pb2
@@ -82,26 +82,37 @@ class TaskDependencies:
         if self._ended and not self._due_ms:
             self._set_timer(self._context.now_ms + 1)
 
-    def requeue(self, task: Task) -> None:
+    def requeue(self, task: Task, *, is_undo: bool = False) -> None:
         """Returns a failed or cancelled task to the queue; BLOCKED if a dependency is open."""
         extra = self._store.extras.get(task.number)
-        self._store.reset_attempts(task)
+        if is_undo:
+            self._store.undo_cancel(task)
+        else:
+            self._store.reset_attempts(task)
         self._store.record(task, task_pb2.TASK_EVENT_KIND_REQUEUED)
         if extra is not None and extra.waiting_for:
             self._store.block(task)
+        elif is_undo and task.available_ms > self._context.now_ms:
+            self._store.schedule(task, task.available_ms - self._context.now_ms)
         else:
             self._assignment.enter(task)
 
-    def check_requeue(self, task: Task) -> None:
-        """Raises `Refused` if a dependency is neither COMPLETED nor open."""
+    def failed_dependency(self, task: Task, requeued: Container[int] = ()) -> int:
+        """Returns the number of a dependency that is not COMPLETED, open or `requeued`; else 0."""
         extra = self._store.extras.get(task.number)
         for number in extra.waiting_for if extra is not None else ():
             dependency = self._store.numbered(number)
-            if dependency is None or dependency.state in (FAILED, CANCELLED):
-                standing = "no longer retained"
-                if dependency is not None:
-                    standing = state_name(dependency.state)
-                raise dependency_failed(task_id_of(number), standing, task_id=task.task_id)
+            has_failed = dependency is None or dependency.state in (FAILED, CANCELLED)
+            if has_failed and number not in requeued:
+                return number
+        return 0
+
+    def check_requeue(self, task: Task) -> None:
+        """Raises `Refused` if a dependency is neither COMPLETED nor open."""
+        if number := self.failed_dependency(task):
+            dependency = self._store.numbered(number)
+            standing = state_name(dependency.state) if dependency else "no longer retained"
+            raise dependency_failed(task_id_of(number), standing, task_id=task.task_id)
 
     def failed_with(self, task: Task, most: int) -> list[Task]:
         """Returns the tasks that FAILED because this one did, directly or through others.
@@ -140,12 +151,9 @@ class TaskDependencies:
         """Requeues tasks whose dependencies are all COMPLETED or open again; returns how many."""
         count = 0
         for task in tasks:
-            try:
-                self.check_requeue(task)
-            except Refused:
-                continue
-            self.requeue(task)
-            count += 1
+            if not self.failed_dependency(task):
+                self.requeue(task)
+                count += 1
         return count
 
     def _update_dependents(self, number: int, *, completed: bool) -> None:
@@ -164,6 +172,7 @@ class TaskDependencies:
             if completed:
                 self._satisfy(task, number)
             elif task.state == BLOCKED:
+                self._store.note_cancel(task, cause.cancel_id if cause else 0)
                 self._fail(task, number, reason)
 
     def _satisfy(self, task: Task, number: int) -> None:

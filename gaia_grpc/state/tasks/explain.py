@@ -113,7 +113,7 @@ class TaskExplainer:
             found.append(NO_CAPACITY)
         if (limit := session.limit) is not None and not limit.is_open:
             found.append(LIMIT if limit.outage is None else PAUSED)
-        if task.state == PENDING and task.task_type in self._store.paused:
+        if task.state == PENDING and self._store.pauses.of(task):
             found.append(TYPE_PAUSED)
         elif self._waits_for_others(session, task):
             found.append(OTHER_TYPES)
@@ -203,7 +203,7 @@ class TaskExplainer:
     def _describe(self, task: Task, now_ms: int, sessions: tuple[int, int], epoch: int) -> str:
         """Describes the task's state and needs; `sessions` is (would get it now, total)."""
         text = self._describe_state(task, now_ms, sessions, epoch)
-        pause = self._store.paused.get(task.task_type)
+        pause = self._store.pauses.of(task)
         if pause is not None and task.state in OPEN_STATES:
             end = f" until {pause.end_time.ToJsonString()}" if pause.HasField("end_time") else ""
             text = f"{text}; its type is paused{end} ({pause.reason})"

@@ -1,4 +1,4 @@
-"""Lines: pending tasks with the same fair key, type, affinity and priority.
+"""Lines: pending tasks with the same school, fair key, type, affinity and priority.
 
 Only the head of a line competes for a claim. It ages from when it became the head, and among equals
 it comes after all that competed before it. So lines take turns, however long and old they are. A
@@ -14,7 +14,7 @@ from typing import TypeAlias
 from gaia_grpc.state.tasks.pending_index import PendingIndex
 from gaia_grpc.state.tasks.record import Share, Task
 
-LineKey: TypeAlias = tuple[str, str, str, int, bool]
+LineKey: TypeAlias = tuple[str, str, str, str, int, bool]
 Line: TypeAlias = OrderedDict[int, tuple[Task, Share]]
 """By task number, the head first."""
 
@@ -87,7 +87,8 @@ class Lines:
 
 
 def _key(task: Task, share: Share) -> LineKey:
-    return (share.fair_key, task.task_type, task.affinity, task.priority, share.by_name_only)
+    kind = task.task_type, task.affinity, task.priority, share.by_name_only
+    return (task.school_id, share.fair_key, *kind)
 
 
 def line_share(task: Task) -> Share | None:

@@ -126,6 +126,15 @@ class TaskExtras:
             self._context.timers.cancel(extra.timer)
             extra.timer = None
 
+    def rearm(self, number: int) -> None:
+        """Reverses `disarm` and `note_cause`. A deadline that has passed meanwhile is dropped."""
+        if number in self._extras:
+            extra = self._of(number)
+            left_ms = extra.deadline_ms - self._context.now_ms
+            extra.deadline_ms = extra.failed_by = 0
+            if left_ms > 0:
+                self.set_deadline(number, self._context.work_ms + left_ms)
+
     # --- dependencies
 
     def set_dependencies(

@@ -1,23 +1,29 @@
 """Pending tasks in claim order: aged priority (higher first), then affinity score, then number.
 
-Each pending task is in four heaps: by (affinity, type), by affinity, by type, and one for all. So a
-claim compares at most three tops for each type that it names, however many tasks wait. A task
-that only claims of its type may get is in two heaps, under `BY_NAME` and its type. Of a line only
-the head is in the heaps (lines.py). Tasks with an account or a line have heaps of their own, by
-account.
+Tasks of the same type, affinity, school and account form a group, with one heap. The first task of
+each group is in four sorted lists: by (affinity, type), by affinity, by type, and one for all. So a
+claim compares at most three keys for each type that it names, however many tasks wait. It passes
+only accounts with running attempts. A group that only claims of its type may get is in two lists,
+under `BY_NAME` and its type. Of a line only the head is in a heap (lines.py).
 
-A pause moves no task. While a paused task is on top, a claim for any type compares the tops of all
-other types instead.
+A paused group is in no list. So a pause moves no task, and costs a claim nothing.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from bisect import bisect_left, insort
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TypeAlias
 
 from gaia_grpc.state.sessions.score import GENERAL
-from gaia_grpc.state.tasks.account_heaps import AccountHeaps
 from gaia_grpc.state.tasks.lazy_heap import LazyHeap
+from gaia_grpc.state.tasks.pauses import TypePauses
 from gaia_grpc.state.tasks.record import PENDING, Task
+
+Place: TypeAlias = tuple[str, str]
+"""(affinity, type); an empty string means any."""
+GroupKey: TypeAlias = tuple[str, str, str, str, bool]
 
 MAX_PRIORITY = 1_000
 NUMBER_BITS = 53
@@ -43,23 +49,36 @@ def order_key(task: Task) -> int:
     return rank | share.after_number << TURN_BITS | share.turn
 
 
+@dataclass(slots=True)
+class _Group:
+    heap: LazyHeap
+    places: tuple[Place, ...]
+    school: str
+    account: str
+    is_paused: bool
+    first: int
+
+
 class PendingIndex:
-    """The heaps. `tasks` belongs to the store."""
+    """The groups and their order. `tasks` belongs to the store."""
 
     __slots__ = (
-        "_by_account", "_by_name", "_heads", "_heaps", "_places_of", "_since", "_suspects",
-        "_tasks",
+        "_by_account", "_by_name", "_by_type", "_heads", "_orders", "_pauses", "_since",
+        "_suspects", "_tasks",
     )  # fmt: skip
 
-    def __init__(self, tasks: Mapping[int, Task], *, suspects: bool = False) -> None:
+    def __init__(
+        self, tasks: Mapping[int, Task], pauses: TypePauses, *, suspects: bool = False
+    ) -> None:
         """It is for either the `suspects` or all other tasks."""
         self._tasks = tasks
+        self._pauses = pauses
+        pauses.listeners.append(self._follow_pauses)
         self._suspects = suspects
-        self._heaps: dict[tuple[str, str], LazyHeap] = {}
-        """By (affinity, type); an empty string means any."""
-        self._by_account: dict[tuple[str, str], AccountHeaps] = {}
-        self._places_of: dict[str, set[tuple[str, str]]] = {}
-        """Where each account has tasks."""
+        self._by_type: dict[str, dict[GroupKey, _Group]] = {}
+        self._by_account: dict[str, dict[GroupKey, _Group]] = {}
+        self._orders: dict[Place, list[tuple[int, str]]] = {}
+        """The first key and the account of each group that is not paused, sorted."""
         self._heads: dict[int, Task] = {}
         """The heads of lines, by their turn."""
         self._by_name = 0
@@ -69,11 +88,11 @@ class PendingIndex:
 
     def __len__(self) -> int:
         """Returns the number of keys in all heaps, stale ones included."""
-        return sum(map(len, self._heaps.values())) + sum(map(len, self._by_account.values()))
+        return sum(len(each.heap) for groups in self._by_type.values() for each in groups.values())
 
     @property
     def is_empty(self) -> bool:
-        return not self._heaps and not self._by_account
+        return not self._by_type
 
     def count(self, task: Task, change: int) -> None:
         """Counts a task that becomes pending (1) or stops being so (-1), also one within a line."""
@@ -83,58 +102,70 @@ class PendingIndex:
 
     def add(self, task: Task) -> None:
         """Adds a task that is PENDING now."""
-        key, share = order_key(task), task.share
-        self._by_name += share is not None and share.by_name_only
-        if share is not None and (share.account or share.fair_key):
-            if share.turn:
-                self._heads[share.turn] = task
-            for place in _places(task):
-                if place not in self._by_account:
-                    self._by_account[place] = AccountHeaps()
-                self._by_account[place].add(share.account, key)
-            self._places_of.setdefault(share.account, set()).update(_places(task))
-            return
-        for place in _places(task):
-            heap = self._heaps.get(place)
-            if heap is None:
-                heap = self._heaps[place] = LazyHeap()
-            heap.add(key)
+        key, name = order_key(task), _group_key(task)
+        task_type, _, school, account, by_name_only = name
+        self._by_name += by_name_only
+        if task.share is not None and task.share.turn:
+            self._heads[task.share.turn] = task
+        groups = self._by_type.setdefault(task_type, {})
+        if (group := groups.get(name)) is None:
+            is_paused = self._pauses.find(task_type, school) is not None
+            group = _Group(LazyHeap(), _places(task), school, account, is_paused, key)
+            groups[name] = self._by_account.setdefault(account, {})[name] = group
+            self._list(group)
+        elif key < group.first:
+            self._set_first(group, key)
+        group.heap.add(key)
 
     def remove(self, task: Task) -> None:
         """Removes a task. Its state must have changed already."""
-        key, share, is_live = order_key(task), task.share, self._is_live
-        self._by_name -= share is not None and share.by_name_only
-        if share is not None and (share.account or share.fair_key):
-            if share.turn:
-                del self._heads[share.turn]
-            self._leave_account(task, share.account, key)
-            return
-        for place in _places(task):
-            heap = self._heaps[place]
-            heap.leave(is_live, key)
-            if heap.live == 0:
-                del self._heaps[place]
+        key, name = order_key(task), _group_key(task)
+        task_type, _, _, account, by_name_only = name
+        self._by_name -= by_name_only
+        if task.share is not None and task.share.turn:
+            del self._heads[task.share.turn]
+        group = self._by_type[task_type][name]
+        group.heap.leave(self._is_live, key)
+        if not group.heap.live:
+            self._unlist(group)
+            for table, owner in ((self._by_type, task_type), (self._by_account, account)):
+                del table[owner][name]
+                if not table[owner]:
+                    del table[owner]
+        elif key == group.first and (first := group.heap.first(self._is_live)) is not None:
+            self._set_first(group, first)
 
-    def _leave_account(self, task: Task, account: str, key: int) -> None:
-        places = self._places_of[account]
-        for place in _places(task):
-            heaps = self._by_account[place]
-            heaps.leave(account, key, self._is_live)
-            if heaps.first_of(account) is None:
-                places.remove(place)
-            if not heaps:
-                del self._by_account[place]
-        if not places:
-            del self._places_of[account]
+    def _set_first(self, group: _Group, key: int) -> None:
+        before, after, group.first = (group.first, group.account), (key, group.account), key
+        for place in () if group.is_paused else group.places:
+            order = self._orders[place]
+            del order[bisect_left(order, before)]
+            insort(order, after)
+
+    def _list(self, group: _Group) -> None:
+        for place in () if group.is_paused else group.places:
+            insort(self._orders.setdefault(place, []), (group.first, group.account))
+
+    def _unlist(self, group: _Group) -> None:
+        for place in () if group.is_paused else group.places:
+            order = self._orders[place]
+            del order[bisect_left(order, (group.first, group.account))]
+            if not order:
+                del self._orders[place]
+
+    def _follow_pauses(self, task_type: str) -> None:
+        for group in self._by_type.get(task_type, {}).values():
+            self._unlist(group)
+            group.is_paused = self._pauses.find(task_type, group.school) is not None
+            self._list(group)
 
     def firsts_of(self, account: str) -> list[Task]:
         """Returns an account's first task of each kind, in no order.
 
         A claim that may get any task of the account may get one of these.
         """
-        places = self._places_of.get(account, ())
-        keys = {self._by_account[place].first_of(account) for place in places}
-        return [task for key in keys if key is not None and (task := self._task_of(key))]
+        groups = self._by_account.get(account, {}).values()
+        return [task for each in groups if (task := self._task_of(each.first))]
 
     def longest_ms(self, now_ms: int) -> int:
         """Returns how long the task that waits longest has been pending; 0 without any."""
@@ -142,8 +173,7 @@ class PendingIndex:
 
     def next_of_type(self, task_type: str) -> Task | None:
         """Returns the task of a type that is claimed next if its affinity does not matter."""
-        keys = [self._first(("", name), None) for name in (task_type, BY_NAME + task_type)]
-        key = min([each for each in keys if each is not None], default=None)
+        key = min((each.first for each in self._by_type.get(task_type, {}).values()), default=None)
         return None if key is None else self._task_of(key)
 
     def best(
@@ -153,40 +183,23 @@ class PendingIndex:
         *,
         include_unmatched: bool,
         passes: Callable[[str], bool] | None = None,
-        paused: Collection[str] = (),
     ) -> Task | None:
         """Returns the task that a session with this specialty gets next, or None.
 
-        It gets none of an account that it `passes`, and none of a `paused` type.
+        It gets none of an account that it `passes`, and none that is paused.
         """
         affinities = [specialty, GENERAL]
         if specialty == GENERAL:
             affinities = [GENERAL, ""]
         elif include_unmatched:
             affinities = [specialty, GENERAL, ""]
-        if task_types:
-            names = [name for name in task_types if name not in paused] if paused else task_types
-            if self._by_name:
-                names = [*names, *[BY_NAME + name for name in names]]
-            return self._best_of(names, affinities, passes)
-        task = self._best_of(("",), affinities, passes)
-        if task is None or task.task_type not in paused:
-            return task
-        names = [
-            name
-            for affinity, name in (*self._heaps, *self._by_account)
-            if name and not affinity and name not in paused and not name.startswith(BY_NAME)
-        ]
-        return self._best_of(names, affinities, passes)
-
-    def _best_of(
-        self, names: Sequence[str], affinities: Sequence[str], passes: Callable[[str], bool] | None
-    ) -> Task | None:
-        """The order of `names` does not matter."""
+        names = task_types or ("",)
+        if self._by_name:
+            names = [*names, *[BY_NAME + name for name in task_types]]
         best: tuple[int, int, int] | None = None
         for task_type in names:
-            # The top of a wider heap may belong to a narrower one and get too low a rank here. Then
-            # it is also the top of the narrower heap, which was checked before with the right rank.
+            # The top of a wider list may belong to a narrower one and get too low a rank here. Then
+            # it is also the top of the narrower list, which was checked before with the right rank.
             for rank, affinity in enumerate(affinities):
                 key = self._first((affinity, task_type), passes)
                 if key is None:
@@ -196,13 +209,11 @@ class PendingIndex:
                     best = found
         return None if best is None else self._task_of(best[2])
 
-    def _first(self, place: tuple[str, str], passes: Callable[[str], bool] | None) -> int | None:
-        heap = self._heaps.get(place)
-        key = heap.first(self._is_live) if heap is not None else None
-        if not self._by_account or place not in self._by_account:
-            return key
-        other = self._by_account[place].first(passes)
-        return other if key is None or (other is not None and other < key) else key
+    def _first(self, place: Place, passes: Callable[[str], bool] | None) -> int | None:
+        for key, account in self._orders.get(place, ()):
+            if passes is None or not passes(account):
+                return key
+        return None
 
     def _task_of(self, key: int) -> Task | None:
         if turn := key & TURN_MASK:
@@ -217,7 +228,13 @@ class PendingIndex:
         return task.is_suspect == self._suspects
 
 
-def _places(task: Task) -> tuple[tuple[str, str], ...]:
+def _group_key(task: Task) -> GroupKey:
+    if (share := task.share) is None:
+        return task.task_type, task.affinity, task.school_id, "", False
+    return task.task_type, task.affinity, task.school, share.account, share.by_name_only
+
+
+def _places(task: Task) -> tuple[Place, ...]:
     affinity, task_type = task.affinity, task.task_type
     if task.share is not None and task.share.by_name_only:
         return ((affinity, BY_NAME + task_type), ("", BY_NAME + task_type))

@@ -156,14 +156,15 @@ class TaskPolicies:
         del now_ms
         size = page_tokens.page_size(body.page_size)
         last = page_tokens.decode(body, body.page_token)
-        names = sorted({name for name in (*self._policies, *self.pauses.by_type) if name > last})
+        paused = filter(self.pauses.of_caller, (each.task_type for each in self.pauses.in_order()))
+        names = sorted({name for name in (*self._policies, *paused) if name > last})
         answer = task_pb2.ListTaskPoliciesResponse(policies=map(self._shown, names[:size]))
         if len(names) > size:
             answer.next_page_token = page_tokens.encode(body, names[size - 1])
         return query_pb2.QueryResult(list_task_policies=answer)
 
     def _shown(self, task_type: str) -> task_pb2.TaskPolicy:
-        message = task_pb2.TaskPolicy(task_type=task_type, pause=self.pauses.by_type.get(task_type))
+        message = task_pb2.TaskPolicy(task_type=task_type, pause=self.pauses.of_caller(task_type))
         message.MergeFrom(self.of(task_type).message)
         return message
 

@@ -53,6 +53,7 @@ class TaskQueries:
             result=whole,
             history_most=history_most,
         )
+        self._add_pause(task, message)
         return query_pb2.QueryResult(get_task=task_pb2.GetTaskResponse(task=message))
 
     def list_page(self, body: task_pb2.ListTasksRequest, now_ms: int) -> query_pb2.QueryResult:
@@ -69,6 +70,7 @@ class TaskQueries:
             last_id = task.task_id
             if _selected(task, body):
                 answer.tasks.append(self._store.message(task))
+                self._add_pause(task, answer.tasks[-1])
         return query_pb2.QueryResult(list_tasks=answer)
 
     def stats(self, body: task_pb2.GetQueueStatsRequest, now_ms: int) -> query_pb2.QueryResult:
@@ -90,8 +92,12 @@ class TaskQueries:
             setattr(answer, name, total)
         if body.by_type:
             answer.types.extend(map(self._type_stats, store.counts.types()[:MOST_TYPES]))
-            answer.pauses.extend(store.paused[name] for name in sorted(store.paused))
+            answer.pauses.extend(store.pauses.in_order())
         return query_pb2.QueryResult(get_queue_stats=answer)
+
+    def _add_pause(self, task: Task, message: task_pb2.Task) -> None:
+        if (pause := self._store.pauses.of(task)) and task.state in (PENDING, SCHEDULED, BLOCKED):
+            message.pause.CopyFrom(pause)
 
     def _type_stats(self, task_type: str) -> task_pb2.TaskTypeStats:
         counts = self._store.counts

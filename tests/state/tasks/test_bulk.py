@@ -1,9 +1,13 @@
 """Bulk actions by a filter."""
 
+import random
+from collections import Counter
+
 import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import page_tokens
+from gaia_grpc.state.tasks import bulk
 from gaia_grpc.state.tasks.bulk import MAX_CHANGED, MAX_EXAMINED
 from tests.state.harness import Log
 from tests.state.snapshot_checks import restored, whole
@@ -150,3 +154,45 @@ def test_requests_that_could_do_harm_are_refused():
         (request("CANCEL", made_up, task_type="a"), "page_token"),
     ):
         assert log.refuse(bulk_update_tasks=body).field == field
+
+
+def sums(log, action, *, dry_run=False, **wanted):
+    """Returns the sums of all steps, and the last step."""
+    found, token = Counter(), ""
+    while True:
+        body = request(action, token, **wanted)
+        step = (
+            log.ask(count_tasks=body).count_tasks
+            if dry_run
+            else log.do(bulk_update_tasks=body).bulk_update
+        )
+        found.update(count=step.count, skipped=step.skipped, dependents=step.dependents)
+        if not (token := step.next_page_token):
+            return found, step
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_a_dry_run_predicts_the_action_and_an_undo_restores_each_task(seed, monkeypatch):
+    def picture():
+        tasks = map(log.task, ids)
+        return [(each.state, each.available_time, each.deadline_time) for each in tasks]
+
+    monkeypatch.setattr(bulk, "MAX_EXAMINED", 4)
+    log, draw, ids = Log(), random.Random(seed), []
+    for _ in range(40):
+        times = {"delay_ms": draw.choice((0, 5_000)), "deadline_ms": draw.choice((0, 9_000))}
+        inputs = draw.sample(ids, min(len(ids), draw.choice((0, 0, 1, 2))))
+        ids.append(log.enqueue(draw.choice("abc"), depends_on=inputs, **times))
+    sums(log, "CANCEL", task_id=draw.choice(ids))
+    for wanted in ({"task_type": "a"}, {"task_id": ids[0]}):
+        before, (predicted, _) = picture(), sums(log, "CANCEL", dry_run=True, **wanted)
+        done, step = sums(log, "CANCEL", **wanted)
+        assert done == predicted
+        log.machine = restored(whole(log.machine))
+        predicted, _ = sums(log, "REQUEUE", dry_run=True, cancel_id=step.cancel_id)
+        assert sums(log, "REQUEUE", cancel_id=step.cancel_id)[0] == predicted
+        assert picture() == before
+    sums(log, "CANCEL", newer_than={"seconds": 1})
+    predicted, _ = sums(log, "REQUEUE", dry_run=True, task_type="b")
+    assert predicted["skipped"]
+    assert sums(log, "REQUEUE", task_type="b")[0] == predicted

@@ -62,10 +62,10 @@ def test_tasks_that_went_leave_nothing_in_the_index() -> None:
     log = filled(500)
     session = log.register("worker", capacity=1_000)
     index = log.tasks()._store.index
-    assert len(index) == 4 * 500
+    assert len(index) == 500
     for task in log.claim(session, 500):
         log.do(release_task=log.held(task))
-    assert len(index) <= 3 * 4 * 500
+    assert len(index) <= 3 * 500
     for task in log.claim(session, 500):
         log.complete(task)
     assert len(index) == 0

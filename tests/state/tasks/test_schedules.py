@@ -107,7 +107,7 @@ def test_a_run_is_skipped_while_the_last_task_is_unfinished():
 )
 def test_an_outage_is_made_up_as_the_schedule_says(timing, missed, hours):
     log = log_at()
-    put(log, timing, missed_runs=f"MISSED_RUNS_{missed}", allow_overlap=False)
+    put(log, timing, missed_runs=f"MISSED_RUNS_{missed}")
     outage(log, 3 * HOUR_MS)
     assert due_times(log) == [f"2027-01-04T0{hour}:00:00Z" for hour in hours]
     assert status(log).skipped_total == 3 - len(hours)
@@ -245,7 +245,7 @@ def test_a_schedule_and_its_tasks_belong_to_its_creator():
     lead(school, HOUR_MS)
     task = {"task_id": status(school).last_task_id}
     with school.caller("w2"):
-        for body in ({"put_schedule": schedule()}, {"cancel_task": task}):
+        for body in ({"put_schedule": schedule(NIGHTLY)}, {"cancel_task": task}):
             assert school.refuse(**body).reason == "NOT_YOURS"
         for name in ("set_schedule_paused", "trigger_schedule", "delete_schedule"):
             assert school.refuse(**{name: {"name": "job"}}).reason == "NOT_YOURS"
@@ -305,3 +305,70 @@ def test_the_number_of_schedules_is_bounded(monkeypatch):
     put(log)
     put(log, missed_runs=task_pb2.MISSED_RUNS_ALL)
     assert log.refuse(put_schedule=schedule(name="second")).reason == "TOO_MANY_SCHEDULES"
+
+
+def finish_in_turn(log):
+    worker = log.register("w", capacity=100)
+    while tasks := log.claim(worker, 100):
+        [task] = tasks
+        log.machine = restored(whole(log.machine))
+        log.complete(task)
+        lead(log)
+
+
+@pytest.mark.parametrize("timing", [HOURLY, {"cron": "@hourly"}])
+@pytest.mark.parametrize("has_unfinished", [True, False])
+@pytest.mark.parametrize(
+    ("missed", "hours"), [("LATEST", [1, 4]), ("ALL", [1, 2, 3, 4]), ("NONE", [1])]
+)
+def test_missed_runs_stay_due_and_start_in_turn(timing, has_unfinished, missed, hours):
+    log = log_at()
+    put(log, timing, missed_runs=f"MISSED_RUNS_{missed}", allow_overlap=False)
+    lead(log, HOUR_MS)
+    if not has_unfinished:
+        log.do(cancel_task={"task_id": status(log).last_task_id})
+    outage(log, 3 * HOUR_MS)
+    put(log, timing, missed_runs=f"MISSED_RUNS_{missed}", allow_overlap=False)
+    finish_in_turn(log)
+    assert due_times(log) == [f"2027-01-04T0{hour}:00:00Z" for hour in hours]
+    assert status(log).skipped_total == 4 - len(hours)
+
+
+@pytest.mark.parametrize("is_requeued", [True, False])
+def test_any_unfinished_task_of_the_schedule_prevents_a_run(is_requeued):
+    log = log_at()
+    put(log, allow_overlap=False)
+    lead(log, HOUR_MS)
+    older = {"task_id": status(log).last_task_id}
+    if is_requeued:
+        log.do(cancel_task=older)
+    [triggered] = log.do(trigger_schedule={"name": "job"}).tasks.tasks
+    log.do(cancel_task={"task_id": triggered.task_id})
+    if is_requeued:
+        log.do(requeue_task=older)
+    lead(log, HOUR_MS)
+    assert (len(due_times(log)), status(log).blocking_task_id) == (1, older["task_id"])
+
+
+def test_runs_that_a_full_queue_has_cost_name_that_cause():
+    log = log_at("2027-01-04T00:10Z", ("task.max_pending", "1"))
+    other = log.enqueue()
+    put(log, {"interval": {"seconds": 60}})
+    lead(log, 3 * MINUTE_MS)
+    log.do(cancel_task={"task_id": other})
+    lead(log, schedules.RETRY_MS)
+    assert (status(log).runs_total, status(log).skipped_total) == (1, 2)
+    assert "task.max_pending" in status(log).last_skip_reason
+
+
+def test_each_replica_can_put_the_schedule_and_an_operator_keeps_its_owner():
+    school = with_class()
+    for replica in ("w1", "w2"):
+        with school.caller(replica):
+            put(school)
+    put(school, NIGHTLY)
+    for replica, cron in (("w2", NIGHTLY["cron"]), ("w1", "")):
+        assert status(school).created_by == "w1"
+        with school.caller(replica):
+            put(school)
+        assert listed(school)[0].cron == cron

@@ -21,9 +21,9 @@ export function concerns(queue, sessions, { limits, budgets }) {
   const late = needCare(sessions);
   const waiting = unserved.reduce((sum, each) => sum + Number(each.pending), 0);
   return [
-    ...pauses.map(({ taskType, reason, endTime }) => [
+    ...pauses.map(({ taskType, schoolId, reason, endTime }) => [
       tasksAddress({ state: "pending", task_type: taskType }),
-      words.pausedType(taskType, reason, endTime && `${dateOf(wallOf(endTime))} ${exactTimeOf(wallOf(endTime))}`),
+      words.pausedType(schoolId ? `${taskType} (${schoolId})` : taskType, reason, endTime && `${dateOf(wallOf(endTime))} ${exactTimeOf(wallOf(endTime))}`),
     ]),
     waiting && [
       tasksAddress({ state: "pending", task_type: unserved.length === 1 ? unserved[0].taskType : "" }),

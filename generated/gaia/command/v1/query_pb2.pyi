@@ -1562,22 +1562,36 @@ class TaskCount(_message.Message):
     COUNT_FIELD_NUMBER: _builtins.int
     PAGE_TOKEN_FIELD_NUMBER: _builtins.int
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    SKIPPED_FIELD_NUMBER: _builtins.int
+    DEPENDENTS_FIELD_NUMBER: _builtins.int
+    EXAMPLES_FIELD_NUMBER: _builtins.int
     count: _builtins.int
     """Matching tasks among those examined."""
     page_token: _builtins.str
     """Token that leads to the same tasks again."""
     next_page_token: _builtins.str
     """Token for the remaining tasks; empty if there are none."""
+    skipped: _builtins.int
+    """As in BulkUpdateTasksResponse."""
+    dependents: _builtins.int
+    """As in BulkUpdateTasksResponse."""
+    @_builtins.property
+    def examples(self) -> _containers.RepeatedCompositeFieldContainer[_task_pb2.Task]:
+        """As in BulkUpdateTasksResponse."""
+
     def __init__(
         self,
         *,
         count: _builtins.int = ...,
         page_token: _builtins.str = ...,
         next_page_token: _builtins.str = ...,
+        skipped: _builtins.int = ...,
+        dependents: _builtins.int = ...,
+        examples: _abc.Iterable[_task_pb2.Task] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "next_page_token", b"next_page_token", "page_token", b"page_token"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "dependents", b"dependents", "examples", b"examples", "next_page_token", b"next_page_token", "page_token", b"page_token", "skipped", b"skipped"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1150,6 +1150,9 @@ class TaskRecord(_message.Message):
     SHARE_FIELD_NUMBER: _builtins.int
     LOST_SESSIONS_FIELD_NUMBER: _builtins.int
     OUTPUT_FIELD_NUMBER: _builtins.int
+    SCHOOL_ID_FIELD_NUMBER: _builtins.int
+    SCHEDULE_FIELD_NUMBER: _builtins.int
+    CANCEL_ID_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     task_type: _builtins.str
@@ -1212,6 +1215,12 @@ class TaskRecord(_message.Message):
     """Attempts in a row whose session failed, from feature level 26 on."""
     output: _builtins.bytes
     """Output of the current or last attempt."""
+    school_id: _builtins.str
+    """School that its enqueue named."""
+    schedule: _builtins.str
+    """Full name of the schedule that created it."""
+    cancel_id: _builtins.int
+    """The bulk cancel that ended it; 0 if none did."""
     @_builtins.property
     def history(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEventRecord]:
         """Events, oldest first, without the one for its creation."""
@@ -1266,10 +1275,13 @@ class TaskRecord(_message.Message):
         share: Global___TaskShareRecord | None = ...,
         lost_sessions: _builtins.int = ...,
         output: _builtins.bytes = ...,
+        school_id: _builtins.str = ...,
+        schedule: _builtins.str = ...,
+        cancel_id: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["share", b"share"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "available_ms", b"available_ms", "checkpoint", b"checkpoint", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "failed_by", b"failed_by", "has_key", b"has_key", "history", b"history", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "number", b"number", "output", b"output", "owner", b"owner", "payload", b"payload", "priority", b"priority", "progress_micro", b"progress_micro", "result", b"result", "retry_count", b"retry_count", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "update_ms", b"update_ms", "waiting_for", b"waiting_for"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "available_ms", b"available_ms", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "failed_by", b"failed_by", "has_key", b"has_key", "history", b"history", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "number", b"number", "output", b"output", "owner", b"owner", "payload", b"payload", "priority", b"priority", "progress_micro", b"progress_micro", "result", b"result", "retry_count", b"retry_count", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "update_ms", b"update_ms", "waiting_for", b"waiting_for"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2010,14 +2022,20 @@ class ScheduleRecord(_message.Message):
     REVISION_FIELD_NUMBER: _builtins.int
     NEXT_MS_FIELD_NUMBER: _builtins.int
     IS_DUE_FIELD_NUMBER: _builtins.int
+    IS_BEHIND_FIELD_NUMBER: _builtins.int
+    OWNER_DIGEST_FIELD_NUMBER: _builtins.int
     owner: _builtins.int
-    """Number of the principal that put it last; 0 if there is none."""
+    """Number of the principal that owns it; 0 if there is none."""
     revision: _builtins.int
     """Index of the entry that changed it last."""
     next_ms: _builtins.int
     """Log time of its timer; 0 if it has none."""
     is_due: _builtins.bool
     """The timer has fired, and the schedule waits for a RunSchedule."""
+    is_behind: _builtins.bool
+    """A due time waits for an unfinished task, or for room in the queue."""
+    owner_digest: _builtins.bytes
+    """Digest of the owner's own version, if an operator has changed the schedule since."""
     @_builtins.property
     def schedule(self) -> _task_pb2.Schedule:
         """The schedule under its full name, without stop_reason and next_times."""
@@ -2030,10 +2048,12 @@ class ScheduleRecord(_message.Message):
         revision: _builtins.int = ...,
         next_ms: _builtins.int = ...,
         is_due: _builtins.bool = ...,
+        is_behind: _builtins.bool = ...,
+        owner_digest: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["schedule", b"schedule"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["is_due", b"is_due", "next_ms", b"next_ms", "owner", b"owner", "revision", b"revision", "schedule", b"schedule"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["is_behind", b"is_behind", "is_due", b"is_due", "next_ms", b"next_ms", "owner", b"owner", "owner_digest", b"owner_digest", "revision", b"revision", "schedule", b"schedule"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -317,7 +317,7 @@ class _MissedRunsEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_MissedRuns
     MISSED_RUNS_LATEST: _MissedRuns.ValueType  # 1
     """Only the latest."""
     MISSED_RUNS_ALL: _MissedRuns.ValueType  # 2
-    """The latest 1,000, all at once."""
+    """The latest 1,000: in turn, or with allow_overlap at once."""
     MISSED_RUNS_NONE: _MissedRuns.ValueType  # 3
     """None that is more than a minute late."""
 
@@ -329,7 +329,7 @@ MISSED_RUNS_UNSPECIFIED: MissedRuns.ValueType  # 0
 MISSED_RUNS_LATEST: MissedRuns.ValueType  # 1
 """Only the latest."""
 MISSED_RUNS_ALL: MissedRuns.ValueType  # 2
-"""The latest 1,000, all at once."""
+"""The latest 1,000: in turn, or with allow_overlap at once."""
 MISSED_RUNS_NONE: MissedRuns.ValueType  # 3
 """None that is more than a minute late."""
 Global___MissedRuns: _TypeAlias = MissedRuns  # noqa: Y015
@@ -368,6 +368,8 @@ class Task(_message.Message):
     ACCOUNT_FIELD_NUMBER: _builtins.int
     USAGE_FIELD_NUMBER: _builtins.int
     OVER_BUDGET_FIELD_NUMBER: _builtins.int
+    SCHOOL_ID_FIELD_NUMBER: _builtins.int
+    PAUSE_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """Id, assigned by the cluster."""
     task_type: _builtins.str
@@ -410,6 +412,10 @@ class Task(_message.Message):
     """The budget of its account has no room for the current claim. Do not run it: fail it for good,
     with the error_type BudgetSpent. A claim with fail_over_budget does that by itself.
     """
+    school_id: _builtins.str
+    """School that its enqueue or its schedule named; set from feature level 27 on. Without one, the
+    task belongs to the school that is its account, if any.
+    """
     @_builtins.property
     def claim_expire_time(self) -> _timestamp_pb2.Timestamp:
         """Log time at which the claim ends unless it is extended."""
@@ -442,6 +448,10 @@ class Task(_message.Message):
     def usage(self) -> _common_pb2.Usage:
         """Sum over its ended attempts, with the estimate for each that reported nothing; unset if 0."""
 
+    @_builtins.property
+    def pause(self) -> Global___TaskTypePause:
+        """The pause that keeps workers from claiming it. Only GetTask and ListTasks set it."""
+
     def __init__(
         self,
         *,
@@ -473,10 +483,12 @@ class Task(_message.Message):
         account: _builtins.str = ...,
         usage: _common_pb2.Usage | None = ...,
         over_budget: _builtins.bool = ...,
+        school_id: _builtins.str = ...,
+        pause: Global___TaskTypePause | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["available_time", b"available_time", "claim_expire_time", b"claim_expire_time", "create_time", b"create_time", "deadline_time", b"deadline_time", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["available_time", b"available_time", "claim_expire_time", b"claim_expire_time", "create_time", b"create_time", "deadline_time", b"deadline_time", "pause", b"pause", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "history", b"history", "idempotency_key", b"idempotency_key", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_retries", b"max_retries", "over_budget", b"over_budget", "payload", b"payload", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "history", b"history", "idempotency_key", b"idempotency_key", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_retries", b"max_retries", "over_budget", b"over_budget", "pause", b"pause", "payload", b"payload", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2868,10 +2880,13 @@ class TaskTypePause(_message.Message):
     REASON_FIELD_NUMBER: _builtins.int
     START_TIME_FIELD_NUMBER: _builtins.int
     END_TIME_FIELD_NUMBER: _builtins.int
+    SCHOOL_ID_FIELD_NUMBER: _builtins.int
     task_type: _builtins.str
     """The type."""
     reason: _builtins.str
     """Reason, for people."""
+    school_id: _builtins.str
+    """The school whose tasks it covers; empty for all tasks of the type."""
     @_builtins.property
     def start_time(self) -> _timestamp_pb2.Timestamp:
         """Log time of the call that set it."""
@@ -2887,10 +2902,11 @@ class TaskTypePause(_message.Message):
         reason: _builtins.str = ...,
         start_time: _timestamp_pb2.Timestamp | None = ...,
         end_time: _timestamp_pb2.Timestamp | None = ...,
+        school_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["end_time", b"end_time", "start_time", b"start_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["end_time", b"end_time", "reason", b"reason", "start_time", b"start_time", "task_type", b"task_type"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["end_time", b"end_time", "reason", b"reason", "school_id", b"school_id", "start_time", b"start_time", "task_type", b"task_type"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2898,7 +2914,9 @@ Global___TaskTypePause: _TypeAlias = TaskTypePause  # noqa: Y015
 
 @_typing.final
 class PauseTaskTypeRequest(_message.Message):
-    """PauseTaskTypeRequest pauses a type."""
+    """PauseTaskTypeRequest pauses a type. From feature level 27 on, a call that names a school pauses
+    or resumes only that school's tasks.
+    """
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -3024,7 +3042,9 @@ Global___ResumeTaskTypeResponse: _TypeAlias = ResumeTaskTypeResponse  # noqa: Y0
 
 @_typing.final
 class TaskFilter(_message.Message):
-    """TaskFilter selects the tasks that match all fields that are set."""
+    """TaskFilter selects the tasks that match all fields that are set. A call that names a school
+    covers only that school's tasks.
+    """
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -3036,6 +3056,7 @@ class TaskFilter(_message.Message):
     ACCOUNT_FIELD_NUMBER: _builtins.int
     FAIR_KEY_FIELD_NUMBER: _builtins.int
     TASK_ID_FIELD_NUMBER: _builtins.int
+    CANCEL_ID_FIELD_NUMBER: _builtins.int
     task_type: _builtins.str
     """Type of the task."""
     state: Global___TaskState.ValueType
@@ -3043,11 +3064,15 @@ class TaskFilter(_message.Message):
     error_type: _builtins.str
     """Its last_error_type."""
     account: _builtins.str
-    """Its account. A call that names a school covers only tasks with that school as their account."""
+    """Its account."""
     fair_key: _builtins.str
     """Its fair key."""
     task_id: _builtins.str
     """Its id."""
+    cancel_id: _builtins.int
+    """The bulk cancel that has cancelled it, or made it fail as a dependent. A requeue with this
+    field undoes that cancel: the tasks keep their attempts, delays and future deadlines.
+    """
     @_builtins.property
     def older_than(self) -> _duration_pb2.Duration:
         """Least time between its creation and the first call."""
@@ -3067,10 +3092,11 @@ class TaskFilter(_message.Message):
         account: _builtins.str = ...,
         fair_key: _builtins.str = ...,
         task_id: _builtins.str = ...,
+        cancel_id: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["newer_than", b"newer_than", "older_than", b"older_than"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "error_type", b"error_type", "fair_key", b"fair_key", "newer_than", b"newer_than", "older_than", b"older_than", "state", b"state", "task_id", b"task_id", "task_type", b"task_type"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "cancel_id", b"cancel_id", "error_type", b"error_type", "fair_key", b"fair_key", "newer_than", b"newer_than", "older_than", b"older_than", "state", b"state", "task_id", b"task_id", "task_type", b"task_type"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3133,8 +3159,11 @@ class BulkUpdateTasksResponse(_message.Message):
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
     APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    DEPENDENTS_FIELD_NUMBER: _builtins.int
+    EXAMPLES_FIELD_NUMBER: _builtins.int
+    CANCEL_ID_FIELD_NUMBER: _builtins.int
     count: _builtins.int
-    """Tasks that were changed; in a dry run, tasks that match."""
+    """Tasks that were changed; in a dry run, tasks that would be."""
     skipped: _builtins.int
     """Matching tasks that can't be requeued, because a dependency has failed or is gone."""
     next_page_token: _builtins.str
@@ -3143,6 +3172,16 @@ class BulkUpdateTasksResponse(_message.Message):
     """Term of the log entry."""
     applied_index: _builtins.int
     """Index of the log entry."""
+    dependents: _builtins.int
+    """Other tasks that fail because they depend on the cancelled ones. A dry run counts all. A step
+    counts about the first 1,000; the others fail a moment later.
+    """
+    cancel_id: _builtins.int
+    """Identifies a cancel for TaskFilter.cancel_id; the same in all its steps. From feature level 27."""
+    @_builtins.property
+    def examples(self) -> _containers.RepeatedCompositeFieldContainer[Global___Task]:
+        """In a dry run, the first few tasks that would be changed, without their payloads."""
+
     def __init__(
         self,
         *,
@@ -3151,10 +3190,13 @@ class BulkUpdateTasksResponse(_message.Message):
         next_page_token: _builtins.str = ...,
         term: _builtins.int = ...,
         applied_index: _builtins.int = ...,
+        dependents: _builtins.int = ...,
+        examples: _abc.Iterable[Global___Task] | None = ...,
+        cancel_id: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "count", b"count", "next_page_token", b"next_page_token", "skipped", b"skipped", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "cancel_id", b"cancel_id", "count", b"count", "dependents", b"dependents", "examples", b"examples", "next_page_token", b"next_page_token", "skipped", b"skipped", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3183,7 +3225,9 @@ class Schedule(_message.Message):
     time_zone: _builtins.str
     """Time zone of cron, like `Europe/Berlin`; empty is UTC."""
     allow_overlap: _builtins.bool
-    """Creates a task even if the last one is unfinished. Otherwise that run is skipped."""
+    """Creates a task even if an earlier one is unfinished. Otherwise a run that is on time is
+    skipped, and missed runs wait.
+    """
     missed_runs: Global___MissedRuns.ValueType
     """Which runs it catches up on after an outage."""
     @_builtins.property
@@ -3233,6 +3277,7 @@ class ScheduleStatus(_message.Message):
     SKIPPED_TOTAL_FIELD_NUMBER: _builtins.int
     LAST_SKIP_REASON_FIELD_NUMBER: _builtins.int
     CREATED_BY_FIELD_NUMBER: _builtins.int
+    BLOCKING_TASK_ID_FIELD_NUMBER: _builtins.int
     paused: _builtins.bool
     """Whether it is paused."""
     stop_reason: _builtins.str
@@ -3246,7 +3291,9 @@ class ScheduleStatus(_message.Message):
     last_skip_reason: _builtins.str
     """Why a run was last skipped or delayed."""
     created_by: _builtins.str
-    """Principal that put it last; empty in an open cluster."""
+    """Principal that owns it; empty in an open cluster."""
+    blocking_task_id: _builtins.str
+    """Its oldest unfinished task, if it has one and allows no overlap."""
     @_builtins.property
     def next_times(self) -> _containers.RepeatedCompositeFieldContainer[_timestamp_pb2.Timestamp]:
         """The next three due times; empty while it is paused or stopped."""
@@ -3267,10 +3314,11 @@ class ScheduleStatus(_message.Message):
         skipped_total: _builtins.int = ...,
         last_skip_reason: _builtins.str = ...,
         created_by: _builtins.str = ...,
+        blocking_task_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["checked_time", b"checked_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["checked_time", b"checked_time", "created_by", b"created_by", "last_skip_reason", b"last_skip_reason", "last_task_id", b"last_task_id", "next_times", b"next_times", "paused", b"paused", "runs_total", b"runs_total", "skipped_total", b"skipped_total", "stop_reason", b"stop_reason"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["blocking_task_id", b"blocking_task_id", "checked_time", b"checked_time", "created_by", b"created_by", "last_skip_reason", b"last_skip_reason", "last_task_id", b"last_task_id", "next_times", b"next_times", "paused", b"paused", "runs_total", b"runs_total", "skipped_total", b"skipped_total", "stop_reason", b"stop_reason"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
