@@ -358,6 +358,9 @@ class StateMachine:
             self.renewal = command.restore_cluster.renewal if name == "restore_cluster" else None
         if name == "advance_time" or minute != context.now_ms // MINUTE_MS:
             self._erase_expired(index)
+        # Only now: a command may remove a task before its own outcome is stored.
+        if removed := self._tasks.take_removed():
+            self._requests.forget_tasks(removed)
         self._memory.check()
         return result
 

@@ -143,6 +143,8 @@ UNDO_LEVEL: Final = 27
 """A task records the bulk cancel that ended it."""
 SCHEDULE_BACKLOG_LEVEL: Final = 27
 """Missed runs of a schedule stay due, and a schedule keeps its owner."""
+TASK_ERASURE_LEVEL: Final = 27
+"""Stored outcomes lose the text of a removed task, and every deletion compacts the log."""
 SHARED_WAITS_LEVEL: Final = 27
 """The attempts of a request share its wait, and say how long they need to accept a grant."""
 

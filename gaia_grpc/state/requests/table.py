@@ -10,13 +10,14 @@ from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2, snapshot_pb2
 
 from gaia_grpc.state.base import refusal
-from gaia_grpc.state.base.commands import MEMORY_LEVEL, WHOLE_DELETION_LEVEL
+from gaia_grpc.state.base.commands import MEMORY_LEVEL, TASK_ERASURE_LEVEL, WHOLE_DELETION_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import ALREADY_EXISTS, refused
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section, single_section
 from gaia_grpc.state.base.sweep import Sweep
 from gaia_grpc.state.requests.entries import RequestEntry, Scope, ScopeNumbers, pack, unpack
 from gaia_grpc.state.requests.series import Series, SeriesTable
+from gaia_grpc.state.requests.task_texts import TaskTexts, without_texts
 
 ENTRY_BYTES: Final = 200
 """An outcome's key, and its places in the table and in a sweep."""
@@ -60,6 +61,7 @@ class RequestTable:
         self._scopes = ScopeNumbers()
         self._entries: dict[str, bytes] = {}
         self._packed_bytes = 0
+        self._task_texts = TaskTexts()
         # One sweep for each retention time: within it, entries expire in the order of the log.
         self._client_sweep = Sweep[str](context, "request.client_sweep", self._drop)
         self._ingress_sweep = Sweep[str](context, "request.ingress_sweep", self._drop)
@@ -76,6 +78,8 @@ class RequestTable:
 
     def size_bytes(self) -> int:
         overhead_bytes = len(self._entries) * ENTRY_BYTES + len(self.series) * SERIES_BYTES
+        if self._context.feature_level >= TASK_ERASURE_LEVEL:
+            overhead_bytes += self._task_texts.size_bytes
         return self._packed_bytes + overhead_bytes
 
     def _lacks_memory(self) -> bool:
@@ -141,7 +145,7 @@ class RequestTable:
         ingress = command.ingress_assigned
         expire_ms = self._expire_ms(ingress_assigned=ingress)
         packed = pack(command.request_digest, self._context.index, expire_ms, outcome, ingress)
-        key = self._add(scope_of(command), command.request_id, packed)
+        key = self._add(scope_of(command), command.request_id, packed, outcome)
         self._sweep(ingress_assigned=ingress).add(expire_ms, key)
 
     def keep_in(
@@ -149,7 +153,7 @@ class RequestTable:
     ) -> None:
         """Stores the outcome of a numbered call until its series ends it."""
         packed = pack(command.request_digest, self._context.index, 0, outcome, False)
-        series.outcomes[number] = self._add(series.scope, command.request_id, packed)
+        series.outcomes[number] = self._add(series.scope, command.request_id, packed, outcome)
 
     def _retain(self, key: str) -> None:
         """Keeps an outcome that leaves its series as if its request came now."""
@@ -187,8 +191,18 @@ class RequestTable:
                 changed += 1
         return changed
 
-    def _add(self, scope: Scope, request_id: str, packed: bytes) -> str:
+    def forget_tasks(self, task_ids: Sequence[str]) -> None:
+        """Erases the text of removed tasks. Reads only the outcomes that have some."""
+        if self._context.feature_level < TASK_ERASURE_LEVEL:
+            return
+        removed = frozenset(task_ids)
+        for key in self._task_texts.take(task_ids):
+            entry = unpack(self._entries[key])
+            self._change(key, entry, without_texts(entry.outcome, removed))
+
+    def _add(self, scope: Scope, request_id: str, packed: bytes, outcome: bytes) -> str:
         key = self._scopes.add_key(scope, request_id)
+        self._task_texts.add(key, outcome)
         self._frozen.changing(key)
         self._entries[key] = packed
         self._packed_bytes += len(packed)
@@ -204,7 +218,10 @@ class RequestTable:
 
     def _drop(self, key: str) -> None:
         self._frozen.changing(key)
-        self._packed_bytes -= len(self._entries.pop(key))
+        packed = self._entries.pop(key)
+        self._packed_bytes -= len(packed)
+        if self._task_texts.size_bytes:
+            self._task_texts.remove(key, unpack(packed).outcome)
         self._scopes.remove_key(key)
 
     # --- snapshots
@@ -236,7 +253,7 @@ class RequestTable:
             message.outcome,
             message.ingress_assigned,
         )
-        key = self._add(scope, message.request_id, packed)
+        key = self._add(scope, message.request_id, packed, message.outcome)
         if not message.expire_ms:
             self.series.adopt(scope, message.request_id, key)
             return

@@ -20,7 +20,7 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import page_tokens, refusal
-from gaia_grpc.state.base.commands import UNDO_LEVEL
+from gaia_grpc.state.base.commands import TASK_ERASURE_LEVEL, UNDO_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import TaskEndings
@@ -116,6 +116,10 @@ class BulkActions:
             step.cancel_id = left.cancel_id
             step.dependents = self._store.totals.dead_letters - dead_letters
         step.next_page_token = _token(body, left)
+        ends_deletion = body.action == task_pb2.BULK_ACTION_DELETE and not step.next_page_token
+        if ends_deletion and self._context.feature_level >= TASK_ERASURE_LEVEL:
+            # Even without a match, since the log may hold tasks that have expired.
+            self._store.deletion_index = self._context.index
         return command_pb2.CommandResult(bulk_update=step)
 
     def count(self, body: task_pb2.BulkUpdateTasksRequest, now_ms: int) -> query_pb2.QueryResult:
