@@ -28,7 +28,10 @@ async def check_queue(addresses: Sequence[str], timeout_s: float) -> list[Findin
         async with connect(addresses, timeout=timeout_s) as client:
             for pause in (await client.tasks.stats(by_type=True)).pauses:
                 name = pause.task_type
-                texts.append(f"{name} is {pause_text(pause)}; `gaia tasks resume {name}` ends that")
+                words = f"{name} --school {pause.school_id}" if pause.school_id else name
+                texts.append(
+                    f"{name} is {pause_text(pause)}; `gaia tasks resume {words}` ends that"
+                )
             with suppress(UnimplementedError):  # peers of an older version
                 async for each in client.schedules.list():
                     name, why = each.name, each.status.stop_reason

@@ -294,8 +294,6 @@ class ScheduleTable:
     def _shown(self, record: ScheduleRecord, now_ms: int, *, payload: bool) -> task_pb2.Schedule:
         schedule = deepcopy(record.schedule)
         schedule.status.stop_reason = self._stop_reason(record, now_ms)
-        if self._has_backlog:
-            schedule.status.blocking_task_id = self._blocking_id(record)
         if not payload:
             schedule.task.ClearField("payload")
         return schedule

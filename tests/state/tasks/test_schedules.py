@@ -347,7 +347,7 @@ def test_any_unfinished_task_of_the_schedule_prevents_a_run(is_requeued):
     if is_requeued:
         log.do(requeue_task=older)
     lead(log, HOUR_MS)
-    assert (len(due_times(log)), status(log).blocking_task_id) == (1, older["task_id"])
+    assert (len(due_times(log)), status(log).last_skip_reason.split()[0]) == (1, older["task_id"])
 
 
 def test_runs_that_a_full_queue_has_cost_name_that_cause():

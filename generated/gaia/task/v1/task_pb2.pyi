@@ -3277,7 +3277,6 @@ class ScheduleStatus(_message.Message):
     SKIPPED_TOTAL_FIELD_NUMBER: _builtins.int
     LAST_SKIP_REASON_FIELD_NUMBER: _builtins.int
     CREATED_BY_FIELD_NUMBER: _builtins.int
-    BLOCKING_TASK_ID_FIELD_NUMBER: _builtins.int
     paused: _builtins.bool
     """Whether it is paused."""
     stop_reason: _builtins.str
@@ -3292,8 +3291,6 @@ class ScheduleStatus(_message.Message):
     """Why a run was last skipped or delayed."""
     created_by: _builtins.str
     """Principal that owns it; empty in an open cluster."""
-    blocking_task_id: _builtins.str
-    """Its oldest unfinished task, if it has one and allows no overlap."""
     @_builtins.property
     def next_times(self) -> _containers.RepeatedCompositeFieldContainer[_timestamp_pb2.Timestamp]:
         """The next three due times; empty while it is paused or stopped."""
@@ -3314,11 +3311,10 @@ class ScheduleStatus(_message.Message):
         skipped_total: _builtins.int = ...,
         last_skip_reason: _builtins.str = ...,
         created_by: _builtins.str = ...,
-        blocking_task_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["checked_time", b"checked_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["blocking_task_id", b"blocking_task_id", "checked_time", b"checked_time", "created_by", b"created_by", "last_skip_reason", b"last_skip_reason", "last_task_id", b"last_task_id", "next_times", b"next_times", "paused", b"paused", "runs_total", b"runs_total", "skipped_total", b"skipped_total", "stop_reason", b"stop_reason"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checked_time", b"checked_time", "created_by", b"created_by", "last_skip_reason", b"last_skip_reason", "last_task_id", b"last_task_id", "next_times", b"next_times", "paused", b"paused", "runs_total", b"runs_total", "skipped_total", b"skipped_total", "stop_reason", b"stop_reason"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
