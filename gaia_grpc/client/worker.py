@@ -116,7 +116,8 @@ class Worker:
         include_unmatched: also claim tasks whose affinity does not fit at all.
         claim_wait: seconds that one call waits for a task.
         heartbeat_interval: seconds between heartbeats; by default the cluster decides.
-        grace: seconds that running handlers have to finish after `stop`.
+        grace: seconds that running handlers have to finish after `stop`. Keep it 10 s below your
+            platform's stop timeout (by default 30 s in Kubernetes): a kill costs an attempt.
         name_wait: seconds to wait for a taken name. After a worker was killed, its name stays taken
             for a while.
         max_abandoned: number of handlers that may run on after the end of their claim, in addition
