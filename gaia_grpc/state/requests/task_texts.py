@@ -9,7 +9,7 @@ from collections.abc import Container, Iterable, Sequence
 from operator import attrgetter
 from typing import Final
 
-from gaia.command.v1.command_pb2 import CommandResult
+from gaia.command.v1.command_pb2 import CommandResult, CompletionResults, Refusal, TaskResults
 from gaia.task.v1 import task_pb2
 
 TEXT_FIELDS: Final = ("idempotency_key", "fair_key", "account", "last_error", "last_error_type")
@@ -22,9 +22,9 @@ _texts_of = attrgetter(*TEXT_FIELDS)
 _TAGS: Final = frozenset(
     result.SerializeToString()[:1]
     for result in (
-        CommandResult(tasks={}),
-        CommandResult(completions={}),
-        CommandResult(refusal={}),
+        CommandResult(tasks=TaskResults()),
+        CommandResult(completions=CompletionResults()),
+        CommandResult(refusal=Refusal()),
     )
 )
 """The first byte of the outcomes that may have such text. Others need not be parsed."""
