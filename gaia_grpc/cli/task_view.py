@@ -38,6 +38,7 @@ def show_task(task: task_pb2.Task, json_output: bool) -> None:
             ("claim token", task.claim_token or "-"),
             *_optional_rows(task),
             *([("payload", bytes_text(task.payload))] if task.payload else []),
+            *([("payload", "(deleted by a full queue)")] if task.payload_evicted else []),
             ("result", bytes_text(task.result) or "-"),
             ("last error", _error_text(task.last_error_type, task.last_error)),
         ),

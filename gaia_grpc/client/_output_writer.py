@@ -12,7 +12,7 @@ BATCH_S = 0.06
 """All handlers of a process send at multiples of this time, so their calls share a log entry."""
 RETRY_S = 1.0
 MAX_WRITE_BYTES = 256 << 10
-MAX_UNSENT_BYTES = 8 << 20
+MAX_OUTPUT_BYTES = 8 << 20
 """The highest value of task.max_output_kib, so more could never be stored."""
 TOO_LARGE = "OUTPUT_TOO_LARGE"
 
@@ -21,14 +21,20 @@ class OutputWriter:
     """The output of one attempt. Any thread may call `write`; the rest belongs to the loop."""
 
     def __init__(
-        self, loop: asyncio.AbstractEventLoop, send: Callable[[int, bytes], Awaitable[object]]
+        self,
+        loop: asyncio.AbstractEventLoop,
+        send: Callable[[int, bytes], Awaitable[object]],
+        offset: int = 0,
+        max_bytes: int = 0,
     ) -> None:
-        """`send` stores bytes at an offset."""
+        """`send` stores bytes at an offset. `max_bytes` is 0 if the cluster has named no limit."""
         self._loop = loop
         self._send = send
         self._lock = threading.Lock()
         self._unsent = bytearray()
-        self._offset = 0
+        self._offset = offset
+        self.size_bytes = offset
+        self._max_bytes = max_bytes or MAX_OUTPUT_BYTES
         self._timer: asyncio.TimerHandle | None = None
         self._sending: asyncio.Task[None] | None = None
         self._error: GaiaError | None = None
@@ -36,9 +42,9 @@ class OutputWriter:
         self._is_closed = False
 
     def write(self, data: bytes) -> None:
-        """Raises the error with which the cluster has refused earlier output."""
+        """Raises at the limit, and if the cluster has refused earlier output."""
         with self._lock:
-            if len(self._unsent) + len(data) > MAX_UNSENT_BYTES:
+            if self.size_bytes + len(data) > self._max_bytes:
                 message = "the output is too large (task.max_output_kib)"
                 self._error = self._error or OutOfRangeError(message, reason=TOO_LARGE)
             if self._error is not None:
@@ -46,6 +52,7 @@ class OutputWriter:
                 raise self._error
             is_first = not self._unsent
             self._unsent += data
+            self.size_bytes += len(data)
         if is_first and data:
             self._loop.call_soon_threadsafe(self._plan)
 
@@ -56,6 +63,16 @@ class OutputWriter:
             await self._sending
             self._begin()
         if self._error is not None and not self._is_error_known:
+            raise self._error
+
+    async def store_up_to(self, end: int) -> None:
+        """Waits until the bytes before `end` are stored. Raises their refusal."""
+        self._begin()
+        while self._offset < end and self._sending is not None:
+            await asyncio.wait([self._sending])  # a caller's timeout must not cancel it
+            self._begin()
+        if self._offset < end and self._error is not None:
+            self._is_error_known = True
             raise self._error
 
     def close(self) -> None:

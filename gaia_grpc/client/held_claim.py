@@ -28,6 +28,7 @@ from gaia_grpc.errors import (
     InvalidArgumentError,
     NotFoundError,
     StaleClaimError,
+    UnavailableError,
     UnimplementedError,
 )
 
@@ -80,6 +81,7 @@ class HeldClaim:
         self._sent_progress = 0.0
         self._progress_changed = asyncio.Event()
         self._extending = asyncio.Lock()
+        self._checkpointing = asyncio.Lock()
         self.claim_s = claim_seconds(task)
         left_s = seconds_to_deadline(task)
         self._deadline_s = None if left_s is None else self.loop.time() + left_s
@@ -126,7 +128,12 @@ class HeldClaim:
         """Adds to the output of the attempt. Any thread may call it."""
         self.raise_if_lost()
         with _ADDING:
-            self.output = self.output or OutputWriter(self.loop, self._send_output)
+            self.output = self.output or OutputWriter(
+                self.loop,
+                self._send_output,
+                self.task.kept_output_bytes,
+                self.task.max_output_bytes,
+            )
         self.output.write(data)
 
     async def _send_output(self, offset: int, data: bytes) -> None:
@@ -137,7 +144,22 @@ class HeldClaim:
             self.lose(error.message)
             raise
 
-    async def extend(self, checkpoint: bytes = b"", *, timeout: float) -> None:
+    async def checkpoint(self, data: bytes, *, keep_output: bool, timeout: float) -> None:
+        """Stores a checkpoint, after the output that it keeps. Renewals continue meanwhile."""
+        if keep_output and not data:
+            raise InvalidArgumentError("keep_output needs a checkpoint that is not empty")
+        size_bytes = self.output.size_bytes if self.output else self.task.kept_output_bytes
+        async with self._checkpointing:
+            if keep_output and self.output is not None:
+                try:
+                    async with asyncio.timeout(timeout):
+                        await self.output.store_up_to(size_bytes)
+                except TimeoutError:
+                    message = "the checkpoint was not stored: its output is still being sent"
+                    raise UnavailableError(message) from None
+            await self.extend(data, size_bytes if keep_output else 0, timeout=timeout)
+
+    async def extend(self, checkpoint: bytes = b"", kept_bytes: int = 0, *, timeout: float) -> None:
         """Renews the claim. Only one call runs at a time, so that the latest checkpoint wins.
 
         Raises:
@@ -150,7 +172,11 @@ class HeldClaim:
             progress = self._sent_progress = self._progress
             try:
                 await self._client.tasks.extend(
-                    self.task, progress=progress, checkpoint=checkpoint, timeout=timeout
+                    self.task,
+                    progress=progress,
+                    checkpoint=checkpoint,
+                    kept_output_bytes=kept_bytes,
+                    timeout=timeout,
                 )
             except (FailedPreconditionError, NotFoundError) as error:
                 self.lose(error.message)

@@ -188,7 +188,8 @@ class JobView:
 
         Raises:
             StaleClaimError: the claim is lost.
-            DomainError: the cluster has refused earlier output, as beyond task.max_output_kib.
+            OutOfRangeError: this chunk or an earlier one exceeds task.max_output_kib.
+            DomainError: the cluster has refused earlier output.
         """
         if not isinstance(chunk, str | bytes | bytearray | memoryview):
             raise InvalidArgumentError(f"chunk must be text or bytes, not {type(chunk).__name__}")
@@ -201,8 +202,13 @@ class Job(JobView):
     """The job of an `async` handler."""
 
     @names_bad_arguments
-    async def checkpoint(self, data: bytes, *, progress: float | None = None) -> None:
+    async def checkpoint(
+        self, data: bytes, *, progress: float | None = None, keep_output: bool = False
+    ) -> None:
         """Stores `data` (at most 1 MiB) for the next attempt, and renews the claim.
+
+        With `keep_output`, the next attempt begins with the output that was written before this
+        call. Otherwise it begins with none.
 
         Raises:
             StaleClaimError: the claim is lost, and nothing was stored.
@@ -211,7 +217,7 @@ class Job(JobView):
         """
         if progress is not None:
             self.progress(progress)
-        await self._claim.extend(data, timeout=CHECKPOINT_TIMEOUT_S)
+        await self._claim.checkpoint(data, keep_output=keep_output, timeout=CHECKPOINT_TIMEOUT_S)
 
 
 class BlockingJob(JobView):
@@ -222,15 +228,19 @@ class BlockingJob(JobView):
     """
 
     @names_bad_arguments
-    def checkpoint(self, data: bytes, *, progress: float | None = None) -> Any:
+    def checkpoint(
+        self, data: bytes, *, progress: float | None = None, keep_output: bool = False
+    ) -> Any:
         """See `Job.checkpoint`. Blocks until the data is stored. In a coroutine, await it."""
         loop = _running_loop()
         if loop is self._claim.loop:
-            return Job(self._claim).checkpoint(data, progress=progress)
+            return Job(self._claim).checkpoint(data, progress=progress, keep_output=keep_output)
         self.raise_if_lost()
         if progress is not None:
             self.progress(progress)
-        storing = self._claim.extend(data, timeout=CHECKPOINT_TIMEOUT_S)
+        storing = self._claim.checkpoint(
+            data, keep_output=keep_output, timeout=CHECKPOINT_TIMEOUT_S
+        )
         asyncio.run_coroutine_threadsafe(storing, self._claim.loop).result()
         # In a loop of the handler's own, callers may await the call or rely on its blocking.
         return None if loop is None else _Finished()

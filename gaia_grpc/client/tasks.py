@@ -248,9 +248,13 @@ class TasksApi(BulkActions):
         *,
         progress: float = 0.0,
         checkpoint: bytes = b"",
+        kept_output_bytes: int = 0,
         timeout: Seconds | None = None,
     ) -> task_pb2.ExtendClaimResponse:
-        """Renews a claim; raises `StaleClaimError` if it is no longer valid."""
+        """Renews a claim; raises `StaleClaimError` if it is no longer valid.
+
+        With a `checkpoint`, the next attempt keeps the first `kept_output_bytes` of the output.
+        """
         return await self._connection.call(
             lambda peer: peer.tasks.ExtendClaim,
             task_pb2.ExtendClaimRequest(
@@ -259,6 +263,7 @@ class TasksApi(BulkActions):
                 session_id=task.claimed_by,
                 progress=progress,
                 checkpoint=checkpoint,
+                kept_output_bytes=kept_output_bytes,
                 request_id=OWN_ID,
             ),
             timeout=timeout,

@@ -2,9 +2,11 @@
 
 import pytest
 from gaia.cluster.v1 import cluster_pb2
+from gaia.task.v1 import task_pb2
 
-from gaia_grpc.cli.upkeep.memory import judge_memory, judge_retention
+from gaia_grpc.cli.upkeep.memory import EVICTIONS, judge_evictions, judge_memory, judge_retention
 from gaia_grpc.common.memory_plan import MIB
+from gaia_grpc.state.tasks.evictions import KINDS
 
 
 def judge(used_mib, max_mib, *limits_mib):
@@ -56,3 +58,13 @@ def test_it_advises_on_the_new_retention_only_where_the_old_default_deletes_answ
     )
     advice = [(at.well, "answer.retention=35d" in at.text) for at in judge_retention(found)]
     assert advice == [(True, True)] * advises
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_it_warns_of_each_kind_of_eviction_for_a_day(kind):
+    [finding] = judge_evictions(
+        task_pb2.TaskEvictions(kind=kind, total=total, since_last={"seconds": seconds})
+        for total, seconds in ((0, 0), (7, 600), (9, 86_400))
+    )
+    assert (finding.well, finding.warning) == (True, True)
+    assert f"{EVICTIONS[kind]} (7 so far, the last 10 min ago)" in finding.text

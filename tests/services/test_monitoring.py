@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from gaia.cluster.v1 import cluster_pb2
 from gaia.metrics.v1 import metrics_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
@@ -187,6 +188,18 @@ async def test_the_page_has_paused_types_and_schedules() -> None:
     assert [value(found, "gaia_task_type_paused", type=each) for each in ("bad", "*")] == [1, 0]
     names = ("gaia_schedule_runs_total", "gaia_schedule_skipped_total", "gaia_schedule_stopped")
     assert [value(found, name, schedule="job") for name in names] == [1, 0, 0]
+
+
+async def test_the_page_counts_each_kind_of_eviction() -> None:
+    async with serve_peer() as peer, paged(peer) as served:
+        changes = [{"name": "task.max_finished", "value": "1"}]
+        await peer.cluster.UpdateSettings(cluster_pb2.UpdateSettingsRequest(changes=changes))
+        for _ in range(3):
+            added = await peer.tasks.EnqueueTask(task_pb2.EnqueueTaskRequest(task_type="a"))
+            await peer.tasks.CancelTask(task_pb2.CancelTaskRequest(task_id=added.task.task_id))
+        found = await samples(served)
+    kinds = ("cancelled", "failed")
+    assert [value(found, "gaia_task_evictions_total", kind=each) for each in kinds] == [2, 0]
 
 
 async def test_the_rules_and_the_dashboard_ask_only_for_what_there_is() -> None:

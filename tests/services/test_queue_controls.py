@@ -7,7 +7,7 @@ import grpc
 import pytest
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client import JSON, Client, Worker, new_task, task_filter
+from gaia_grpc.client import JSON, Client, Release, Worker, new_task, task_filter
 from gaia_grpc.errors import (
     FailedPreconditionError,
     InvalidArgumentError,
@@ -183,13 +183,13 @@ async def test_too_much_output_fails_the_task_unless_the_handler_has_caught_that
 
     @worker.task
     async def tutor(job):
-        job.write(bytes((1 << 20) + 1))
-        while job.payload:
-            await asyncio.sleep(0.01)
-            try:
-                job.write(b"x")
-            except OutOfRangeError:
+        job.write(bytes(1 << 20))
+        try:
+            job.write(b"x")
+        except OutOfRangeError:
+            if job.payload:
                 return b"cut"
+            raise
 
     @worker.task
     async def flood(job):
@@ -210,12 +210,33 @@ async def test_too_much_output_fails_the_task_unless_the_handler_has_caught_that
 
 
 @pytest.mark.twin_only
+@pytest.mark.parametrize(("keep", "expected"), [(True, "01"), (False, "")])
+async def test_a_handler_can_keep_its_output_with_its_checkpoint(client, keep, expected):
+    worker = Worker(client, name="w")
+
+    @worker.task
+    def book(job):
+        page = int(job.previous_checkpoint or 0)
+        if page < 2:
+            job.write(str(page))
+        job.checkpoint(b"%d" % (page + 1), keep_output=keep)
+        if page < 3:
+            job.write("half a page")
+            raise Release
+
+    async with worker:
+        task = await client.tasks.wait(await client.tasks.enqueue("book"))
+    assert "".join([each.text async for each in client.tasks.output(task)]) == expected
+
+
+@pytest.mark.twin_only
 async def test_no_write_enters_the_log_while_a_peer_may_be_too_old_for_it(peer, client):
     task = await claimed(client)
     peer.node._founded = replace(peer.node._founded, feature_level=25)
     peer.port.services._ingress._feature_level = 0
     before = peer.node.status().applied_index
     writes = [client.tasks.write(task, b"x", offset=0) for _ in range(3)]
+    writes.append(client.tasks.extend(task, checkpoint=b"1", kept_output_bytes=1))
     errors = await asyncio.gather(*writes, return_exceptions=True)
     assert {each.instance_reason for each in errors} == {"FEATURE_LEVEL"}
     assert peer.node.status().applied_index == before

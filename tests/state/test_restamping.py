@@ -35,6 +35,7 @@ STAYS = {
     "BudgetRecord": "period_ms",
     "CallSeriesRecord": "expire_ms due_ms",
     "EventsRecord": "begun_ms",
+    "EvictionRecord": "last_ms",
     "FinishedTasks": "expire_ms",
     "GrantedWaits": "expire_ms",
     "HistoryTimelineRecord": "window_ms",

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from gaia.cluster.v1 import cluster_pb2
+from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.ask import ask
 from gaia_grpc.cli.upkeep.finding import Finding
@@ -22,19 +23,43 @@ AT_THE_BOUND = {
     "request.max_mib": "writes with a request_id are refused",
     "task.max_mib": "finished tasks are dropped before task.retention, then new tasks are refused",
 }
+RECENT_EVICTION_S = 86_400
+EVICTIONS = {
+    "output": "deleted the output of failed attempts",
+    "payload": "deleted payloads of completed tasks",
+    "completed": "deleted completed tasks with their results and idempotency keys",
+    "cancelled": "deleted cancelled tasks",
+    "failed": "deleted dead letters",
+    "rejected_result": "failed attempts because their results had no room",
+}
 
 
 def check_memory(addresses: Sequence[str], living: Living, timeout_s: float) -> Iterator[Finding]:
     """Says nothing about peers that are too old to report their tables."""
     request = cluster_pb2.GetSettingsRequest()
+    by_type, cluster = task_pb2.GetQueueStatsRequest(by_type=True), ",".join(addresses)
     try:
-        found = ask(",".join(addresses), lambda each: each.cluster.GetSettings, request, timeout_s)
+        found = ask(cluster, lambda each: each.cluster.GetSettings, request, timeout_s)
+        stats = ask(cluster, lambda each: each.tasks.GetQueueStats, by_type, timeout_s)
     except GaiaError as error:
         yield Finding("memory", True, f"not checked: {error.message}", warning=True)
         return
     if found.memory:
         yield from judge_memory(found.memory, living)
+    yield from judge_evictions(stats.evictions)
     yield from judge_retention(found)
+
+
+def judge_evictions(evictions: Sequence[task_pb2.TaskEvictions]) -> Iterator[Finding]:
+    for each in evictions:
+        if each.total and each.since_last.seconds < RECENT_EVICTION_S:
+            is_task = each.kind in ("completed", "cancelled", "failed")
+            settings = "task.max_mib or task.max_finished" if is_task else "task.max_mib"
+            text = (
+                f"a full queue has {EVICTIONS.get(each.kind, each.kind)} ({each.total:,} so far, "
+                f"the last {each.since_last.seconds // 60} min ago): keep less, or raise {settings}"
+            )
+            yield Finding("evictions", True, text, warning=True)
 
 
 def judge_retention(found: cluster_pb2.GetSettingsResponse) -> Iterator[Finding]:

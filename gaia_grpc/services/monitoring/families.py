@@ -130,6 +130,9 @@ def _of_queue(stats: task_pb2.GetQueueStatsResponse) -> Iterator[Metric]:
         ("gaia_tasks_dead_lettered", "Tasks that failed for good", stats.dead_letters_total),
     ):
         yield _counter(name, text, count)
+    text = "Data that a full queue has removed early"
+    evictions = CounterMetricFamily("gaia_task_evictions", text, labels=["kind"])
+    yield _by_label(evictions, {each.kind: each.total for each in stats.evictions})
     used = stats.usage_total
     tokens = CounterMetricFamily("gaia_task_tokens", "Tokens of all attempts", labels=["direction"])
     yield _by_label(tokens, {"input": used.input_tokens, "output": used.output_tokens})

@@ -145,6 +145,10 @@ SCHEDULE_BACKLOG_LEVEL: Final = 27
 """Missed runs of a schedule stay due, and a schedule keeps its owner."""
 TASK_ERASURE_LEVEL: Final = 27
 """Stored outcomes lose the text of a removed task, and every deletion compacts the log."""
+EVICTION_LEVEL: Final = 27
+"""A full queue keeps what accepted work needs, and has a reserve for types that hold little."""
+KEPT_OUTPUT_LEVEL: Final = 27
+"""A checkpoint can keep the output before it, and a claim has the limit of its output."""
 SHARED_WAITS_LEVEL: Final = 27
 """The attempts of a request share its wait, and say how long they need to accept a grant."""
 

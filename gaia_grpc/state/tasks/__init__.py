@@ -19,6 +19,8 @@
     record.py            one task; optional_fields.py for fields that few tasks have
     retention.py         drops finished tasks after their time
     memory.py            drops them sooner, and refuses new tasks, at the bounds
+    removable.py         which tasks are still needed, and the order in which the others go
+    evictions.py         counts what went early
     codec.py             tasks in a snapshot
     queries.py           reads of tasks; explain.py says why a session does not get a task
     watch.py             messages of a watch

@@ -7,6 +7,37 @@ from gaia_grpc.state.tasks.record import FINISHED_STATES, OPEN_STATES, State, Ta
 _NONE = dict.fromkeys((*OPEN_STATES, *FINISHED_STATES), 0)
 
 
+class NeededBytes:
+    """The bytes of open tasks, and of the completed ones that others need, by type."""
+
+    def __init__(self) -> None:
+        self.total = 0
+        self._by_type: dict[str, int] = {}
+        self._threshold = 0
+        self._small_total = 0
+
+    def add(self, task_type: str, change_bytes: int) -> None:
+        before = self._by_type.get(task_type, 0)
+        after = self._by_type[task_type] = before + change_bytes
+        if not after:
+            del self._by_type[task_type]
+        self.total += change_bytes
+        if before <= self._threshold:
+            self._small_total -= before
+        if after <= self._threshold:
+            self._small_total += after
+
+    def of_type(self, task_type: str) -> int:
+        return self._by_type.get(task_type, 0)
+
+    def of_types_up_to(self, threshold: int) -> int:
+        """Returns the sum over the types with at most so many bytes."""
+        if threshold != self._threshold:  # a setting has changed
+            self._threshold = threshold
+            self._small_total = sum([each for each in self._by_type.values() if each <= threshold])
+        return self._small_total
+
+
 class TaskCounts:
     """Updated with each change of a task, so that a question costs the same for any number."""
 
@@ -15,6 +46,7 @@ class TaskCounts:
         self.finished = 0
         """The number of finished tasks that are retained."""
         self.total_bytes = 0
+        self.needed = NeededBytes()
         self.size_bytes: dict[State, int] = _NONE.copy()
         self._all: dict[State, int] = _NONE.copy()
         self._by_type: dict[str, dict[State, int]] = {}
@@ -27,9 +59,11 @@ class TaskCounts:
     def open_bytes(self) -> int:
         return sum([self.size_bytes[state] for state in OPEN_STATES])
 
-    def resize(self, state: State, change_bytes: int) -> None:
-        """Notes that a task in this state has grown or shrunk."""
-        self.size_bytes[state] += change_bytes
+    def resize(self, task: Task, change_bytes: int) -> None:
+        """Notes that a task has grown or shrunk."""
+        if task.state in OPEN_STATES:
+            self.needed.add(task.task_type, change_bytes)
+        self.size_bytes[task.state] += change_bytes
         self.total_bytes += change_bytes
 
     def enter(self, task: Task, state: State) -> None:
@@ -38,13 +72,17 @@ class TaskCounts:
             self._by_type[task.task_type] = _NONE.copy()
         self._count(task, state, 1)
         self.total_bytes += task.size_bytes
+        if state in OPEN_STATES:
+            self.needed.add(task.task_type, task.size_bytes)
 
     def move(self, task: Task, before: State, after: State) -> None:
         self._count(task, before, -1)
         self._count(task, after, 1)
+        if change := (after in OPEN_STATES) - (before in OPEN_STATES):
+            self.needed.add(task.task_type, change * task.size_bytes)
 
     def leave(self, task: Task, state: State) -> None:
-        """Counts a task that is removed in a state."""
+        """Counts a finished task that is removed."""
         self._count(task, state, -1)
         self.total_bytes -= task.size_bytes
         if self._by_type[task.task_type] == _NONE:

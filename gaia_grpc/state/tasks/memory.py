@@ -1,28 +1,43 @@
-"""Bounds the bytes and the number of tasks, from feature level 26 on.
+"""Decides what may be removed automatically, and bounds the bytes and the number of tasks.
 
-Finished tasks make room in the order in which they finished, whatever their retention. Two rules
-change that order:
+Neither age, count nor bytes remove a task that is needed (removable.py). At a bound, the oldest of
+the first kind that exists goes:
 
-- A task that finished within `RESULT_GRACE_MS` stays, since its caller is about to read the result.
-  New tasks are refused meanwhile, and their callers retry.
-- Dead letters go last. But if they take over half of the bound, they go before new tasks are
-  refused or new results are dropped.
+1. output that the next attempt would discard, then payloads of completed tasks (only for bytes);
+2. completed and cancelled tasks;
+3. dead letters. If they take over half of the bound, they go before recent results.
 
-A worker's report is never refused. So results may exceed the bound by `OVERDRAFT_SHARE`, and so may
-the errors, checkpoints and output of open tasks. Beyond that the grace ends, and errors are cut.
+Dead letters and cancelled tasks stay while together they use less than a quarter of the bound. A
+task that finished within `RESULT_GRACE_MS` stays too, since its caller is about to read the result.
+New tasks are refused instead. The last tenth of the bound is for types that hold little.
+
+Running work must be able to end. So what can't be evicted may exceed the bound by
+`OVERDRAFT_SHARE`, and so may recent results. Beyond that the grace ends, errors are cut, and an
+attempt fails if its result could not be evicted either.
+
+Below `EVICTION_LEVEL` only 2, 3, the grace and the overdraft apply.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from typing import Final
+from collections.abc import Callable, Mapping, Sequence
+from typing import Final, Protocol
 
 from gaia_grpc.state.base import refusal
-from gaia_grpc.state.base.commands import MEMORY_LEVEL
+from gaia_grpc.state.base.commands import EVICTION_LEVEL, MEMORY_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.tasks.counts import TaskCounts
-from gaia_grpc.state.tasks.lazy_heap import LazyHeap
-from gaia_grpc.state.tasks.record import FAILED, FINISHED_STATES, Event, State, Task
+from gaia_grpc.state.tasks.evictions import Evictions
+from gaia_grpc.state.tasks.record import (
+    CANCELLED,
+    COMPLETED,
+    FAILED,
+    OPEN_STATES,
+    Event,
+    State,
+    Task,
+)
+from gaia_grpc.state.tasks.removable import MIN_EVICTED_BYTES, Removable, evictable_payload_bytes
 
 SETTING: Final = "task.max_mib"
 TASK_BYTES: Final = 600
@@ -32,15 +47,21 @@ EVENT_BYTES: Final = 150
 DEPENDENCY_BYTES: Final = 100
 RESULT_GRACE_MS: Final = 10_000
 OVERDRAFT_SHARE: Final = 4
-"""One part in so many."""
+"""One part in so many, like the next three."""
+REQUEUEABLE_SHARE: Final = 4
+RESERVE_SHARE: Final = 10
+SMALL_TYPE_SHARE: Final = 40
+"""A type that holds at most this may use the reserve."""
 CUT_ERROR_CHARACTERS: Final = 100
 CUT_HISTORY_EVENTS: Final = 4
 DROPS_PER_FINISH: Final = 10
 """For task.max_finished. An entry may finish 1,000 tasks."""
 MAX_DROPS: Final = 2_000
 """For one call. So many of the smallest tasks make room for a result of 1 MiB."""
+MAX_PAYLOAD_EVICTIONS: Final = 5_000
+"""The same for the smallest payloads."""
 DROP_US: Final = 8
-_NUMBER_BITS: Final = 64
+_KINDS: Final = {COMPLETED: "completed", CANCELLED: "cancelled", FAILED: "failed"}
 
 
 def text_bytes(text: str) -> int:
@@ -69,113 +90,220 @@ def task_bytes(task: Task, dependencies: int) -> int:
     )
 
 
-class FinishOrder:
-    """Either the dead letters or the other finished tasks, oldest first. It is no state."""
+class Store(Protocol):
+    """The part of store.py that carries the decisions out."""
 
-    def __init__(self, tasks: Mapping[int, Task], *, dead: bool) -> None:
-        self._tasks = tasks
-        self._states = [state for state in FINISHED_STATES if (state == FAILED) == dead]
-        self._heap = LazyHeap()
+    counts: TaskCounts
+    removable: Removable
 
-    def add(self, task: Task) -> None:
-        self._heap.add(task.update_ms << _NUMBER_BITS | task.number)
+    def drop(self, task: Task) -> None: ...
 
-    def remove_one(self) -> None:
-        """Notes that a task was dropped or requeued."""
-        self._heap.leave(self._is_live)
+    def evict_payload(self, task: Task) -> None: ...
 
-    def first(self) -> Task | None:
-        key = self._heap.first(self._is_live)
-        return None if key is None else self._task_of(key)
-
-    def _task_of(self, key: int) -> Task | None:
-        return self._tasks.get(key & ((1 << _NUMBER_BITS) - 1))
-
-    def _is_live(self, key: int) -> bool:
-        task = self._task_of(key)
-        is_finished = task is not None and task.state in self._states
-        return is_finished and task is not None and task.update_ms == key >> _NUMBER_BITS
+    def truncate_output(self, task: Task) -> None: ...
 
 
 class TaskMemory:
-    """Decides which finished tasks go, and which new content is refused."""
+    """Decides what goes, and which new content is refused."""
 
-    def __init__(
-        self,
-        context: Context,
-        tasks: Mapping[int, Task],
-        counts: TaskCounts,
-        drop: Callable[[Task], None],
-    ) -> None:
+    def __init__(self, context: Context, store: Store) -> None:
         self._context = context
-        self._counts = counts
-        self._drop = drop
-        self._dead = FinishOrder(tasks, dead=True)
-        self._others = FinishOrder(tasks, dead=False)
-
-    def order_of(self, state: State) -> FinishOrder:
-        return self._dead if state == FAILED else self._others
+        self._store = store
+        self._counts = store.counts
+        self._removable = store.removable
+        self.evictions = Evictions(context)
 
     @property
     def is_bounded(self) -> bool:
         return self._context.feature_level >= MEMORY_LEVEL
 
     @property
+    def _protects(self) -> bool:
+        return self._context.feature_level >= EVICTION_LEVEL
+
+    @property
     def _bound(self) -> int:
         return self._context.settings.integer(SETTING) << 20
 
-    def is_overdrawn(self, more_bytes: int = 0) -> bool:
-        """Returns whether the open tasks have used up their overdraft."""
-        bound = self._bound
-        is_beyond = self._counts.open_bytes + more_bytes > bound + bound // OVERDRAFT_SHARE
-        return is_beyond and self.is_bounded
+    def must_keep(self, task: Task) -> bool:
+        return self._removable.is_needed(task) and self._protects
 
-    def admit(self, size_bytes: int) -> None:
-        """Makes room for new tasks, or raises `Refused`."""
-        counts, bound = self._counts, self._bound
-        if counts.total_bytes + size_bytes <= bound or not size_bytes or not self.is_bounded:
+    # --- room
+
+    def _protected_bytes(self) -> int:
+        """Returns the bytes that no eviction of finished tasks can free."""
+        counts = self._counts
+        if not self._protects:
+            return counts.open_bytes
+        requeueable = counts.size_bytes[FAILED] + counts.size_bytes[CANCELLED]
+        return counts.needed.total + min(requeueable, self._bound // REQUEUEABLE_SHARE)
+
+    def _capacity(self) -> int:
+        """Returns the bound, plus as much of the reserve as large types have taken.
+
+        They can take it by growth or a requeue, or may have had it before an upgrade.
+        """
+        bound = self._bound
+        if not self._protects:
+            return bound
+        small = self._counts.needed.of_types_up_to(bound // SMALL_TYPE_SHARE)
+        large = min(self._protected_bytes() - small, bound + bound // OVERDRAFT_SHARE)
+        return max(bound, large + bound // RESERVE_SHARE)
+
+    def _fits(self, by_type: Mapping[str, int], limit: int) -> bool:
+        """Returns whether more bytes fit below `limit`, or else into the reserve."""
+        after = self._protected_bytes() + sum(by_type.values())
+        if after <= limit or not self._protects:
+            return after <= limit
+        held, small = self._counts.needed.of_type, self._bound // SMALL_TYPE_SHARE
+        are_small = all(held(name) + size <= small for name, size in by_type.items())
+        return are_small and after <= self._capacity()
+
+    def _make_fit(self, by_type: Mapping[str, int], limit: int) -> bool:
+        self._evict_output(until=lambda: self._fits(by_type, limit))
+        return self._fits(by_type, limit)
+
+    def is_overdrawn(self) -> bool:
+        """Returns whether what can't be evicted has used up its overdraft."""
+        bound = self._bound
+        return self._protected_bytes() > bound + bound // OVERDRAFT_SHARE and self.is_bounded
+
+    def fits_count_reserve(self, task_types: Sequence[str], max_open: int) -> bool:
+        """Returns whether new tasks, one for each item, may exceed task.max_pending."""
+        counts, new = self._counts, len(task_types)
+        if (
+            not new
+            or not self._protects
+            or counts.open + new > max_open + max_open // RESERVE_SHARE
+        ):
+            return False
+        room = max_open // SMALL_TYPE_SHARE - new
+        return all(
+            sum([counts.of_type(name, state) for state in OPEN_STATES]) <= room
+            for name in task_types
+        )
+
+    def admit(self, by_type: Mapping[str, int], referenced: Sequence[int]) -> None:
+        """Makes room for the bytes of new tasks, or raises `Refused`.
+
+        `referenced` has the existing tasks that the call names, which must not make that room.
+        """
+        size_bytes, limit = sum(by_type.values()), self._bound
+        if self._protects:
+            limit -= limit // RESERVE_SHARE
+        if self._counts.total_bytes + size_bytes <= limit or not size_bytes or not self.is_bounded:
             return
-        if size_bytes > bound:
+        if size_bytes > limit:
             raise self._full("this call alone needs more: send fewer tasks", retry_after_ms=0)
-        if counts.open_bytes + size_bytes > bound:
-            raise self._full("unfinished tasks fill it")
-        if not self._drop_down_to(bound - size_bytes, grace=True):
+        if not self._make_fit(by_type, limit):
+            raise self._full(self._cause())
+        self._removable.hold(referenced)
+        has_room = self._drop_down_to(self._capacity() - size_bytes, grace=True)
+        self._removable.release(referenced)
+        if not has_room:
             raise self._full("it is full, and finished tasks make room within seconds")
 
-    def admit_growth(self, growth_bytes: int, what: str) -> None:
+    def admit_growth(self, task: Task, growth_bytes: int, what: str) -> None:
         """Raises `Refused` if a checkpoint or output has no room."""
-        if growth_bytes > 0 and self.is_overdrawn(growth_bytes):
-            raise self._full(f"unfinished tasks fill it, so the {what} was not stored")
+        if growth_bytes > 0 and self.is_bounded and not self._may_grow(task, growth_bytes):
+            raise self._full(f"{self._cause()}, so the {what} was not stored")
+
+    def admit_result(self, task: Task, result: bytes) -> bool:
+        """Returns False for a result that has no room and could not be evicted later."""
+        if not self.must_keep(task):
+            return True
+        growth_bytes = len(result) - evictable_payload_bytes(task)
+        if growth_bytes < MIN_EVICTED_BYTES or self._may_grow(task, growth_bytes):
+            return True
+        self.evictions.count("rejected_result")
+        return False
+
+    def _may_grow(self, task: Task, growth_bytes: int) -> bool:
+        bound = self._bound
+        return self._make_fit({task.task_type: growth_bytes}, bound + bound // OVERDRAFT_SHARE)
+
+    # --- eviction
 
     def trim(self) -> None:
-        """Drops finished tasks after a task has finished or grown."""
+        """Evicts after a task has finished or grown."""
         counts, bound = self._counts, self._bound
         max_finished = self._context.settings.integer("task.max_finished")
-        for _ in range(min(counts.finished - max_finished, DROPS_PER_FINISH)):
-            self._drop_next(dead_prevail=2 * counts[FAILED] > max_finished, grace=False)
-        if counts.total_bytes > bound and not self._drop_down_to(bound, grace=True):
-            limit = max(bound, counts.open_bytes) + bound // OVERDRAFT_SHARE
+        # Needed results don't count, or they could leave no place for any other result.
+        exempt = self._removable.needed_results if self._protects else 0
+        for _ in range(min(counts.finished - exempt - max_finished, DROPS_PER_FINISH)):
+            self._drop_next(counts, max_finished, grace=False)
+        if counts.total_bytes <= bound:
+            return
+        self._evict_output(until=lambda: counts.total_bytes <= bound)
+        if not self._drop_down_to(self._capacity(), grace=True):
+            limit = max(bound, self._protected_bytes()) + bound // OVERDRAFT_SHARE
             self._drop_down_to(limit, grace=False)
 
     def _drop_down_to(self, size_bytes: int, *, grace: bool) -> bool:
-        counts, half = self._counts, self._bound // 2
-        for _ in range(MAX_DROPS):
-            if counts.total_bytes <= size_bytes:
-                break
-            if not self._drop_next(dead_prevail=counts.size_bytes[FAILED] > half, grace=grace):
-                break
-        return counts.total_bytes <= size_bytes
+        counts, bound = self._counts, self._bound
 
-    def _drop_next(self, *, dead_prevail: bool, grace: bool) -> bool:
+        def is_done() -> bool:
+            return counts.total_bytes <= size_bytes
+
+        self._evict_output(until=is_done)
+        if self._protects:
+            self._evict_payloads(until=is_done)
+            if self._removable.payloads.first() is not None:
+                return is_done()
+        for _ in range(MAX_DROPS):
+            if is_done() or not self._drop_next(counts.size_bytes, bound, grace=grace):
+                break
+        return is_done()
+
+    def _evict_output(self, until: Callable[[], bool]) -> None:
+        for _ in range(MAX_DROPS if self._protects else 0):
+            if (task := self._removable.outputs.first()) is None or until():
+                break
+            self._store.truncate_output(task)
+            self._removable.outputs.remove_one()
+            self._note("output")
+
+    def _evict_payloads(self, until: Callable[[], bool]) -> None:
+        for _ in range(MAX_PAYLOAD_EVICTIONS):
+            if (task := self._removable.payloads.first()) is None or until():
+                break
+            self._store.evict_payload(task)
+            self._removable.payloads.remove_one()
+            self._note("payload")
+
+    def _drop_next(
+        self, used: TaskCounts | Mapping[State, int], bound: int, *, grace: bool
+    ) -> bool:
+        """Drops one task. `used` and `bound` are both in tasks, or both in bytes."""
         young_after_ms = self._context.now_ms - RESULT_GRACE_MS
-        task = self._others.first()
-        if task is None or (dead_prevail and task.update_ms > young_after_ms):
-            task = self._dead.first()
+        oldest, drops_any = self._removable.oldest, not self._protects
+        if drops_any or used[FAILED] + used[CANCELLED] > bound // REQUEUEABLE_SHARE:
+            task = oldest((COMPLETED, CANCELLED), include_needed=drops_any)
+            if task is None or (2 * used[FAILED] > bound and task.update_ms > young_after_ms):
+                task = oldest((FAILED,), include_needed=drops_any) or task
+        else:
+            task = oldest((COMPLETED,), include_needed=False)
         if task is None or (grace and task.update_ms > young_after_ms):
             return False
-        self._context.work.spent_us += DROP_US
-        self._drop(task)
+        self._note(_KINDS[task.state])
+        self._store.drop(task)
         return True
+
+    def _note(self, kind: str) -> None:
+        self._context.work.spent_us += DROP_US
+        self.evictions.count(kind)
+
+    def _cause(self) -> str:
+        if not self._protects:
+            return "unfinished tasks fill it"
+        counts = self._counts
+        requeueable = counts.size_bytes[FAILED] + counts.size_bytes[CANCELLED]
+        return (
+            f"unfinished tasks use {counts.open_bytes >> 20} MiB, dead letters and cancelled tasks "
+            f"{requeueable >> 20} MiB, and the results that they depend on "
+            f"{(counts.needed.total - counts.open_bytes) >> 20} MiB; "
+            "a tenth is reserved for types that hold little"
+        )
 
     def _full(self, cause: str, retry_after_ms: int = 1_000) -> refusal.Refused:
         return refusal.refused(

@@ -157,6 +157,10 @@ class TaskExtras:
         """Notes which dependency made the task FAIL."""
         self._of(number).failed_by = dependency
 
+    def dependencies_of(self, number: int) -> tuple[int, ...]:
+        extra = self._extras.get(number)
+        return () if extra is None else extra.depends_on
+
     def dependents_of(self, number: int) -> list[int]:
         """Returns the tasks with this one in `waiting_for`, ascending."""
         return sorted(self._dependents.get(number, ()))

@@ -1,7 +1,8 @@
 """The output of an attempt: bytes that only grow, so that an offset identifies each of them.
 
 A write names its offset, which makes a retry harmless. A reader's position is a claim token and an
-offset, which mean the same at every peer.
+offset, which mean the same at every peer. A new attempt begins with the bytes that were kept with
+the checkpoint, and readers get them again.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ class TaskOutput:
             if len(output) + len(new) > max_kib << 10:
                 message = f"an attempt may write {max_kib} KiB of output (task.max_output_kib)"
                 raise refused(refusal.OUT_OF_RANGE, "OUTPUT_TOO_LARGE", message)
-            self._store.memory.admit_growth(len(new), "output")
+            self._store.memory.admit_growth(task, len(new), "output")
             self._store.append_output(task, new)
         return command_pb2.CommandResult(done=command_pb2.Done())
 

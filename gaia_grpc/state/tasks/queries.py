@@ -75,7 +75,6 @@ class TaskQueries:
 
     def stats(self, body: task_pb2.GetQueueStatsRequest, now_ms: int) -> query_pb2.QueryResult:
         """Returns the counts, which are updated with each change of a task."""
-        del now_ms
         store = self._store
         answer = task_pb2.GetQueueStatsResponse(
             pending=store.counts[PENDING],
@@ -91,6 +90,7 @@ class TaskQueries:
         for name, total in store.totals.by_field().items():
             setattr(answer, name, total)
         if body.by_type:
+            answer.evictions.extend(store.memory.evictions.messages(now_ms))
             answer.types.extend(map(self._type_stats, store.counts.types()[:MOST_TYPES]))
             answer.pauses.extend(store.pauses.in_order())
         return query_pb2.QueryResult(get_queue_stats=answer)

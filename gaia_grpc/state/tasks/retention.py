@@ -62,6 +62,11 @@ class FinishedTasks:
         heapq.heappush(self._heap, (now_ms + retention_ms, finish))
         self._set_timer(self._heap[0][0])
 
+    def add_expired(self, finish: Finish) -> None:
+        """Drops a task that was needed beyond its retention, in the running or the next sweep."""
+        heapq.heappush(self._heap, (self._context.work_ms, finish))
+        self._set_timer(self._context.work_ms + 1)
+
     def follow_setting(self) -> None:
         """After task.retention was shortened, no task is kept for longer than it from now on."""
         retention_ms = self._context.settings.milliseconds("task.retention")

@@ -85,6 +85,7 @@ class PlainTask:
     failed_by: int = 0
     error_type: str = ""
     finish_ms: int = 0
+    is_expired: bool = False
     fair_key: str = ""
     account: str = ""
     place: int = 0
@@ -440,6 +441,9 @@ class PlainQueue:
         """Ends the task and updates its dependents."""
         task.state, task.finish_ms = state, self.now_ms
         self.heads(task)
+        task.is_expired = False
+        if state == "COMPLETED":
+            self.release_inputs(task, (self.now_ms // 1_000 + 1) * 1_000)
         self.dead_letters += state == "FAILED"
         retention_ms = self.policy(task).retention_ms
         if retention_ms is not None:
@@ -602,8 +606,23 @@ class PlainQueue:
         self.purges.remove(entry)
         task = self.tasks[number - 1]
         if task.state not in (*OPEN, "PURGED") and task.finish_ms == entry[2]:
-            task.state = "PURGED"
+            if self.is_needed(number):
+                task.is_expired = True
+                return
+            was_completed, task.state = task.state == "COMPLETED", "PURGED"
             self.purged += 1
+            if not was_completed:
+                self.release_inputs(task, self.now_ms)
+
+    def is_needed(self, number: int) -> bool:
+        unfinished = [task for task in self.tasks if task.state not in ("COMPLETED", "PURGED")]
+        return any(number in task.depends_on for task in unfinished)
+
+    def release_inputs(self, task: PlainTask, due_ms: int) -> None:
+        for number in task.depends_on:
+            other = self.tasks[number - 1]
+            if other.is_expired and not self.is_needed(number):
+                self.purges.append((due_ms, number, other.finish_ms))
 
 
 def line(t: PlainTask) -> object:

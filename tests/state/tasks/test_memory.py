@@ -10,38 +10,20 @@ from gaia_grpc.common.memory_plan import MIB
 from gaia_grpc.state.tasks.memory import RESULT_GRACE_MS
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
+from tests.state.tasks.small_queue import (
+    BOUND_MIB,
+    DAY_MS,
+    LARGE,
+    is_kept,
+    kill,
+    memory,
+    run,
+    small,
+)
 
-BOUND_MIB = 16
-DAY_MS = 86_400_000
-LARGE = b"x" * 1_000_000
-
-
-def small(*settings):
-    """Returns a log with the smallest bound, and a session that never fails."""
-    patient = ("session.degraded_after", "50m"), ("session.failed_after", "1h")
-    log = Log(("task.max_mib", str(BOUND_MIB)), *patient, *settings)
-    return log, log.register("worker", capacity=100)
-
-
-def memory(log, setting="task.max_mib"):
-    [table] = [at for at in log.ask(get_settings={}).get_settings.memory if at.setting == setting]
-    return table
-
-
-def is_kept(log, task_id):
-    return log.query(get_task={"task_id": task_id}).WhichOneof("body") != "refusal"
-
-
-def run(log, session, payload=LARGE, result=b""):
-    task_id = log.enqueue(payload=payload)
-    log.complete(log.claim(session)[0], result=result)
-    return task_id
-
-
-def kill(log, session, payload=b""):
-    task_id = log.enqueue(payload=payload)
-    log.fail(log.claim(session)[0], permanent=True)
-    return task_id
+BOTH_LEVELS = pytest.mark.parametrize("level", [26, 27])
+FITTING = {26: 16, 27: 15}
+"""Large payloads of one type."""
 
 
 def refusal_of(log, *payloads):
@@ -91,19 +73,21 @@ def test_the_count_is_close_to_the_memory_that_tasks_take():
     assert 0.7 < memory(log).used_bytes / (after - before) < 1.5
 
 
-def test_the_oldest_finished_tasks_make_room():
-    log, session = small()
+@BOTH_LEVELS
+def test_the_oldest_finished_tasks_make_room(level):
+    log, session = small(level=level)
     ids = []
     for _ in range(40):
-        ids.append(run(log, session))
+        ids.append(run(log, session, b"", LARGE))
         assert memory(log).used_bytes <= BOUND_MIB * MIB
         log.advance(1_000)
     assert [each for each in ids if is_kept(log, each)] == ids[-16:]
 
 
-def test_a_result_stays_until_its_caller_could_read_it():
-    log, session = small()
-    ids = [run(log, session) for _ in range(16)]
+@BOTH_LEVELS
+def test_a_result_stays_until_its_caller_could_read_it(level):
+    log, session = small(level=level)
+    ids = [run(log, session, b"", LARGE) for _ in range(16)]
     refusal = refusal_of(log, LARGE)
     assert (refusal.reason, refusal.retry_after_ms > 0) == ("QUEUE_FULL", True)
     assert is_kept(log, ids[0])
@@ -112,9 +96,10 @@ def test_a_result_stays_until_its_caller_could_read_it():
     assert [is_kept(log, each) for each in ids[:2]] == [False, True]
 
 
-def test_a_full_queue_names_its_setting_and_lets_all_work_end():
-    log, session = small()
-    ids = [log.enqueue(payload=LARGE) for _ in range(16)]
+@BOTH_LEVELS
+def test_a_full_queue_names_its_setting_and_lets_all_work_end(level):
+    log, session = small(level=level)
+    ids = [log.enqueue(payload=LARGE) for _ in range(FITTING[level])]
     refusal = refusal_of(log, LARGE)
     assert (refusal.reason, [at.value for at in refusal.details]) == (
         "QUEUE_FULL",
@@ -123,7 +108,7 @@ def test_a_full_queue_names_its_setting_and_lets_all_work_end():
     assert "task.max_mib" in refusal.message
     log.do(cancel_task={"task_id": ids[-1]})
     log.fail(log.claim(session)[0], permanent=True)
-    for _ in range(14):
+    for _ in range(len(ids) - 2):
         done = log.complete(log.claim(session)[0], result=LARGE)
         assert done.task.state == task_pb2.TASK_STATE_COMPLETED
         assert memory(log).used_bytes <= 1.25 * BOUND_MIB * MIB
@@ -136,9 +121,10 @@ def test_a_call_that_can_never_fit_is_not_worth_a_retry():
     assert (refusal.reason, refusal.retry_after_ms) == ("QUEUE_FULL", 0)
 
 
-def test_checkpoints_and_errors_of_open_tasks_are_bounded():
-    log, session = small()
-    for _ in range(16):
+@BOTH_LEVELS
+def test_checkpoints_and_errors_of_open_tasks_are_bounded(level):
+    log, session = small(level=level)
+    for _ in range(FITTING[level]):
         log.enqueue("waits", payload=LARGE)
     for _ in range(100):
         log.enqueue(max_retries=5)
@@ -159,15 +145,16 @@ def test_dead_letters_outlive_completed_tasks(limit):
     session = log.register("worker")
     dead = [kill(log, session, LARGE) for _ in range(3)]
     for _ in range(30):
-        run(log, session)
+        run(log, session, b"", LARGE)
         log.advance(1_000)
         log.beat(session)
     assert log.stats().completed < 15
     assert all(is_kept(log, each) for each in dead)
 
 
-def test_dead_letters_that_fill_the_queue_make_room_at_last():
-    log, session = small()
+@BOTH_LEVELS
+def test_dead_letters_that_fill_the_queue_make_room_at_last(level):
+    log, session = small(level=level)
     dead = [kill(log, session, LARGE) for _ in range(16)]
     log.advance(RESULT_GRACE_MS)
     log.enqueue(payload=LARGE)

@@ -77,3 +77,31 @@ def test_output_is_limited_for_each_task_and_counts_towards_the_queue(log, task)
     reasons = [write(log, each, 0, bytes(MIB)) for each in log.claim(task.claimed_by, 20)]
     assert reasons == [""] * 18 + ["QUEUE_FULL"] * 2
     assert log.refuse(enqueue_tasks={"tasks": [{"task_type": "a"}]}).reason == "QUEUE_FULL"
+
+
+def test_output_stays_up_to_the_last_checkpoint_if_that_asks_for_it(log, task):
+    write(log, task, 0, b"page 1, pa")
+    for wrong in ({"checkpoint": b"1", "kept_output_bytes": 11}, {"kept_output_bytes": 8}):
+        assert "kept_output_bytes" in log.refuse(extend_claim=log.held(task, **wrong)).message
+    log.do(extend_claim=log.held(task, checkpoint=b"1", kept_output_bytes=8))
+    log.do(extend_claim=log.held(task))
+    log.fail(task, retry_delay_ms=0)
+    log.machine = restored(whole(log.machine))
+    [again] = log.claim(task.claimed_by)
+    assert write(log, again, again.kept_output_bytes, b"page 2") == ""
+    piece = read(log, task, claim_token=task.claim_token, offset=10)
+    assert (piece.restarted, piece.data) == (True, b"page 1, page 2")
+    log.do(extend_claim=log.held(again, checkpoint=b"2"))
+    log.fail(again, retry_delay_ms=0)
+    assert log.claim(task.claimed_by)[0].kept_output_bytes == len(read(log, task).data) == 0
+
+
+def test_the_output_of_failed_attempts_makes_room_except_what_a_checkpoint_keeps(log, task):
+    log.do(enqueue_tasks={"tasks": [{"task_type": "a"}] * 30})
+    tasks = log.claim(task.claimed_by, 30)
+    for each in tasks:
+        assert write(log, each, 0, bytes(MIB)) == ""
+        log.do(extend_claim=log.held(each, checkpoint=b"1", kept_output_bytes=3))
+        log.fail(each)
+    assert [len(read(log, tasks[at]).data) for at in (0, -1)] == [3, MAX_OUTPUT_PIECE_BYTES]
+    log.enqueue("a", payload=bytes(MIB))

@@ -1427,6 +1427,7 @@ class ExtendClaim(_message.Message):
     SESSION_ID_FIELD_NUMBER: _builtins.int
     PROGRESS_MICRO_FIELD_NUMBER: _builtins.int
     CHECKPOINT_FIELD_NUMBER: _builtins.int
+    KEPT_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
@@ -1437,6 +1438,8 @@ class ExtendClaim(_message.Message):
     """Progress in millionths."""
     checkpoint: _builtins.bytes
     """Replaces the stored checkpoint if not empty."""
+    kept_output_bytes: _builtins.int
+    """Bytes of output that stay with the checkpoint, from feature level 27 on."""
     def __init__(
         self,
         *,
@@ -1445,10 +1448,11 @@ class ExtendClaim(_message.Message):
         session_id: _builtins.str = ...,
         progress_micro: _builtins.int = ...,
         checkpoint: _builtins.bytes = ...,
+        kept_output_bytes: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["checkpoint", b"checkpoint", "claim_token", b"claim_token", "progress_micro", b"progress_micro", "session_id", b"session_id", "task_id", b"task_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checkpoint", b"checkpoint", "claim_token", b"claim_token", "kept_output_bytes", b"kept_output_bytes", "progress_micro", b"progress_micro", "session_id", b"session_id", "task_id", b"task_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -992,6 +992,7 @@ class TaskCounters(_message.Message):
     LAST_TURN_FIELD_NUMBER: _builtins.int
     USAGE_TOTAL_FIELD_NUMBER: _builtins.int
     DELETION_INDEX_FIELD_NUMBER: _builtins.int
+    EVICTIONS_FIELD_NUMBER: _builtins.int
     last_number: _builtins.int
     """Number of the newest task."""
     last_token: _builtins.int
@@ -1020,6 +1021,10 @@ class TaskCounters(_message.Message):
     def usage_total(self) -> _common_pb2.Usage:
         """Usage of all attempts that ever ended; absent if 0."""
 
+    @_builtins.property
+    def evictions(self) -> _containers.RepeatedCompositeFieldContainer[Global___EvictionRecord]:
+        """The kinds of early evictions that have happened, sorted."""
+
     def __init__(
         self,
         *,
@@ -1036,14 +1041,45 @@ class TaskCounters(_message.Message):
         last_turn: _builtins.int = ...,
         usage_total: _common_pb2.Usage | None = ...,
         deletion_index: _builtins.int = ...,
+        evictions: _abc.Iterable[Global___EvictionRecord] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["usage_total", b"usage_total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claims_total", b"claims_total", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "deletion_index", b"deletion_index", "enqueued_total", b"enqueued_total", "failed_attempts_total", b"failed_attempts_total", "finished_due_ms", b"finished_due_ms", "last_number", b"last_number", "last_token", b"last_token", "last_turn", b"last_turn", "policy_due_ms", b"policy_due_ms", "purged_total", b"purged_total", "usage_total", b"usage_total"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claims_total", b"claims_total", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "deletion_index", b"deletion_index", "enqueued_total", b"enqueued_total", "evictions", b"evictions", "failed_attempts_total", b"failed_attempts_total", "finished_due_ms", b"finished_due_ms", "last_number", b"last_number", "last_token", b"last_token", "last_turn", b"last_turn", "policy_due_ms", b"policy_due_ms", "purged_total", b"purged_total", "usage_total", b"usage_total"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___TaskCounters: _TypeAlias = TaskCounters  # noqa: Y015
+
+@_typing.final
+class EvictionRecord(_message.Message):
+    """EvictionRecord counts one kind of early eviction from the task queue."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KIND_FIELD_NUMBER: _builtins.int
+    TOTAL_FIELD_NUMBER: _builtins.int
+    LAST_MS_FIELD_NUMBER: _builtins.int
+    kind: _builtins.str
+    """See gaia.task.v1.TaskEvictions."""
+    total: _builtins.int
+    """How often it has happened."""
+    last_ms: _builtins.int
+    """Work time of the last one."""
+    def __init__(
+        self,
+        *,
+        kind: _builtins.str = ...,
+        total: _builtins.int = ...,
+        last_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["kind", b"kind", "last_ms", b"last_ms", "total", b"total"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___EvictionRecord: _TypeAlias = EvictionRecord  # noqa: Y015
 
 @_typing.final
 class TaskAge(_message.Message):
@@ -1153,6 +1189,9 @@ class TaskRecord(_message.Message):
     SCHOOL_ID_FIELD_NUMBER: _builtins.int
     SCHEDULE_FIELD_NUMBER: _builtins.int
     CANCEL_ID_FIELD_NUMBER: _builtins.int
+    KEPT_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
+    PAYLOAD_EVICTED_FIELD_NUMBER: _builtins.int
+    EXPIRED_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     task_type: _builtins.str
@@ -1221,6 +1260,12 @@ class TaskRecord(_message.Message):
     """Full name of the schedule that created it."""
     cancel_id: _builtins.int
     """The bulk cancel that ended it; 0 if none did."""
+    kept_output_bytes: _builtins.int
+    """Bytes of output that stay with the checkpoint."""
+    payload_evicted: _builtins.bool
+    """Payload and checkpoint were evicted."""
+    expired: _builtins.bool
+    """Its retention has ended, but another task needs it."""
     @_builtins.property
     def history(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEventRecord]:
         """Events, oldest first, without the one for its creation."""
@@ -1278,10 +1323,13 @@ class TaskRecord(_message.Message):
         school_id: _builtins.str = ...,
         schedule: _builtins.str = ...,
         cancel_id: _builtins.int = ...,
+        kept_output_bytes: _builtins.int = ...,
+        payload_evicted: _builtins.bool = ...,
+        expired: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["share", b"share"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "available_ms", b"available_ms", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "failed_by", b"failed_by", "has_key", b"has_key", "history", b"history", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "number", b"number", "output", b"output", "owner", b"owner", "payload", b"payload", "priority", b"priority", "progress_micro", b"progress_micro", "result", b"result", "retry_count", b"retry_count", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "update_ms", b"update_ms", "waiting_for", b"waiting_for"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "available_ms", b"available_ms", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "has_key", b"has_key", "history", b"history", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "number", b"number", "output", b"output", "owner", b"owner", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "result", b"result", "retry_count", b"retry_count", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "update_ms", b"update_ms", "waiting_for", b"waiting_for"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -370,6 +370,9 @@ class Task(_message.Message):
     OVER_BUDGET_FIELD_NUMBER: _builtins.int
     SCHOOL_ID_FIELD_NUMBER: _builtins.int
     PAUSE_FIELD_NUMBER: _builtins.int
+    PAYLOAD_EVICTED_FIELD_NUMBER: _builtins.int
+    KEPT_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
+    MAX_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """Id, assigned by the cluster."""
     task_type: _builtins.str
@@ -416,6 +419,14 @@ class Task(_message.Message):
     """School that its enqueue or its schedule named; set from feature level 27 on. Without one, the
     task belongs to the school that is its account, if any.
     """
+    payload_evicted: _builtins.bool
+    """The task is completed, and a full queue has deleted its payload and checkpoint."""
+    kept_output_bytes: _builtins.int
+    """In a claim, the bytes of output that were kept with the checkpoint: the offset of the
+    first write of this attempt.
+    """
+    max_output_bytes: _builtins.int
+    """In a claim, the size that the output may reach; 0 below feature level 27."""
     @_builtins.property
     def claim_expire_time(self) -> _timestamp_pb2.Timestamp:
         """Log time at which the claim ends unless it is extended."""
@@ -485,10 +496,13 @@ class Task(_message.Message):
         over_budget: _builtins.bool = ...,
         school_id: _builtins.str = ...,
         pause: Global___TaskTypePause | None = ...,
+        payload_evicted: _builtins.bool = ...,
+        kept_output_bytes: _builtins.int = ...,
+        max_output_bytes: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["available_time", b"available_time", "claim_expire_time", b"claim_expire_time", "create_time", b"create_time", "deadline_time", b"deadline_time", "pause", b"pause", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "history", b"history", "idempotency_key", b"idempotency_key", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_retries", b"max_retries", "over_budget", b"over_budget", "pause", b"pause", "payload", b"payload", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "over_budget", b"over_budget", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -903,6 +917,7 @@ class ExtendClaimRequest(_message.Message):
     PROGRESS_FIELD_NUMBER: _builtins.int
     CHECKPOINT_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    KEPT_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
@@ -915,6 +930,10 @@ class ExtendClaimRequest(_message.Message):
     """Data for the next attempt, at most 1 MiB; empty keeps the stored checkpoint."""
     request_id: _builtins.str
     """Makes a retry safe: it can't overwrite a later checkpoint. Kept for 15 minutes."""
+    kept_output_bytes: _builtins.int
+    """With a checkpoint, the number of bytes at the start of the output that the next attempt keeps.
+    They must have been written already. Needs feature level 27.
+    """
     def __init__(
         self,
         *,
@@ -924,10 +943,11 @@ class ExtendClaimRequest(_message.Message):
         progress: _builtins.float = ...,
         checkpoint: _builtins.bytes = ...,
         request_id: _builtins.str = ...,
+        kept_output_bytes: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["checkpoint", b"checkpoint", "claim_token", b"claim_token", "progress", b"progress", "request_id", b"request_id", "session_id", b"session_id", "task_id", b"task_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checkpoint", b"checkpoint", "claim_token", b"claim_token", "kept_output_bytes", b"kept_output_bytes", "progress", b"progress", "request_id", b"request_id", "session_id", b"session_id", "task_id", b"task_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1660,6 +1680,7 @@ class GetQueueStatsResponse(_message.Message):
     TYPES_FIELD_NUMBER: _builtins.int
     USAGE_TOTAL_FIELD_NUMBER: _builtins.int
     PAUSES_FIELD_NUMBER: _builtins.int
+    EVICTIONS_FIELD_NUMBER: _builtins.int
     pending: _builtins.int
     """Tasks that wait for a claim."""
     scheduled: _builtins.int
@@ -1700,6 +1721,10 @@ class GetQueueStatsResponse(_message.Message):
     def pauses(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskTypePause]:
         """The paused types, sorted, if the request has by_type."""
 
+    @_builtins.property
+    def evictions(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEvictions]:
+        """Early evictions of each kind, if the request has by_type; from feature level 27 on."""
+
     def __init__(
         self,
         *,
@@ -1720,14 +1745,49 @@ class GetQueueStatsResponse(_message.Message):
         types: _abc.Iterable[Global___TaskTypeStats] | None = ...,
         usage_total: _common_pb2.Usage | None = ...,
         pauses: _abc.Iterable[Global___TaskTypePause] | None = ...,
+        evictions: _abc.Iterable[Global___TaskEvictions] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["usage_total", b"usage_total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["blocked", b"blocked", "cancelled", b"cancelled", "claimed", b"claimed", "claims_total", b"claims_total", "completed", b"completed", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "enqueued_total", b"enqueued_total", "failed", b"failed", "failed_attempts_total", b"failed_attempts_total", "pauses", b"pauses", "pending", b"pending", "purged_total", b"purged_total", "scheduled", b"scheduled", "types", b"types", "usage_total", b"usage_total", "waiting_claims", b"waiting_claims"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["blocked", b"blocked", "cancelled", b"cancelled", "claimed", b"claimed", "claims_total", b"claims_total", "completed", b"completed", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "enqueued_total", b"enqueued_total", "evictions", b"evictions", "failed", b"failed", "failed_attempts_total", b"failed_attempts_total", "pauses", b"pauses", "pending", b"pending", "purged_total", b"purged_total", "scheduled", b"scheduled", "types", b"types", "usage_total", b"usage_total", "waiting_claims", b"waiting_claims"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___GetQueueStatsResponse: _TypeAlias = GetQueueStatsResponse  # noqa: Y015
+
+@_typing.final
+class TaskEvictions(_message.Message):
+    """TaskEvictions counts one kind of data that task.max_mib or task.max_finished has removed early."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KIND_FIELD_NUMBER: _builtins.int
+    TOTAL_FIELD_NUMBER: _builtins.int
+    SINCE_LAST_FIELD_NUMBER: _builtins.int
+    kind: _builtins.str
+    """"output" of an ended attempt, "payload" of a completed task, a whole task that was "completed",
+    "cancelled" or "failed", or a "rejected_result" that had no room.
+    """
+    total: _builtins.int
+    """How often that has ever happened."""
+    @_builtins.property
+    def since_last(self) -> _duration_pb2.Duration:
+        """How long the cluster has run since the last time; unset if total is 0."""
+
+    def __init__(
+        self,
+        *,
+        kind: _builtins.str = ...,
+        total: _builtins.int = ...,
+        since_last: _duration_pb2.Duration | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["since_last", b"since_last"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["kind", b"kind", "since_last", b"since_last", "total", b"total"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TaskEvictions: _TypeAlias = TaskEvictions  # noqa: Y015
 
 @_typing.final
 class TaskTypeStats(_message.Message):

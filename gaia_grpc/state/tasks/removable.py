@@ -1,0 +1,150 @@
+"""Indexes of what accepted work still needs, and of what may be removed.
+
+They follow from the tasks alone. So they are in no snapshot, and are kept at every feature level.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
+from typing import Final
+
+from gaia_grpc.state.tasks.counts import TaskCounts
+from gaia_grpc.state.tasks.lazy_heap import LazyHeap
+from gaia_grpc.state.tasks.record import CLAIMED, COMPLETED, FINISHED_STATES, State, Task
+
+MIN_EVICTED_BYTES: Final = 256
+"""Smaller payloads stay with their task: one large result would have to evict too many."""
+_NUMBER_BITS: Final = 64
+
+
+def evictable_payload_bytes(task: Task) -> int:
+    """Returns the bytes of payload and checkpoint that may go once the task is completed."""
+    size_bytes = len(task.payload) + len(task.checkpoint)
+    return size_bytes if size_bytes >= MIN_EVICTED_BYTES else 0
+
+
+def age_key(task: Task) -> int:
+    return task.update_ms << _NUMBER_BITS | task.number
+
+
+def _has_evictable_payload(task: Task) -> bool:
+    return task.state == COMPLETED and evictable_payload_bytes(task) > 0
+
+
+def _has_stale_output(task: Task) -> bool:
+    """Returns whether the task waits for an attempt that will discard some of its output."""
+    is_waiting = task.state != CLAIMED and task.state not in FINISHED_STATES
+    return is_waiting and len(task.output or b"") > task.kept_output_bytes
+
+
+class AgeOrder:
+    """The tasks that meet a condition, in the order of their last change of state."""
+
+    def __init__(self, tasks: Mapping[int, Task], is_member: Callable[[Task], bool]) -> None:
+        self._tasks = tasks
+        self._is_member = is_member
+        self._heap = LazyHeap()
+
+    def add(self, task: Task) -> None:
+        self._heap.add(age_key(task))
+
+    def remove_one(self) -> None:
+        """Notes that a task has been dropped, or no longer meets the condition."""
+        self._heap.leave(self._is_live)
+
+    def first(self) -> Task | None:
+        key = self._heap.first(self._is_live) if self._heap.live else None
+        return None if key is None else self._task_of(key)
+
+    def _task_of(self, key: int) -> Task | None:
+        return self._tasks.get(key & ((1 << _NUMBER_BITS) - 1))
+
+    def _is_live(self, key: int) -> bool:
+        task = self._task_of(key)
+        return task is not None and task.update_ms == key >> _NUMBER_BITS and self._is_member(task)
+
+
+class Removable:
+    """A task is needed while an unfinished or requeueable task depends on it.
+
+    A task depends only on older ones, so the newest of any group is never needed by that group.
+    """
+
+    def __init__(
+        self, tasks: Mapping[int, Task], counts: TaskCounts, released: Callable[[Task], None]
+    ) -> None:
+        """`released` is called for a finished task that is no longer needed."""
+        self._tasks = tasks
+        self._counts = counts
+        self._released = released
+        self._references: dict[int, int] = {}
+        self._finished = {
+            (state, needed): AgeOrder(tasks, partial(self._is_in, state, needed))
+            for state in FINISHED_STATES
+            for needed in (False, True)
+        }
+        self.payloads = AgeOrder(tasks, _has_evictable_payload)
+        self.outputs = AgeOrder(tasks, _has_stale_output)
+        self.needed_results = 0
+        """The number of completed tasks that are needed."""
+
+    def is_needed(self, task: Task) -> bool:
+        return task.number in self._references
+
+    def oldest(self, states: Iterable[State], *, include_needed: bool) -> Task | None:
+        kinds = (False, True) if include_needed else (False,)
+        firsts = [self._finished[state, needed].first() for state in states for needed in kinds]
+        return min(filter(None, firsts), key=age_key, default=None)
+
+    def enter(self, task: Task) -> None:
+        """Indexes a task in its new state."""
+        for order in self.orders_of(task):
+            order.add(task)
+        if task.number in self._references:
+            self._count(task, 1)
+
+    def dropped(self, task: Task) -> None:
+        for order in self.orders_of(task):
+            order.remove_one()
+        if task.number in self._references:
+            self._count(task, -1)
+
+    def orders_of(self, task: Task) -> tuple[AgeOrder, ...]:
+        if task.state not in FINISHED_STATES:
+            return (self.outputs,) if task.output and _has_stale_output(task) else ()
+        order = self._finished[task.state, task.number in self._references]
+        return (order, self.payloads) if _has_evictable_payload(task) else (order,)
+
+    def hold(self, numbers: Iterable[int]) -> None:
+        """Notes that one more task needs each of these."""
+        for number in numbers:
+            count = self._references[number] = self._references.get(number, 0) + 1
+            if count == 1:
+                self._reindex(number, needed=True)
+
+    def release(self, numbers: Iterable[int]) -> None:
+        for number in numbers:
+            self._references[number] -= 1
+            if not self._references[number]:
+                del self._references[number]
+                self._reindex(number, needed=False)
+
+    def _reindex(self, number: int, *, needed: bool) -> None:
+        task = self._tasks.get(number)
+        if task is None or task.state not in FINISHED_STATES:
+            return
+        self._finished[task.state, not needed].remove_one()
+        self._finished[task.state, needed].add(task)
+        self._count(task, 1 if needed else -1)
+        if not needed:
+            self._released(task)
+
+    def _count(self, task: Task, change: int) -> None:
+        if task.state == COMPLETED:
+            self.needed_results += change
+            size_bytes = task.size_bytes - evictable_payload_bytes(task)
+            self._counts.needed.add(task.task_type, change * size_bytes)
+
+    def _is_in(self, state: State, needed: bool, task: Task) -> bool:
+        return task.state == state and (task.number in self._references) == needed
