@@ -62,6 +62,8 @@ CLAIM_WAIT_S = 5.0
 CLAIM_TIMEOUTS = 4
 """A claim gets so many times the client's timeout: 3 MiB of tasks take 25 s at 1 Mbit/s."""
 GRACE_S = 30.0
+KUBERNETES_GRACE_S = 20.0
+"""The default there. It leaves time to release the tasks, since a pod is killed after 30 s."""
 CANCEL_S = 5.0
 """Time for cancelled handlers to clean up. After that the worker stops without them."""
 MAX_ABANDONED = 32
@@ -117,7 +119,7 @@ class Worker:
         claim_wait: seconds that one call waits for a task.
         heartbeat_interval: seconds between heartbeats; by default the cluster decides.
         grace: seconds that running handlers have to finish after `stop`. Keep it 10 s below your
-            platform's stop timeout (by default 30 s in Kubernetes): a kill costs an attempt.
+            platform's stop timeout, since a kill costs an attempt. In Kubernetes the default is 20.
         name_wait: seconds to wait for a taken name. After a worker was killed, its name stays taken
             for a while.
         max_abandoned: number of handlers that may run on after the end of their claim, in addition
@@ -164,7 +166,7 @@ class Worker:
         check_argument("task_types", "Sequence[str]", self._task_types)
         self._include_unmatched = include_unmatched
         self._claim_wait = to_seconds(claim_wait)
-        self._grace = to_seconds(grace)
+        self._grace = _grace_s(grace)
         self._draw = draw
         self._running: dict[asyncio.Task[None], Attempt] = {}
         self._abandoned: set[asyncio.Future[Any]] = set()
@@ -537,3 +539,9 @@ class Worker:
             LOG.warning("worker %s takes tasks again: an abandoned handler has ended", self.name)
             self._keeper.beat_now.set()
             self._slot_free.set()
+
+
+def _grace_s(grace: Seconds) -> float:
+    """Compares by identity, so that a caller's own 30 s stay."""
+    is_default_in_pod = grace is GRACE_S and "KUBERNETES_SERVICE_HOST" in os.environ
+    return KUBERNETES_GRACE_S if is_default_in_pod else to_seconds(grace)
