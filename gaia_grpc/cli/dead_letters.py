@@ -28,7 +28,7 @@ from gaia_grpc.cli.output import (
     print_table,
     time_text,
 )
-from gaia_grpc.cli.school_option import SCHOOL
+from gaia_grpc.cli.school_option import SCHOOL, note_shared
 from gaia_grpc.cli.task_view import show_task
 from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, DomainError
@@ -139,7 +139,8 @@ def requeue_tasks(
         raise ConfigError("a filter and --dry-run do not go with ids of tasks")
     if state or older_than or newer_than or account or fair_key or cancel_id or dry_run:
         raise ConfigError("for these options, write --state failed instead of --failed")
-    named = task_ids or []
+    if named := task_ids or []:
+        note_shared("the ids of tasks")
     if len(named) == 1:
         request = task_pb2.RequeueTaskRequest(task_id=named[0], include_dependents=with_dependents)
         answer = ask(cluster, lambda peer: peer.tasks.RequeueTask, request)

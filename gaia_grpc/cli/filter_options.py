@@ -15,7 +15,8 @@ from gaia_grpc.errors import ConfigError
 
 FILTERS = frozenset(
     {
-        "--account", "--affinity", "--alert", "--at", "--classroom", "--created-by", "--error-type",
+        "--account", "--affinity", "--alert", "--at", "--cancel-id", "--classroom",
+        "--created-by", "--error-type",
         "--fair-key", "--health", "--holder", "--newer-than", "--older-than", "--pick",
         "--principal", "--provider", "--question", "--school", "--since", "--specialty", "--state",
         "--student", "--target", "--task", "--teacher", "--tier", "--timeline", "--type",

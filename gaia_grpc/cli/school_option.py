@@ -55,11 +55,15 @@ def add_option(command: Any) -> None:
             each.callback = _with_note(each.callback, SHARED_CHANGES[path])
 
 
+def note_shared(shared: str) -> None:
+    if school := SCHOOL.get():
+        print_note(f"this applies to all schools in the cell of {school}: they share {shared}")
+
+
 def _with_note(callback: Callable[..., object], shared: str) -> Callable[..., object]:
     @wraps(callback)
     def run(**options: object) -> object:
-        if school := SCHOOL.get():
-            print_note(f"this applies to all schools in the cell of {school}: they share {shared}")
+        note_shared(shared)
         return callback(**options)
 
     return run

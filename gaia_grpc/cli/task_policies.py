@@ -23,7 +23,7 @@ from gaia_grpc.cli.output import (
     print_table,
     printable,
 )
-from gaia_grpc.cli.school_option import SCHOOL
+from gaia_grpc.cli.school_option import note_shared
 from gaia_grpc.cli.task_view import pause_text
 
 app = typer.Typer(
@@ -167,8 +167,8 @@ def resume_type(
 
 
 def _warn_of_other_schools(pause: task_pb2.TaskTypePause) -> None:
-    if (school := SCHOOL.get()) and not pause.school_id:
-        print_note(f"this applies to all schools in the cell of {school}, until its upgrade")
+    if not pause.school_id:
+        note_shared("pauses below feature level 27")
 
 
 def show_pause(pause: task_pb2.TaskTypePause) -> None:

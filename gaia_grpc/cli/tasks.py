@@ -34,6 +34,7 @@ from gaia_grpc.cli.output import (
     print_table,
     printable,
 )
+from gaia_grpc.cli.school_option import note_shared
 from gaia_grpc.cli.task_output import show_output
 from gaia_grpc.cli.task_view import (
     STATES,
@@ -254,6 +255,7 @@ def cancel_task(
         return
     if tasks.ListFields() or dry_run:
         raise ConfigError("a filter and --dry-run do not go with a task's id")
+    note_shared("the ids of tasks")
     request = task_pb2.CancelTaskRequest(task_id=task_id, reason=reason)
     show_task(ask(cluster, lambda peer: peer.tasks.CancelTask, request).task, json_output)
 

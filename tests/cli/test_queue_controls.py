@@ -108,6 +108,8 @@ def test_list_and_get_show_the_pause_of_a_school(gaia):
     assert "gaia tasks resume common --school oak" in gaia("doctor")[1]
     assert "name the school" in gaia("tasks", "resume", "common")[2]
     assert gaia("tasks", "resume", "common", *oak) == (0, "common is resumed for oak\n", "")
+    for verb in ("cancel", "requeue"):
+        assert "they share the ids of tasks" in gaia("tasks", verb, own, *oak)[2]
 
 
 def test_a_bulk_cancel_prints_the_command_that_undoes_it(gaia, client):

@@ -47,7 +47,9 @@ FEATURE_LEVEL = 27
        runs of batches that are stored as one, outages that count towards a probation,
        students who are told of a corrected key, results that outlive their answers, homework;
        paused types, bulk actions, schedules and output
-   27  attempts of one request share its wait, and slow peers get more time to accept a grant
+   27  attempts of one request share its wait, and slow peers get more time to accept a grant;
+       a task has a school, and stays while it is needed; a bulk cancel can be undone; missed runs
+       stay due; output may outlast an attempt; a removed task leaves no text
 """
 
 # The first level at which each behaviour is in force. Below it, apply does what it did before.
@@ -151,6 +153,9 @@ KEPT_OUTPUT_LEVEL: Final = 27
 """A checkpoint can keep the output before it, and a claim has the limit of its output."""
 SHARED_WAITS_LEVEL: Final = 27
 """The attempts of a request share its wait, and say how long they need to accept a grant."""
+
+MAX_EXAMPLES: Final = 5
+"""The tasks that a dry run of a bulk action shows."""
 
 
 def tag_of(name: str) -> bytes:

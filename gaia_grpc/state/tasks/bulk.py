@@ -20,7 +20,7 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import page_tokens, refusal
-from gaia_grpc.state.base.commands import TASK_ERASURE_LEVEL, UNDO_LEVEL
+from gaia_grpc.state.base.commands import MAX_EXAMPLES, TASK_ERASURE_LEVEL, UNDO_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import TaskEndings
@@ -41,7 +41,6 @@ from gaia_grpc.state.tasks.store import TaskStore
 MAX_CHANGED: Final = 50
 """Few enough that a write which arrives meanwhile hardly waits; `make bench ONLY=bulk`."""
 MAX_EXAMINED: Final = 1_000
-MAX_EXAMPLES: Final = 5
 CANCEL: Final = task_pb2.BULK_ACTION_CANCEL
 REQUEUE: Final = task_pb2.BULK_ACTION_REQUEUE
 STATES: Final[Mapping[int, tuple[State, ...]]] = {

@@ -16,10 +16,12 @@ from gaia.command.v1 import snapshot_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.commands import TASK_ERASURE_LEVEL
 from gaia_grpc.state.base.context import TASK_DEAD_LETTERED, Context
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.tasks.assignment import TaskAssignment
+from gaia_grpc.state.tasks.causes import dependency_error
 from gaia_grpc.state.tasks.record import (
     BLOCKED,
     CANCELLED,
@@ -36,8 +38,6 @@ DEPENDENTS_PER_ENTRY: Final = 1_000
 LOOKS_PER_REQUEUE: Final = 50_000
 """Dependents examined when a task is requeued with all that failed with it: 20 ms."""
 ENDED_TIMER = "task.ended"
-MOST_REASON_CHARACTERS: Final = 1_024
-"""A chain of failures copies the first reason to thousands of tasks, cut to this length."""
 
 
 class TaskDependencies:
@@ -162,7 +162,8 @@ class TaskDependencies:
             if cause.state in OPEN_STATES:
                 return  # requeued meanwhile: its dependents still wait
             completed = cause.state == COMPLETED
-        reason = "" if completed else _reason(number, cause)
+        quotes = self._context.feature_level < TASK_ERASURE_LEVEL
+        reason = "" if completed else dependency_error(number, cause, quotes=quotes)
         dependents = self._store.extras.dependents_of(number)
         self._spent += len(dependents)
         for place in dependents:
@@ -223,15 +224,6 @@ class TaskDependencies:
         self._ended.extend(ended.numbers)
         self._completed.update(zip(ended.numbers, ended.completed, strict=True))
         self._set_timer(ended.due_ms)
-
-
-def _reason(number: int, cause: Task | None) -> str:
-    """Returns the error of all tasks that failed because of this one."""
-    standing = "is no longer retained" if cause is None else f"is {state_name(cause.state)}"
-    reason = f"the dependency {task_id_of(number)} {standing}"
-    if cause is not None and cause.last_error:
-        reason = f"{reason}: {cause.last_error}"[:MOST_REASON_CHARACTERS]
-    return reason
 
 
 def dependency_failed(

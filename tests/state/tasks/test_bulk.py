@@ -196,3 +196,12 @@ def test_a_dry_run_predicts_the_action_and_an_undo_restores_each_task(seed, monk
     predicted, _ = sums(log, "REQUEUE", dry_run=True, task_type="b")
     assert predicted["skipped"]
     assert sums(log, "REQUEUE", task_type="b")[0] == predicted
+
+
+def test_the_error_of_a_deleted_task_does_not_stay_in_its_dependents():
+    log = Log()
+    last = log.enqueue("leaf", depends_on=[log.enqueue("leaf", depends_on=[log.enqueue("root")])])
+    log.fail(log.claim(log.register("w"))[0], error="secret", permanent=True)
+    assert log.task(last).last_error.endswith("is FAILED: secret")
+    steps(log, "DELETE", task_type="root")
+    assert b"secret" not in whole(log.machine)

@@ -8,7 +8,8 @@ import pytest
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.state.tasks.dependencies import DEPENDENTS_PER_ENTRY, MOST_REASON_CHARACTERS
+from gaia_grpc.state.tasks.causes import MOST_REASON_CHARACTERS
+from gaia_grpc.state.tasks.dependencies import DEPENDENTS_PER_ENTRY
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
 from tests.state.tasks.test_deadlines import kinds
