@@ -11,6 +11,11 @@ POLICIES = "gaia_grpc/state/tasks/policies.py"
 AGE = "gaia_grpc/state/tasks/age.py"
 CLAIMS = "gaia_grpc/state/tasks/claims.py"
 SESSION_KEEPER = "gaia_grpc/client/session_keeper.py"
+MEMORY = "gaia_grpc/state/tasks/memory.py"
+MIXED = (
+    "tests/state/tasks/test_mixed_model.py::"
+    "test_all_promises_hold_in_histories_that_reach_each_kind_of_eviction"
+)
 QUEUE = "tests/e2e/test_task_queue.py::"
 COORDINATION = "tests/e2e/test_coordination.py::"
 COMPLAINTS = "tests/e2e/test_complaints.py::"
@@ -18,6 +23,38 @@ TRUE_TIMES = "tests/services/test_true_times.py::"
 SCHOOLS = "tests/state/test_schools.py::"
 
 MUTANTS = (
+    Mutant(
+        "task",
+        "an input expires while it is needed",
+        STORE,
+        "if self.memory.must_keep(task):",
+        "if False:",
+        (MIXED,),
+    ),
+    Mutant(
+        "task",
+        "a restored peer forgets which inputs are needed",
+        STORE,
+        "self.removable.hold(extra.depends_on)",
+        "self.removable.hold(extra.waiting_for)",
+        (MIXED,),
+    ),
+    Mutant(
+        "task",
+        "a dry run counts no dependents",
+        "gaia_grpc/state/tasks/bulk.py",
+        "found.dependents += 1",
+        "found.dependents += 0",
+        (MIXED,),
+    ),
+    Mutant(
+        "task",
+        "few dead letters are evicted",
+        MEMORY,
+        "used[CANCELLED] > bound // REQUEUEABLE_SHARE",
+        "used[CANCELLED] > 0",
+        (MIXED,),
+    ),
     Mutant(
         "task",
         "a claim ends with any token",

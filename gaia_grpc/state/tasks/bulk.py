@@ -211,6 +211,7 @@ class BulkActions:
         task_type, error_type, fair_key = wanted.task_type, wanted.error_type, wanted.fair_key
         account, school_id = wanted.account, sight.school_id if sight else ""
         cancel_id = wanted.cancel_id if self._has_undo else 0
+        is_undo = cancel_id != 0 and body.action == REQUEUE
         newest_ms = began_ms - wanted.older_than.ToMilliseconds()
         newer_than_ms = wanted.newer_than.ToMilliseconds()
         oldest_ms = began_ms - newer_than_ms if newer_than_ms else 0
@@ -225,7 +226,8 @@ class BulkActions:
                 and error_type in ("", extra.error_type if extra else "")
                 and fair_key in ("", share.fair_key)
                 and account in ("", share.account)
-                and school_id in ("", task.school)
+                # An undo also covers the dependents in other schools that failed with the cancel.
+                and (school_id in ("", task.school) or (is_undo and task.state == FAILED))
                 and cancel_id in (0, task.cancel_id)
             )
 

@@ -11,7 +11,15 @@ from typing import Final
 
 from gaia_grpc.state.tasks.counts import TaskCounts
 from gaia_grpc.state.tasks.lazy_heap import LazyHeap
-from gaia_grpc.state.tasks.record import CLAIMED, COMPLETED, FINISHED_STATES, State, Task
+from gaia_grpc.state.tasks.record import (
+    CANCELLED,
+    CLAIMED,
+    COMPLETED,
+    FAILED,
+    FINISHED_STATES,
+    State,
+    Task,
+)
 
 MIN_EVICTED_BYTES: Final = 256
 """Smaller payloads stay with their task: one large result would have to evict too many."""
@@ -26,6 +34,14 @@ def evictable_payload_bytes(task: Task) -> int:
 
 def age_key(task: Task) -> int:
     return task.update_ms << _NUMBER_BITS | task.number
+
+
+def _rank(task: Task) -> State:
+    """A task that failed with a bulk cancel counts as cancelled.
+
+    It holds a cancelled task, which could otherwise go only after all older dead letters.
+    """
+    return CANCELLED if task.cancel_id and task.state == FAILED else task.state
 
 
 def _has_evictable_payload(task: Task) -> bool:
@@ -113,7 +129,7 @@ class Removable:
     def orders_of(self, task: Task) -> tuple[AgeOrder, ...]:
         if task.state not in FINISHED_STATES:
             return (self.outputs,) if task.output and _has_stale_output(task) else ()
-        order = self._finished[task.state, task.number in self._references]
+        order = self._finished[_rank(task), task.number in self._references]
         return (order, self.payloads) if _has_evictable_payload(task) else (order,)
 
     def hold(self, numbers: Iterable[int]) -> None:
@@ -134,8 +150,8 @@ class Removable:
         task = self._tasks.get(number)
         if task is None or task.state not in FINISHED_STATES:
             return
-        self._finished[task.state, not needed].remove_one()
-        self._finished[task.state, needed].add(task)
+        self._finished[_rank(task), not needed].remove_one()
+        self._finished[_rank(task), needed].add(task)
         self._count(task, 1 if needed else -1)
         if not needed:
             self._released(task)
@@ -147,4 +163,4 @@ class Removable:
             self._counts.needed.add(task.task_type, change * size_bytes)
 
     def _is_in(self, state: State, needed: bool, task: Task) -> bool:
-        return task.state == state and (task.number in self._references) == needed
+        return _rank(task) == state and (task.number in self._references) == needed

@@ -143,3 +143,14 @@ def test_a_queue_that_was_filled_at_level_26_keeps_its_inputs_serves_others_and_
     assert log.stats().completed_total == backlog + 2
     assert (is_kept(log, part), is_kept(log, dead)) == (True, True)
     check_restored(log.entries, upgraded)
+
+
+def test_a_cancelled_backlog_with_dependents_goes_before_older_dead_letters():
+    log, session = small()
+    dead = kill(log, session, LARGE)
+    for _ in range(14):
+        log.enqueue("join", depends_on=[log.enqueue("essay", payload=LARGE)])
+    log.do(bulk_update_tasks={"action": "BULK_ACTION_CANCEL", "filter": {"task_type": "essay"}})
+    log.advance(RESULT_GRACE_MS)
+    assert fill(log, "essay", sizes=[1_000_000]) == 10
+    assert is_kept(log, dead)
