@@ -102,6 +102,8 @@ async def use(cluster, users):
                 *(users.convert(apps[0]) for _ in range(people.CONVERTERS)),
                 *(users.hold_the_lock(apps[at], f"app-{at}") for at in range(people.LOCK_HOLDERS)),
                 users.send_deadly_documents(apps[0]),
+                users.pause_a_bad_type(apps[2]),
+                users.fan_in(apps[3]),
                 users.back_up(),
             )
             await asyncio.wait([group.create_task(each) for each in work])
@@ -109,7 +111,9 @@ async def use(cluster, users):
             await controlling
             for helper in helpers:
                 helper.cancel()
-        completed = (await apps[0].tasks.stats()).completed_total
+        stats = await apps[0].tasks.stats(by_type=True)
+    completed = stats.completed_total
+    users.counts.update({f"evicted_{at.kind}": at.total for at in stats.evictions if at.total})
     users.faults += controls.faults
     users.counts.update(controls.counts)
     results = sum(users.counts[name] for name in ("results", "due_times", "outputs", "incidents"))

@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from gaia_grpc.client import Worker
+from gaia_grpc.client import Fail, Worker, new_task
 from gaia_grpc.errors import (
     OutcomeUnknownError,
     OverloadedError,
@@ -35,6 +35,13 @@ STARVED_S = 150
 """Allowed beyond a task's own time. It covers a worker that is lost three times."""
 CRASH_EVERY_S = 300
 BACKUP_EVERY_S = 600
+BAD_RELEASE = "the new prompt is wrong"
+PARTS = 30
+PART_BYTES = 250_000
+BACKLOG = 200
+PAUSE_S = 120
+SLOW_PART_S = 540
+"""Meanwhile the other users pass many times the queue's bound through it."""
 HEADER = struct.Struct("<QdI")
 """Begins a payload: its number, the seconds of its handler, and the size of its result."""
 NOISE = os.urandom(1_000_000)
@@ -64,6 +71,7 @@ class Users:
         self.began_s = self._time()
         self._end_s = self.began_s + seconds
         self._runs = {}
+        self._is_release_bad = False
         self._holder = None
         self._last_token = 0
 
@@ -84,6 +92,20 @@ class Users:
             self._runs[number] += 1  # a KeyError if its caller has a result already
             await asyncio.sleep(seconds)
             return result_for(job.payload)
+
+        @worker.task
+        async def translate(job):
+            if self._is_release_bad:
+                raise Fail(BAD_RELEASE)
+            return result_for(job.payload)
+
+        @worker.task
+        async def speak(job):
+            return result_for(job.payload)
+
+        @worker.task
+        async def join(job):
+            return b"".join([(await client.tasks.result(at))[:4] for at in job.task.depends_on])
 
         return worker
 
@@ -149,6 +171,51 @@ class Users:
             except (ResourceExhaustedError, OverloadedError, UnavailableError, OutcomeUnknownError):
                 self.counts["timeouts"] += 1
                 await asyncio.sleep(1)
+
+    async def pause_a_bad_type(self, client):
+        """A bad release leaves dead letters. They and a backlog must outlast the type's pause."""
+        payload = HEADER.pack(0, 0, 100) + NOISE[:PART_BYTES]
+
+        async def enqueue():
+            key = str(uuid.uuid4())
+            self.counts["payload_bytes"] += len(payload)
+            return await self._retried(
+                partial(client.tasks.enqueue, "translate", payload, idempotency_key=key)
+            )
+
+        while self._left_s > 20:
+            self._is_release_bad = True
+            dead = [await client.tasks.wait(await enqueue()) for _ in range(PARTS)]
+            await client.tasks.pause("translate", BAD_RELEASE)
+            backlog, gap_s = [], min(PAUSE_S, self._left_s) / BACKLOG
+            while len(backlog) < BACKLOG and self._left_s > 10:
+                backlog.append(await enqueue())  # it fails if it runs during the pause
+                await asyncio.sleep(gap_s)
+            self._is_release_bad = False
+            for task in dead:
+                await client.tasks.requeue(task)
+            await client.tasks.resume("translate")
+            for task in (*dead, *backlog):
+                if await self._retried(partial(client.tasks.result, task)) != result_for(payload):
+                    self.faults.append(f"{task.task_id} has a wrong result after its pause")
+                self.counts["results"] += 1
+            self.counts["pauses"] += 1
+
+    async def fan_in(self, client):
+        """A task joins large results, which must stay while they wait for the slowest."""
+        payloads = [HEADER.pack(number, 0, PART_BYTES) for number in range(PARTS)]
+        while self._left_s > 20:
+            batch = [
+                new_task("speak", payloads[0], delay=min(SLOW_PART_S, self._left_s - 10)),
+                *(new_task("speak", each) for each in payloads[1:]),
+                new_task("join", depends_on=[f"#{at}" for at in range(PARTS)]),
+            ]
+            join = (await client.tasks.enqueue_batch(batch)).tasks[-1]
+            joined = await self._retried(partial(client.tasks.result, join))
+            if joined != b"".join(result_for(each)[:4] for each in payloads):
+                self.faults.append(f"{join.task_id} has read wrong inputs")
+            self.counts["results"] += len(batch)
+            self.counts["fan_ins"] += 1
 
     async def convert(self, client):
         """Its tasks share a worker with those that kill it."""
