@@ -31,7 +31,6 @@ def parse_arguments():
     add("--first", type=int, default=0, help="the first seed (default: 0)")
     add("--minutes", type=float, help="start seeds until so many minutes of CPU time are used")
     add("--exitfirst", action="store_true", help="stop at the first seed that fails")
-    add("--strict", action="store_true", help="also check the progress of distant SDK clients")
     add("--faults", nargs="+", choices=FAULTS, metavar="NAME", help="only these: %(choices)s")
     add("--users", nargs="*", choices=USERS, metavar="NAME", help="only these: %(choices)s")
     names = [each.name for each in fields(Plan)][1:]
@@ -83,14 +82,13 @@ def main():
     gc.collect()
     gc.freeze()
     is_single = chosen.seed is not None
-    options = {"is_strict": chosen.strict, "is_verbose": is_single}
     seeds = (
         count(chosen.first) if chosen.minutes else range(chosen.first, chosen.first + chosen.seeds)
     )
     results = []
     for seed in [chosen.seed] if is_single else seeds:
         plan = plan_of(seed, **chosen.plan)
-        result = in_child(lambda folder, plan=plan: run(plan, folder, **options))
+        result = in_child(lambda folder, plan=plan: run(plan, folder, is_verbose=is_single))
         if result is None:
             sys.exit(f"error: the process of seed {seed} has crashed or timed out")
         results.append(result)
@@ -122,7 +120,7 @@ def summarize(results, chosen):
         f"\n{len(results) - len(failed)} seeds passed, {len(failed)} failed; "
         f"{minutes:.1f} virtual minutes in {cpu_s():.0f} s of CPU time"
     )
-    same = " with the same ARGS:" if chosen.strict or chosen.plan else ""
+    same = " with the same ARGS:" if chosen.plan else ""
     for result in failed:
         cause = result.violations[0].splitlines()[0]
         print(f"  make sim SEED={result.plan.seed}  #{same} {cause}")

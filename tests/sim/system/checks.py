@@ -17,7 +17,6 @@ from tests.chaos.caller import OPTIONS
 from tests.chaos.final_state import read_peers
 from tests.chaos.witness import check_real_time
 from tests.sim.system.balancer import is_serving
-from tests.sim.system.progress import SDK
 from tests.sim.system.task_users import PREFIX
 from tests.sim.system.world import until
 
@@ -37,17 +36,17 @@ async def check_holdings(world):
         with suppress(UnavailableError):
             log = leader.server.hosted.log
             held = {
-                (task.task_id, task.claim_token): "stub" in task.task_type
+                (task.task_id, task.claim_token)
                 for task in (await read(log, tasks, ReadConsistency.LOCAL, 1)).list_tasks.tasks
                 if task.task_type.startswith(PREFIX)
             } | {
-                (lock.name, lock.fencing_token): lock.name != SDK
+                (lock.name, lock.fencing_token)
                 for lock in (await read(log, locks, ReadConsistency.LOCAL, 1)).list_locks.locks
                 if lock.name != PROBE
             }
-            for each in [*held, *world.progress.subjects(UNKNOWN)]:
+            for each in [*sorted(held), *world.progress.subjects(UNKNOWN)]:
                 if each in held and each not in world.known:
-                    world.progress.begin(UNKNOWN, each, "" if held[each] else SDK)
+                    world.progress.begin(UNKNOWN, each)
                 else:
                     world.progress.end(UNKNOWN, each)
 

@@ -7,7 +7,6 @@ from gaia.lock.v1 import lock_pb2
 from gaia.lock.v1.lock_pb2_grpc import LockServiceStub
 
 from tests.chaos.queue_controls import retried
-from tests.sim.system.progress import SDK
 from tests.sim.system.stubs import Stubs
 
 LEASE_S = 3600
@@ -36,15 +35,15 @@ class LockUsers:
             await world.think(self._draw, 6)
             self._holder = None
             world.announce()
-            with world.progress.of(f"{self.who} write", owner, self.who):
+            with world.progress.of(f"{self.who} write", owner):
                 await release(lock)
             if self._token == lock.fencing_token:
-                world.progress.begin(*wait, self.who)
+                world.progress.begin(*wait)
         world.progress.end(*wait)
 
 
 class SdkLocks(LockUsers):
-    who = SDK
+    who = "SDK"
 
     async def _run(self, owner):
         def call(method, *arguments, **options):

@@ -12,8 +12,6 @@ STEPS = 12
 LONG_EVERY = 50
 LONG_S = 21 * 60
 """Longer than a claim (10 minutes) and a stored response (15 minutes) last."""
-DISTANT_S = 0.1
-"""From this round trip on, the SDK's probes can time out at healthy peers."""
 
 
 @dataclass(frozen=True)
@@ -43,10 +41,6 @@ class Plan:
     @property
     def is_long(self):
         return self.seconds >= LONG_S
-
-    @property
-    def has_distant_clients(self):
-        return self.client_round_trip_s >= DISTANT_S
 
 
 def draw_plan(seed, faults, users):

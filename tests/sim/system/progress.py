@@ -6,7 +6,6 @@ from contextlib import contextmanager
 from tests.sim.system.kernel import KERNEL
 
 EVERYBODY = "everybody"
-SDK = "SDK"
 
 
 class Progress:
@@ -14,7 +13,7 @@ class Progress:
 
     def __init__(self, timeline, max_wait_s):
         self.excused = Counter()
-        """Peers with a fault, `SDK` or `EVERYBODY`."""
+        """Peers with a fault, or `EVERYBODY`."""
         self.longest = Counter()
         """The longest wait of each kind, as a share of the limit."""
         self._timeline, self._max_wait_s = timeline, max_wait_s

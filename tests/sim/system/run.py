@@ -16,7 +16,6 @@ from tests.sim.system.faults import FAULTS, inject_faults, outlast_waits
 from tests.sim.system.kernel import KERNEL
 from tests.sim.system.network import Machine
 from tests.sim.system.plan import Plan, draw_plan
-from tests.sim.system.progress import SDK
 from tests.sim.system.task_users import SdkTasks, outlast_timers
 from tests.sim.system.timeline import Timeline
 from tests.sim.system.users import USERS
@@ -46,7 +45,7 @@ def plan_of(seed, **changes):
     return replace(plan, **changes)
 
 
-def run(plan, folder, *, is_strict, is_verbose):
+def run(plan, folder, *, is_verbose):
     for name in [name for name in os.environ if name.startswith("GAIA_")]:
         del os.environ[name]
     os.environ[VARIABLE] = NGHTTP2
@@ -56,7 +55,6 @@ def run(plan, folder, *, is_strict, is_verbose):
     stdlib.replace_for_run(plan.seed)
     gc.disable()  # finalizers must run at the same moments in each run
     world = World(plan, timeline, folder)
-    world.progress.excused[SDK] = int(plan.has_distant_clients and not is_strict)
     operator = Machine(world.network, "operator")
     directing = operator.start(_direct(world, operator))
     operator.start(_watch(world))

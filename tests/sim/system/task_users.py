@@ -14,7 +14,6 @@ from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
 from gaia_grpc.client import Retry, Worker
 from tests.chaos.queue_controls import retried
-from tests.sim.system.progress import SDK
 from tests.sim.system.stubs import Stubs
 from tests.sim.system.world import SCHOOLS, until
 
@@ -44,7 +43,7 @@ class SdkTasks:
                 if draw.random() < 0.3:
                     key += "-review"
                     task_id = await self._enqueue(client, key, depends_on=task_id)
-                world.progress.begin("SDK claim", self._school, SDK)
+                world.progress.begin("SDK claim", self._school)
                 result = await retried(partial(client.tasks.result, task_id))
                 world.progress.end("SDK claim", self._school)
                 world.expect(result == key.encode(), f"{key} has the result {result}")
@@ -53,7 +52,7 @@ class SdkTasks:
         payload = bytes(self._draw.choice((0, 0, 100, 20_000)))
         self._world.announce()
         options |= {"idempotency_key": key, "max_retries": 100}
-        with self._world.progress.of("SDK write", key, SDK):
+        with self._world.progress.of("SDK write", key):
             response = await retried(partial(client.tasks.enqueue, self._type, payload, **options))
         return response.task.task_id
 
@@ -89,7 +88,7 @@ class SdkTasks:
         progress = self._world.progress
         if self._school in progress.subjects("SDK claim"):
             progress.end("SDK claim", self._school)
-            progress.begin("SDK claim", self._school, SDK)
+            progress.begin("SDK claim", self._school)
 
 
 def two_schools(world):

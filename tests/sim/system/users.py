@@ -13,7 +13,6 @@ from tests.chaos.streams import Listener, Source
 from tests.chaos.workload import Consumer, Producer, SettingClients, TaskRegisters
 from tests.sim.system.kernel import KERNEL
 from tests.sim.system.lock_users import SdkLocks, StubLocks
-from tests.sim.system.progress import SDK
 from tests.sim.system.task_users import StubTasks, two_schools
 from tests.sim.system.world import SCHOOLS, until
 
@@ -42,9 +41,9 @@ async def _lesson(world, school):
                     student_id=student_id, app_name="math", classroom_id=classroom_id
                 )
                 buffer.record("help")
-                with world.progress.of("SDK metrics", student_id, SDK):
+                with world.progress.of("SDK metrics", student_id):
                     await retried(buffer.flush)
-                with world.progress.of("SDK alert", student_id, SDK):
+                with world.progress.of("SDK alert", student_id):
                     shown = await _next_student(alerts)
                 world.expect(shown == student_id, f"the board shows {shown}, not {student_id}")
                 await buffer.close()
