@@ -114,9 +114,11 @@ class Attempts:
         """Returns the error of a call that ran out of time."""
         last = self.last or UnavailableError("no attempt was made")
         attempts = counted(self.failed, "attempt")
-        text = f"gave up after {timeout_s:g} s and {attempts}; last: {last.message}"
+        text = f"gave up after {attempts} within a timeout of {timeout_s:g} s; last: {last.message}"
         if self.outcome_unknown and not read:
             metadata = {"request_id": request_id} if request_id else {}
+            if not isinstance(last, OutcomeUnknownError):
+                text += "; but an earlier attempt may have been applied"
             return OutcomeUnknownError(text, metadata=metadata)
         if isinstance(last, OverloadedError | ResourceExhaustedError):
             kind: type[GaiaError] = type(last)
