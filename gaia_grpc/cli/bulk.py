@@ -108,7 +108,7 @@ def run_bulk(
     else:
         print(f"{DONE[verb]} {_effect(done, 'failed')}")
         if done.cancel_id:
-            print(_undo_advice(cluster, done.cancel_id))
+            print(_undo_advice(cluster, done.cancel_id, done.count + done.dependents))
     if not done.count and verb == "delete":
         print_note("only finished tasks can be deleted: cancel unfinished ones first")
     if done.skipped:
@@ -132,9 +132,9 @@ def _show_examples(done: task_pb2.BulkUpdateTasksResponse) -> None:
         print(f"  and {done.count - len(done.examples):,} more")
 
 
-def _undo_advice(cluster: str, cancel_id: int) -> str:
+def _undo_advice(cluster: str, cancel_id: int, count: int) -> str:
     """The id is valid only in its cell, so the command must reach the same one."""
-    words = ["gaia", "tasks", "requeue", "--cancel-id", str(cancel_id)]
+    words = ["gaia", "tasks", "requeue", "--cancel-id", str(cancel_id), "--expect", str(count)]
     if cluster != os.environ.get("GAIA_CLUSTER", DEFAULT_CLUSTER):
         words += ["--cluster", cluster]
     if credentials := os.environ.get(VARIABLE):
@@ -167,7 +167,7 @@ async def _update(
         except (GaiaError, asyncio.CancelledError):
             print_note(f"stopped after {bar.tasks[0].completed:,.0f} of {total:,}; run it again")
             if cancel_id:
-                print_note(_undo_advice(cluster, cancel_id))
+                print_note(_undo_advice(cluster, cancel_id, int(bar.tasks[0].completed)))
             raise
 
 

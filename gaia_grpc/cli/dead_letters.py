@@ -93,6 +93,12 @@ CancelIdOption = Annotated[
         help="Undo the bulk cancel that printed this id.",
     ),
 ]
+ExpectOption = Annotated[
+    int,
+    typer.Option(
+        "--expect", min=0, show_default=False, help="Exit with 1 if a filter finds fewer tasks."
+    ),
+]
 IdsArgument = Annotated[
     list[str] | None, typer.Argument(metavar="TASK_ID", help="The tasks to requeue.")
 ]
@@ -110,6 +116,7 @@ def requeue_tasks(
     account: bulk.AccountOption = None,
     fair_key: bulk.FairKeyOption = None,
     cancel_id: CancelIdOption = None,
+    expect: ExpectOption = 0,
     dry_run: bulk.DryRunOption = False,
     yes: bulk.YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -127,7 +134,10 @@ def requeue_tasks(
         task_type, state, error_type, older_than, newer_than, account, fair_key, cancel_id=cancel_id
     )
     if not (task_ids or failed or with_dependents):
-        bulk.run_bulk(cluster, "requeue", tasks, dry_run=dry_run, yes=yes, json_output=json_output)
+        done = bulk.run_bulk(
+            cluster, "requeue", tasks, dry_run=dry_run, yes=yes, json_output=json_output
+        )
+        _check_expected(done.count + done.skipped, expect)
         return
     if not (task_ids or failed):
         raise ConfigError(
@@ -135,9 +145,9 @@ def requeue_tasks(
         )
     if task_ids and failed:
         raise ConfigError("name the tasks, or all dead letters with --failed (not both)")
-    if task_ids and (tasks.ListFields() or dry_run):
+    if task_ids and (tasks.ListFields() or expect or dry_run):
         raise ConfigError("a filter and --dry-run do not go with ids of tasks")
-    if state or older_than or newer_than or account or fair_key or cancel_id or dry_run:
+    if state or older_than or newer_than or account or fair_key or cancel_id or expect or dry_run:
         raise ConfigError("for these options, write --state failed instead of --failed")
     if named := task_ids or []:
         note_shared("the ids of tasks")
@@ -152,6 +162,15 @@ def requeue_tasks(
         _requeue(cluster, named, tasks.task_type, tasks.error_type, with_dependents, json_output)
     )
     if refused:
+        raise typer.Exit(1)
+
+
+def _check_expected(found: int, expected: int) -> None:
+    if found < expected:
+        print_note(
+            f"found only {found:,} of {counted(expected, 'task')}: the others were requeued or "
+            "deleted, have expired, or were evicted from a full queue (see `gaia doctor`)"
+        )
         raise typer.Exit(1)
 
 

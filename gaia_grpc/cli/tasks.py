@@ -75,8 +75,20 @@ def list_tasks(
     if json_output:
         print_json(found)
         return
+    note_shared("this list")
+    school = ("SCHOOL",) if any(task.school_id for task in found.tasks) else ()
     print_table(
-        ("TASK", "TYPE", "STATE", "PRIORITY", "AFFINITY", "RETRIES", "TOKEN", "CLAIMED BY"),
+        (
+            "TASK",
+            "TYPE",
+            "STATE",
+            "PRIORITY",
+            "AFFINITY",
+            "RETRIES",
+            "TOKEN",
+            "CLAIMED BY",
+            *school,
+        ),
         (
             (
                 task.task_id,
@@ -87,6 +99,7 @@ def list_tasks(
                 retries_text(task, "/"),
                 task.claim_token or "-",
                 task.claimed_by or "-",
+                *([task.school_id or "-"] if school else []),
             )
             for task in found.tasks
         ),
@@ -300,8 +313,10 @@ def queue_stats(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOptio
     if json_output:
         print_json(stats)
         return
+    note_shared("these counts")
     rows = {field.name: getattr(stats, field.name) for field in stats.DESCRIPTOR.fields}
-    del rows["types"], rows["pauses"]
+    del rows["types"], rows["pauses"], rows["evictions"]
+    rows |= {f"evicted_{each.kind}_total": each.total for each in stats.evictions if each.total}
     rows["usage_total"] = usage_text(stats.usage_total)
     print_table(("COUNT", "VALUE"), rows.items(), "")
     if stats.types:

@@ -104,6 +104,8 @@ def test_list_and_get_show_the_pause_of_a_school(gaia):
     assert "paused for oak" in gaia("tasks", "pause", "common", "--reason", "a bug", *oak)[1]
     rows = gaia("tasks", "list", "--type", "common")[1].splitlines()[1:]
     assert ["pending (paused)" in row for row in rows] == [True, False]
+    assert [row.split()[-1] for row in rows] == ["oak", "-"]
+    assert "kind:" not in gaia("tasks", "stats")[1]
     assert "a bug" in gaia("tasks", "get", own)[1]
     assert "gaia tasks resume common --school oak" in gaia("doctor")[1]
     assert "name the school" in gaia("tasks", "resume", "common")[2]
@@ -119,7 +121,10 @@ def test_a_bulk_cancel_prints_the_command_that_undoes_it(gaia, client):
     assert "would cancel 1 task and fail 1 dependent task" in gaia(*cancel, "--dry-run")[1]
     done, undo = gaia(*cancel, "--yes")[1].splitlines()
     assert done == "cancelled 1 task and failed 1 dependent task"
-    assert gaia(*undo.removeprefix("to undo: gaia").split(), "--yes")[1] == "requeued 2 tasks\n"
+    words = (*undo.removeprefix("to undo: gaia").split(), "--yes")
+    assert gaia(*words)[:2] == (0, "requeued 2 tasks\n")
+    code, _, note = gaia(*words)
+    assert (code, "found only 0 of 2 tasks" in note) == (1, True)
 
 
 def test_a_requeue_says_what_it_has_skipped(gaia, client):

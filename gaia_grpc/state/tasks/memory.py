@@ -302,7 +302,7 @@ class TaskMemory:
             f"unfinished tasks use {counts.open_bytes >> 20} MiB, dead letters and cancelled tasks "
             f"{requeueable >> 20} MiB, and the results that they depend on "
             f"{(counts.needed.total - counts.open_bytes) >> 20} MiB; "
-            "a tenth is reserved for types that hold little"
+            "a tenth is reserved for types that hold little; `gaia tasks stats` shows the backlogs"
         )
 
     def _full(self, cause: str, retry_after_ms: int = 1_000) -> refusal.Refused:
