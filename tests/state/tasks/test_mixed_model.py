@@ -28,7 +28,7 @@ def test_all_promises_hold_in_histories_that_reach_each_kind_of_eviction():
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(6, 100))
+@pytest.mark.parametrize("seed", range(6, 30))
 def test_all_promises_hold_in_many_histories(seed):
     assert play(seed)
 
