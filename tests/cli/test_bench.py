@@ -221,3 +221,11 @@ def test_the_students_page_loads_during_imports_and_a_whole_export_in_parts(tmp_
     assert main(["bench", "--quick", "--only", "imports", "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     assert [figure["samples"] for figure in figures[1:]] == [1, 1]
+
+
+@pytest.mark.benchmark
+def test_no_write_fails_in_a_short_outage(tmp_path):
+    assert main(["bench", "--quick", "--only", "outage", "--out", str(tmp_path)]) == 0
+    recovery, successes = json.loads((tmp_path / "bench.json").read_text())["figures"]
+    assert recovery["samples"] > 0
+    assert successes["value"] == 100
