@@ -72,7 +72,7 @@ class World:
         self.network.lookup_s = plan.lookup_s
         for peer in self.peers:
             peer.delay_s = plan.peer_round_trip_s / 4
-        for peer in draw.sample(self.peers, plan.slow_disks):
+        for peer in draw.sample(self.peers, min(plan.slow_disks, plan.peers)):
             peer.disk.sync_s = plan.sync_s
         draw.choice(self.peers).bytes_per_s = plan.bytes_per_s
         draw.choice(self.peers).slowdown = plan.slowdown
