@@ -16,7 +16,7 @@ from gaia_grpc.errors import ConfigError
 FILTERS = frozenset(
     {
         "--account", "--affinity", "--alert", "--at", "--cancel-id", "--classroom",
-        "--created-by", "--error-type",
+        "--created-by", "--error-type", "--expect",
         "--fair-key", "--health", "--holder", "--newer-than", "--older-than", "--pick",
         "--principal", "--provider", "--question", "--school", "--since", "--specialty", "--state",
         "--student", "--target", "--task", "--teacher", "--tier", "--timeline", "--type",

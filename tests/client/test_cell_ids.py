@@ -30,7 +30,8 @@ def test_each_id_that_a_cell_gives_out_names_the_cell() -> None:
     }
     assert FIELDS <= names
     assert {name for name in names if name.endswith("_id")} - FIELDS - CHOSEN_BY_USERS == {
-        "cluster_id"
+        "cluster_id",
+        "cancel_id",  # a number, which like a token is valid only in its cell
     }
 
 
