@@ -12,9 +12,11 @@ from gaia_grpc.client.calls._usage import Usage
 from gaia_grpc.client.resources import SessionsApi
 from gaia_grpc.errors import (
     AlreadyExistsError,
+    DomainError,
     FailedPreconditionError,
     GaiaError,
     NotFoundError,
+    OutcomeUnknownError,
 )
 
 DEFAULT_INTERVAL_S = 10.0
@@ -62,6 +64,7 @@ class SessionKeeper:
         self._attempts = attempts
         self._draw = draw
         self._registering = asyncio.Lock()
+        self._request_id = ""
 
     async def register_first(self) -> None:
         """Registers the session; waits up to `name_wait_s` if its name is taken.
@@ -86,6 +89,18 @@ class SessionKeeper:
                 await asyncio.sleep(min(NAME_PAUSE_S, left_s))
 
     async def _register(self) -> None:
+        """Keeps the request_id until the outcome is known, or it could find its own name taken."""
+        try:
+            await self._send_registration()
+        except OutcomeUnknownError as error:
+            self._request_id = self._request_id or error.metadata.get("request_id", "")
+            raise
+        except DomainError:
+            self._request_id = ""
+            raise
+        self._request_id = ""
+
+    async def _send_registration(self) -> None:
         wanted = self._registration
         response = await self._sessions.register(
             wanted.name,
@@ -96,6 +111,7 @@ class SessionKeeper:
             labels={label.key: label.value for label in wanted.labels},
             limit=wanted.limit,
             estimate=self._estimate,
+            request_id=self._request_id,
         )
         if wanted.limit and not response.session.limit:
             LOG.warning("worker %s runs without its limit: the peers are too old", wanted.name)
