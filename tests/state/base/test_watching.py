@@ -64,13 +64,18 @@ def all_records(machine: StateMachine, noun: str) -> dict[str, Any]:
 
 
 def without_heartbeat(records: dict[str, Any]) -> dict[str, Any]:
-    """Leaves out the heartbeat: it is no change for a watch, so a watcher may know an older one."""
+    """Leaves out the heartbeat: it is no change for a watch, so a watcher may know an older one.
+
+    The same holds for the error of a dependency, which a read appends to a task's own.
+    """
     bare = {}
     for key, record in records.items():
         copy = type(record)()
         copy.CopyFrom(record)
         if "last_heartbeat_time" in copy.DESCRIPTOR.fields_by_name:
             copy.ClearField("last_heartbeat_time")
+        elif copy.last_error.startswith("the dependency "):
+            copy.last_error = copy.last_error.partition(":")[0]
         bare[key] = copy
     return bare
 

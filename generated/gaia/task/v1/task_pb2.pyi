@@ -400,7 +400,9 @@ class Task(_message.Message):
     result: _builtins.bytes
     """Result of the completed task; at most 1 MiB."""
     last_error: _builtins.str
-    """Error of the last failed attempt."""
+    """Error of the last failed attempt. If a dependency made it fail, reads append that task's error
+    until it is requeued or deleted; a watch does not report the end of that.
+    """
     progress: _builtins.float
     """Progress of the current attempt, 0 to 1, as its holder reported it."""
     last_error_type: _builtins.str
