@@ -72,7 +72,7 @@ def main(row_length: int, caps: Caps) -> int:
         reason = TOO_LARGE
     except _RefusedError as error:
         reason = str(error)
-    sys.stderr.buffer.write(reason.encode(errors="replace"))
+    sys.stderr.buffer.write(reason.replace("\n", " ").encode(errors="replace"))
     return REFUSED
 
 

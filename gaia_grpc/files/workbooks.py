@@ -107,20 +107,21 @@ def unpacked_size(content: bytes, name: str) -> int:
 
 def _convert(content: bytes, caps: Caps, name: str) -> bytes:
     # Without -P, modules beside the program would hide those of Python, such as `numbers`.
-    command = [sys.executable, "-P", sheet_process.__file__, *map(str, (MAX_LINE_LENGTH, *caps))]
+    command = [sys.executable, "-P", "-Wignore", sheet_process.__file__]
+    command += map(str, (MAX_LINE_LENGTH, *caps))
     done = subprocess.run(command, input=content, capture_output=True, check=False)
     if not done.returncode:
         return done.stdout
     said = done.stderr.decode(errors="replace")
+    last_line = said.strip().rpartition("\n")[2]  # Python or a library may have printed others
     if done.returncode == sheet_process.REFUSED:
-        reason = said
+        reason = last_line
     elif "memory allocation" in said or "capacity overflow" in said:
         reason = sheet_process.TOO_LARGE
     elif done.returncode < 0:
         reason = "takes too much memory or time: save it as CSV"
     else:
-        cause = said.strip().rpartition("\n")[2]
-        reason = f"is not a workbook that can be read ({cause}): save it as CSV"
+        reason = f"is not a workbook that can be read ({last_line}): save it as CSV"
     is_costly = done.returncode < 0 or reason == sheet_process.TOO_LARGE
     raise InvalidArgumentError(
         f"{name} {reason}", metadata={"code": "too_costly"} if is_costly else {}

@@ -30,6 +30,13 @@ def test_a_costly_reading_is_refused(reader):
     assert error.value.metadata == {"code": "too_costly"}
 
 
+@pytest.mark.parametrize("setting", ["PYTHONPROFILEIMPORTTIME=1", "PYTHONWARNINGS=error"])
+def test_other_output_of_the_reader_is_no_part_of_its_refusal(monkeypatch, setting):
+    monkeypatch.setenv(*setting.split("="))
+    with pytest.raises(InvalidArgumentError, match=r"^a\.xlsx takes too much memory: delete"):
+        far_column("HA")()
+
+
 def test_a_long_row_of_digits_is_left_out_within_the_time():
     found = read_apart(partial(read_set, "a.csv", b"question,right\n'" + b"1" * 32_000 + b"x,a"))
     assert [each.code for each in found.left_out] == ["too_long"]
