@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import deque
+from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Protocol
 
@@ -167,6 +168,7 @@ class Source:
         self.queued -= len(batch.message.metrics)
         key = batch.key
         if batch.attempts <= 1:
+            batch.message = deepcopy(batch.message)  # the spool may not have written it yet
             self._number(batch)
             batch.attempts = 0
             if self.spool is not None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import threading
 from pathlib import Path
 
 import grpc
@@ -159,19 +160,24 @@ async def test_metrics_wait_for_a_new_credential(peers: Peers, connect: Connect)
     assert sorted(roster.metrics()) == sorted([*range(250)])
 
 
+@pytest.mark.parametrize("is_disk_slow", [False, True])
 async def test_waiting_batches_survive_a_restart_of_the_app(
-    peers: Peers, connect: Connect, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    peers: Peers, connect: Connect, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_disk_slow
 ) -> None:
     monkeypatch.setattr(publisher_module, "DENIED_PAUSE_S", 3_600)
     roster = Roster(*peers)
     client = await connect(peers[0])
     spool = await client.metrics.open_spool(tmp_path)
+    disk_works = threading.Event()
+    if is_disk_slow:
+        spool._thread.submit(disk_works.wait, PATIENCE_S)
     cem = client.metrics.buffer(student_id="cem", app_name="math", spool=spool)
     ana = client.metrics.buffer(student_id="ana", app_name="math", spool=spool)
     record(cem, 100)
     record(ana, 100)
     await ana.flush()
     await roster.denials(1)
+    disk_works.set()
     record(ana, 100)
     await ana.flush()
     await client.close()
@@ -179,6 +185,7 @@ async def test_waiting_batches_survive_a_restart_of_the_app(
     roster.pupils.add("cem")
     again = await connect(peers[0])
     left_over = await again.metrics.open_spool(tmp_path)
+    assert left_over.counters.recovered == 200  # the held batch, and the one after it
     async with asyncio.timeout(PATIENCE_S):
         while left_over.counters.spooled or left_over.counters.pending:
             await again.metrics.publisher.wait_call()
