@@ -2,6 +2,7 @@
 
 pages.py      alerts on 100 open web pages
 browsers.py   metrics from 2,000 browsers with a pass each
+simulated.py  a browser that costs little, and sends as the JavaScript SDK does
 capacity.py   the most students of a school, by gRPC and by browser
 grid.py       from a student's press to the teacher's grid; a class that joins at once
 imports.py    the students' page, while teachers import costly files and export long answers

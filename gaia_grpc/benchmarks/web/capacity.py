@@ -90,7 +90,7 @@ class _School:
                 self.students[student_id] = await self._connect(student_id, room)
         else:
             for each in await open_browsers(self.stack, web, app, [(one, room) for one in ids]):
-                self.students[each.student_id] = each.publish
+                self.students[each.student_id] = each.record
         address = f"ws://{web.address}/ws"
         await open_board(self.stack, address, teacher, room, self.alerted, f"{room}.t")
 

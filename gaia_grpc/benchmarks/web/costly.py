@@ -13,7 +13,7 @@ from contextlib import closing
 from dataclasses import dataclass
 from typing import Any, Final
 
-from gaia_grpc.benchmarks.web.browsers import PUBLISH
+from gaia_grpc.benchmarks.web.simulated import PUBLISH
 
 QUESTION: Final = "why"
 CONNECTIONS: Final = 6

@@ -18,8 +18,9 @@ from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile
-from gaia_grpc.benchmarks.web.browsers import CLASS_SIZE, TEACHER, Browser, found_school, stopwatch
+from gaia_grpc.benchmarks.web.browsers import CLASS_SIZE, TEACHER, found_school, stopwatch
 from gaia_grpc.benchmarks.web.pages import open_board
+from gaia_grpc.benchmarks.web.simulated import Browser
 from gaia_grpc.testing.web_process import WebProcess
 
 CLASSES = 20

@@ -20,7 +20,8 @@ from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile
 from gaia_grpc.benchmarks.stream import now_ms
 from gaia_grpc.benchmarks.web import costly
-from gaia_grpc.benchmarks.web.browsers import CLASS_SIZE, Browser, found_school, stopwatch
+from gaia_grpc.benchmarks.web.browsers import CLASS_SIZE, found_school, stopwatch
+from gaia_grpc.benchmarks.web.simulated import Browser
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.testing.web_process import SocketAlerts, WebProcess
 
