@@ -8,8 +8,9 @@ from gaia.answer.v1 import answer_pb2
 from gaia.answer.v1.answer_pb2 import Question
 
 from gaia_grpc.cli.upkeep.people import takes_codes
-from gaia_grpc.client import Client
+from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.errors import FailedPreconditionError, InvalidArgumentError, NotFoundError
+from gaia_grpc.services.answers import recent_work
 from tests.services.test_answers import until_waiting
 from tests.state.answers.sets import CHOICE, CLOSED, DRAFT, NUMBER, OPEN, SWITCHES
 from tests.support.patience import PATIENCE_S
@@ -67,6 +68,41 @@ async def test_a_student_waits_at_no_cost_until_something_changes_for_her(
     with pytest.raises(FailedPreconditionError) as freed:
         await waiting
     assert freed.value.instance_reason == "NAME_FREED"
+
+
+@pytest.mark.parametrize("between", ["nothing", "answer", "setting", "freed"])
+async def test_the_next_wait_computes_the_work_only_after_a_change(
+    peer, client, monkeypatch, between
+):
+    monkeypatch.setattr(recent_work, "KEEP_S", 3_600)
+    made = await client.sets.put("5b", "Fractions", [QUESTIONS[0]] * 2, state=OPEN)
+    first, second = made.question_ids
+    await client.joining.take((await client.joining.open("5b")).code, "5b", "ana", KEY)
+
+    def wait(known):
+        options = {"known_version": known.version, "wait": 60, "consistency": LOCAL}
+        return asyncio.create_task(client.sets.work("5b", "ana", hold_key=KEY, **options))
+
+    waiting = wait(await client.sets.work("5b", "ana", hold_key=KEY))
+    await until_waiting(peer, 1)
+    await client.answers.submit("5b", "ana", "gaia", first, "1")
+    known = await waiting
+    if between == "nothing":
+        monkeypatch.setattr(peer.port.services._waiting, "_read_first", None)
+        waiting = wait(known)
+        await until_waiting(peer, 1)
+        await client.answers.submit("5b", "ana", "gaia", second, "1")
+        assert (await waiting).sets[0].questions[1].answers
+    elif between == "answer":
+        await client.answers.submit("5b", "ana", "gaia", second, "1")
+        assert (await wait(known)).sets[0].questions[1].answers
+    elif between == "setting":
+        await client.cluster.update_settings({"answer.max_attempts": "1"})
+        assert (await wait(known)).version != known.version
+    else:
+        await client.joining.free("5b", ["ana"])
+        with pytest.raises(FailedPreconditionError):
+            await wait(known)
 
 
 async def test_a_watch_follows_the_open_sets(client):

@@ -11,6 +11,7 @@ from gaia.command.v1 import query_pb2
 from gaia.common.v1.common_pb2 import CONSISTENCY_LINEARIZABLE, CONSISTENCY_LOCAL
 
 from gaia_grpc.errors import DomainError, OverloadedError
+from gaia_grpc.services.answers.recent_work import RecentWork
 from gaia_grpc.services.ingress import Ingress
 from gaia_grpc.services.port.deadlines import Context, milliseconds, wait_timeout_s
 
@@ -26,6 +27,7 @@ class WaitingReads:
         self._ingress = ingress
         self._waits: set[asyncio.Timeout] = set()
         self._stopped = False
+        self._recent = RecentWork(ingress.log)
 
     async def read(
         self,
@@ -44,7 +46,9 @@ class WaitingReads:
         ends = ends or (lambda found: found.version != request.known_version)
         versions = [ingress.log.topic_version(each) for each in topics]
         wait_ms = milliseconds(request.wait)
-        found = await self._read_first(context, query, name, waits=bool(wait_ms))
+        found: Any = self._recent.take(query, versions) if name == "get_work" else None
+        if found is None:
+            found = await self._read_first(context, query, name, waits=bool(wait_ms))
         if not wait_ms or ends(found) or self._stopped:
             return found
         if len(self._waits) >= max(ingress.limits.max_concurrent_calls // share, 1):
@@ -63,6 +67,8 @@ class WaitingReads:
                         found = getattr(
                             await ingress.query(context, query, CONSISTENCY_LOCAL), name
                         )
+                    if name == "get_work":
+                        self._recent.keep(query, versions, found)
                 finally:
                     self._waits.discard(timeout)
         return found
