@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
@@ -10,7 +11,9 @@ from dataclasses import dataclass
 import structlog
 
 from gaia_grpc.client import Client
+from gaia_grpc.client.calls._methods import TRACING
 from gaia_grpc.errors import NotFoundError
+from gaia_grpc.http2.choice import choose_peer_transport
 from gaia_grpc.web.actions import CLIENT_ID
 from gaia_grpc.web.feeds import Feeds
 from gaia_grpc.web.pulse import Pulse
@@ -32,7 +35,11 @@ class Cell:
 @asynccontextmanager
 async def open_cell(addresses: Sequence[str]) -> AsyncIterator[Cell]:
     """Yields a cell. It begins without any peer, and connects when one answers."""
-    async with Client.connect(addresses, client_id=CLIENT_ID, connect_timeout=0) as client:
+    # OpenTelemetry sees only grpcio's calls, which the SDK then chooses.
+    transport = None if TRACING in sys.modules else choose_peer_transport()
+    async with Client.connect(
+        addresses, client_id=CLIENT_ID, connect_timeout=0, transport=transport
+    ) as client:
         cell = Cell(client, Pulse(client), Feeds())
         pulse = asyncio.create_task(cell.pulse.run())
         try:

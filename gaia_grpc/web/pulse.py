@@ -58,6 +58,8 @@ class Pulse:
         self.clock = LogClock()
         self.cluster_id = ""
         self.cell_id = ""
+        self.max_delay_ms = 0
+        """The watched peer's `limits.max_metric_delay_ms`."""
 
     async def run(self) -> None:
         """Follows the status until it is cancelled."""
@@ -81,6 +83,7 @@ class Pulse:
                 self._writable = status.writable
                 self.cluster_id, self.cell_id = status.cluster_id, status.cell_id
                 self.clock.observe(status.elapsed_ms)
+                self.max_delay_ms = update.max_metric_delay_ms
                 self._known.set()
                 if status.writable:
                     leave_at = self._heard_at + LEAVE_AFTER_S

@@ -31,7 +31,9 @@ class Site:
         self.cells = cells
         self._tokens = tokens
         own = cells.own.client.connection
-        self.entrance = Entrance(own, tokens, config.pass_key, self._connection_to)
+        self.entrance = Entrance(
+            own, tokens, config.pass_key, self._connection_to, lambda: cells.own.pulse.max_delay_ms
+        )
         self.places = Reporters()
         self.entrance.attend = self.places.attend
         self.config = config

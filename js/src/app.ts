@@ -7,13 +7,13 @@ import type { PassSource } from "./pass.js";
 import { Problem, type ProblemListener } from "./problem.js";
 import { publish } from "./publish.js";
 import { BrowserStore } from "./store.js";
+import { Turn } from "./turn.js";
 import { Written, type WrittenAnswer } from "./written.js";
 
 const METRIC_TYPE = /^[\w.:-]{1,128}$/;
 const MAX_VALUE = 9e9;
 const URGENT = ["error", "hesitation", "help"];
 const BATCH_SIZE = 100;
-const BATCH_AFTER_MS = 1_000;
 const MAX_OMISSIONS = 100;
 const FLUSH_TIMEOUT_MS = 10_000;
 const AFTER_CLOSE = "a metric after close() is dropped: the next student needs a new start";
@@ -84,13 +84,14 @@ export function connect(options: Options): App {
 export function open({ url, pass, marks = true }: Options, source: Source): App {
   if (typeof url !== "string") throw new TypeError("GAIA: `url` must be the address of gaia web");
   const root = url.replace(/\/+$/, "");
+  const turn = new Turn();
   const outbox = new Outbox(
-    (text, batches, keepalive) => publish(root, text, batches, keepalive),
+    (text, batches, keepalive) => publish(root, text, batches, keepalive, turn),
     (holder) => new BrowserStore(holder),
     pass,
   );
   const written = new Written(root, outbox, marks);
-  const buffer = new Buffer(outbox, source);
+  const buffer = new Buffer(outbox, source, turn);
   const followed = new WeakSet<H5PDispatcher>();
   const record = (metricType: string, value: unknown = 1) => buffer.record(metricType, value);
   const flush = async (timeoutMs = FLUSH_TIMEOUT_MS) =>
@@ -157,6 +158,7 @@ class Buffer {
   constructor(
     private readonly outbox: Outbox,
     private readonly source: Source,
+    private readonly turn: Turn,
   ) {
     for (const [name, listener] of this.listeners) globalThis.addEventListener?.(name, listener);
   }
@@ -193,7 +195,7 @@ class Buffer {
       this.omit(metricType);
     }
     if (hasRoom && (URGENT.includes(metricType) || this.metrics.length >= BATCH_SIZE)) this.send();
-    else this.timer ??= setTimeout(() => this.send(), BATCH_AFTER_MS);
+    else this.timer ??= setTimeout(() => this.send(), this.turn.waitMs());
     // The page's own listeners for `pagehide` may run after ours.
     if (this.gone) queueMicrotask(() => this.leave());
     return hasRoom;

@@ -25,6 +25,7 @@ export async function call<Answer>(
   { url, method, pass, keepalive = false, waitMs = 0, abort = new AbortController() }: Call,
   request: unknown,
   isValid: (answer: Partial<Answer>) => unknown,
+  onHeaders?: (headers: Headers) => void,
 ): Promise<Answer> {
   const timer = setTimeout(() => abort.abort(), TIMEOUT_MS + waitMs);
   try {
@@ -39,7 +40,10 @@ export async function call<Answer>(
       throw new Problem("NO_ANSWER", `no answer from ${url}`);
     });
     const answer = (await response.json().catch(() => null)) ?? {};
-    if (response.ok && isValid(answer)) return answer;
+    if (response.ok && isValid(answer)) {
+      onHeaders?.(response.headers);
+      return answer;
+    }
     const reason = response.headers.get("Gaia-Reason");
     if (!reason) {
       // Such as the login page of a guest network, or a proxy's error.

@@ -3,6 +3,7 @@
 import type { Batch } from "./batch.js";
 import { call } from "./call.js";
 import { asProblem } from "./problem.js";
+import type { Turn } from "./turn.js";
 
 const METHOD = "gaia.metrics.v1.MetricsService/PublishMetrics";
 const MAX_BYTES = 128_000;
@@ -51,12 +52,14 @@ export async function publish(
   pass: string,
   batches: Batch[],
   keepalive: boolean,
+  turn?: Turn,
 ): Promise<BatchResult[]> {
   try {
     const { results } = await call<{ results: BatchResult[] }>(
       { url, method: METHOD, pass, keepalive },
       { batches: batches.map(onWire) },
       (answer) => answer.results?.length === batches.length,
+      (headers) => turn?.read(headers),
     );
     return results;
   } catch (error) {

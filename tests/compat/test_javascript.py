@@ -32,7 +32,7 @@ from tests.support.pages import ROOT
 from tests.support.ports import free_port
 from tests.web.browser import open_browser
 from tests.web.join.room import FREE, NUMBER, ON, TEXT, open_room
-from tests.web.lesson import Lesson, app_site, flush, stored, until
+from tests.web.lesson import Lesson, app_site, flush, stored, timer_after_a_turn, until
 from tests.web.support import open_socket
 
 pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
@@ -137,6 +137,15 @@ async def test_every_exported_name_and_member_is_there(lesson, sdk):
         found[age] = set(await page.evaluate(NAMES, arguments))
     assert {"module.connect: function", "gaia.handIn: function"} <= found["then"]
     assert found["then"] - found["now"] == set()
+
+
+async def test_a_script_from_before_time_slots_keeps_its_timer(lesson, sdk, folder):
+    page = await open_page(lesson, sdk["then"])
+    in_ms, every_ms, wait_ms = await timer_after_a_turn(page)
+    has_slots = "Gaia-Turn" in (folder / "sdk/gaia.js").read_text("utf-8")
+    assert wait_ms == ((in_ms or every_ms) if has_slots else 1_000)
+    await flush(page)
+    assert (await lesson.counts(lesson.ana))["key"] == 1
 
 
 async def test_every_exported_type_is_there(folder):

@@ -24,6 +24,7 @@ from tests.support.doors import PUBLISH, batch, open_doors
 from tests.support.patience import PATIENCE_S
 from tests.support.ports import free_port
 from tests.web.browser import Visitor, open_browser
+from tests.web.lesson import app_site, timer_after_a_turn
 from tests.web.signin.lms import Person, running_lms
 from tests.web.signin.provider import log_in, running_provider
 
@@ -147,6 +148,15 @@ async def test_a_student_launches_from_an_lms_and_the_sdk_sends_a_metric(school,
         ) as published:
             await visitor.page.get_by_role("button", name="Wrong").click()
         assert (await published.value).status == 200
+
+
+async def test_the_sdk_on_another_site_follows_its_turn(school, site):
+    with app_site() as (origin, files):
+        tag = f'<script src="{site.base}/sdk/v1/gaia.js" data-pass="{site.student_pass}"></script>'
+        files["/"] = "text/html", tag
+        async with new_visitor(school, origin) as visitor:
+            in_ms, every_ms, wait_ms = await timer_after_a_turn(visitor.page)
+    assert wait_ms == (in_ms or every_ms)
 
 
 async def test_a_stream_delivers_while_it_is_open(school, site):

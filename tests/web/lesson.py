@@ -135,3 +135,27 @@ async def counters(page):
 async def stored(page):
     """Returns the batches in IndexedDB."""
     return await page.evaluate(STORED)
+
+
+async def timer_after_a_turn(page):
+    """Returns `IN_MS` and `EVERY_MS` of a response, and how long the next metric is to wait.
+
+    The page's clock stands still, and that metric's timer never fires.
+    """
+    await page.evaluate("{ const now = Date.now(); Date.now = () => now; }")
+    header = None
+    async with asyncio.timeout(PATIENCE_S):
+        while not header:  # a new web process may not know the peers' limit yet
+            async with page.expect_response(lambda each: each.request.method == "POST") as sent:
+                await page.evaluate("gaia.record('first')")
+                await flush(page)
+            header = await (await sent.value).header_value("Gaia-Turn")
+    wait_ms = await page.evaluate("""() => {
+        const real = setTimeout;
+        let waitMs;
+        window.setTimeout = (_, ms) => ((waitMs = ms), 0);
+        gaia.record("key");
+        window.setTimeout = real;
+        return waitMs;
+    }""")
+    return *map(int, header.split("/")), wait_ms

@@ -20,7 +20,7 @@ from tests.support.doors import PUBLISH, fetch, open_doors
 from tests.support.pages import FENCED, ROOT
 from tests.support.ports import free_port
 from tests.web.browser import open_browser, visit
-from tests.web.lesson import Lesson, app_site, counters, flush, stored, until
+from tests.web.lesson import Lesson, app_site, counters, flush, stored, timer_after_a_turn, until
 from tests.web.support import open_socket
 
 pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
@@ -122,6 +122,23 @@ async def test_h5p_statements_give_the_metrics_that_the_xapi_door_finds(lesson):
         batches = {batch["sequence"]: batch["metrics"] for batch in sent}  # some may be repeated
         found = [[each["metricType"], each["value"]] for one in batches.values() for each in one]
         assert found == sample["metrics"], sample["name"]
+
+
+# --- time slots
+
+
+@pytest.mark.parametrize("then", ["gaia.error()", "gaia.help()", "location = 'about:blank'"])
+async def test_a_metric_waits_for_its_turn_until_an_error_help_or_the_end_of_the_page(lesson, then):
+    page = await lesson.open(lesson.ana)
+    in_ms, every_ms, wait_ms = await timer_after_a_turn(page)
+    assert (wait_ms, every_ms) == (in_ms or every_ms, 1_000)
+    assert "key" not in await lesson.counts(lesson.ana)
+    await page.evaluate(f"void setTimeout(() => {{ {then} }})")
+
+    async def is_stored():
+        return (await lesson.counts(lesson.ana)).get("key") == 1
+
+    await until(is_stored)
 
 
 # --- each metric counts once

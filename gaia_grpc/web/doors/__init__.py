@@ -9,6 +9,7 @@ passes.py        seals and opens passes
 permits.py       the calls, fields and ages that a pass may use
 holds.py         whether the device of a pass from a code still has its name
 holders.py       the limits of each holder of a pass
+pacing.py        when browsers send metrics, and when answers go to the peers
 lane.py          the slow lane, in which holders who send much take turns
 pass_metrics.py  the batches of a pass: their sources, ages and work; sends many in parts
 arrivals.py      counts by app what arrived, and why not

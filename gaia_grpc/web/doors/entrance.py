@@ -38,6 +38,7 @@ from gaia_grpc.web.doors.arrivals import COUNTED, DUPLICATE, UNKNOWN_APP, Arriva
 from gaia_grpc.web.doors.exchange import Exchange
 from gaia_grpc.web.doors.holders import HolderCall, Holders
 from gaia_grpc.web.doors.holds import Holds
+from gaia_grpc.web.doors.pacing import TURN_HEADER, Pacing
 from gaia_grpc.web.doors.pass_metrics import PassBatches
 from gaia_grpc.web.doors.passes import Pass, Seal
 
@@ -83,6 +84,7 @@ class Entrance:
         tokens: Tokens | None,
         pass_key: str,
         other_cell: Callable[[str], Awaitable[Connection]] | None = None,
+        max_delay_ms: Callable[[], int] = lambda: 0,
     ) -> None:
         """Without `tokens` the cluster is secure. `other_cell` finds a cell by its name."""
         self._connection = connection
@@ -91,6 +93,7 @@ class Entrance:
         self._callers: OrderedDict[tuple[str, str, str], Caller] = OrderedDict()
         self._holders = Holders()
         self.holds = Holds()
+        self.pacing = Pacing(max_delay_ms)
         self.seal = Seal(pass_key)
         self.arrivals = Arrivals()
         self.attend: Callable[[Caller, Exchange, Awaitable[Any]], Awaitable[Any]] | None = None
@@ -218,6 +221,10 @@ class Entrance:
                 own = bind() if caller.call.is_tiny else await caller.call.parse(bind)
                 say_ignored(exchange, own.ignored)
                 answer = await own.publish(caller.call, partial(_send, caller), timeout_s)
+                if turn := self.pacing.next_turn(
+                    caller.pass_.classroom_id, caller.pass_.student_id
+                ):
+                    exchange.add_header(TURN_HEADER, turn)
         except GaiaError as error:
             if caller.pass_ is not None:
                 self.note_refusal(caller, error, len(batches))

@@ -203,6 +203,8 @@ class _Rpc:
             # Keys are scoped by the ids of the pass, so no key leads to another student's mark.
             say_ignored(exchange, permits.CALLS[self._path].bind(caller.pass_, request))
             caller.call.counted()
+            if self._path == permits.SUBMIT_ANSWER and timeout_s == CALL_TIMEOUT_S:
+                await self._entrance.pacing.gather_answer()  # not with a caller's shorter timeout
             if wait_s:
                 caller.call.count_wait("work" if self._path == permits.GET_WORK else "a mark")
             own, count = partial(call, self._own_stub, request), Attempts(caller.call).count
@@ -221,6 +223,8 @@ class _Rpc:
                 self._entrance.holds.forget(caller.pass_)
             return response
         except GaiaError as error:
+            if caller.pass_ is not None:
+                self._entrance.holds.note_refusal(caller.pass_, error)
             if isinstance(error, OutcomeUnknownError) and not named:
                 raise CallError(UnrepeatableError(error.message, metadata=error.metadata)) from None
             raise CallError(error) from None

@@ -15,8 +15,8 @@ from gaia_grpc.errors import FailedPreconditionError, GaiaError, UnavailableErro
 from gaia_grpc.web.doors.passes import Pass
 
 REMEMBERED_S: Final = 2.0
-NEXT_WAIT_S: Final = 1.0
-"""Within this time after a response, a page begins its next wait."""
+NEXT_WAIT_S: Final = 10.0
+"""Within this time after a response, a page begins its next wait, even at an overloaded server."""
 ASK_TIMEOUT_S: Final = 4.0
 """With the 10 s of the call that follows, less than the JavaScript SDK waits."""
 NAME_FREED: Final = "NAME_FREED"
@@ -79,6 +79,11 @@ class Holds:
         """Forgets the answer for a pass whose hold has just ended."""
         self._recent.forget(found)
         self._waits.pop(found, None)
+
+    def note_refusal(self, found: Pass, error: GaiaError) -> None:
+        """Ends the trust in a wait, so that a freed device can't use the next holder's limits."""
+        if error.instance_reason == NAME_FREED:
+            self._waits.pop(found, None)
 
     async def follow(self, found: Pass, work: Awaitable[Answer]) -> Answer:
         """Returns the response of a GetWork that waits."""

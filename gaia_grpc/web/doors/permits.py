@@ -99,6 +99,7 @@ def _not_yours(message: str) -> PermissionDeniedError:
 PUBLISH: Final = "/gaia.metrics.v1.MetricsService/PublishMetrics"
 ANSWERS: Final = "/gaia.answer.v1.AnswerService/"
 GET_WORK: Final = f"{ANSWERS}GetWork"
+SUBMIT_ANSWER: Final = f"{ANSWERS}SubmitAnswer"
 LEAVE_NAME: Final = "/gaia.join.v1.JoinService/LeaveName"
 XAPI: Final = "/xapi/"
 
@@ -117,7 +118,7 @@ _METRICS: Final = Permit(
 CALLS: Final = {
     PUBLISH: _METRICS,
     XAPI: _METRICS,  # for the batches that its statements become
-    f"{ANSWERS}SubmitAnswer": Permit(
+    SUBMIT_ANSWER: Permit(
         SubmitAnswerRequest.DESCRIPTOR,
         # A short deadline cuts off each call of a model, and the school pays for it.
         {
@@ -141,14 +142,14 @@ CALLS: Final = {
     ),
     LEAVE_NAME: Permit(LeaveNameRequest.DESCRIPTOR, _HOLD),
 }
-SHOW_THE_KEY: Final = (GET_WORK, f"{ANSWERS}SubmitAnswer")
+SHOW_THE_KEY: Final = (GET_WORK, SUBMIT_ANSWER)
 """For these calls the cluster checks the hold itself."""
 FOR_OWN_APP: Final = (GET_WORK, LEAVE_NAME)
 """No other app may read a student's sets and answers, or end her hold."""
 MAX_AGE_MS: Final = 55 * 60_000
 """The age of a metric, omission or statement. The cluster recognises a repetition for an hour."""
 AGE_GRACE_MS: Final = 5_000
-"""The JavaScript SDK goes by the age of a batch, whose first metric is a second older."""
+"""The JavaScript SDK goes by the age of a batch, whose first metric is up to 3 s older."""
 IGNORED_HEADERS: Final = ("gaia-school", "gaia-client")
 TIME_HEADERS: Final = ("connect-timeout-ms", "grpc-timeout")
 """They may shorten the time of a call, and are ignored if they would lengthen it."""

@@ -172,7 +172,24 @@ async def test_an_outage_signs_nobody_out_and_a_hold_is_asked_for_once_in_2_s(do
         assert answer["results"][0]["acceptedCount"] == 1
 
 
-async def test_a_page_that_waits_hands_in_without_a_question_for_its_hold(door, monkeypatch):
+async def test_a_busy_server_sends_the_answers_of_a_class_together(door, monkeypatch):
+    room = await open_room(door.client, [FREE], ["Ana", "Ben"])
+    devices = [await Device(door.http).join(room.code, name) for name in ("Ana", "Ben")]
+    arrived = asyncio.Barrier(3)
+    monkeypatch.setattr(door.site.entrance.pacing, "gather_answer", arrived.wait)
+    calls = asyncio.gather(*(each.hand_in(room.set.question_ids[0], "Ice") for each in devices))
+    await until(lambda: asyncio.sleep(0, arrived.n_waiting == 2))
+    assert (await devices[0].ask_for_help())["results"]
+    assert not await room.answers()
+    await arrived.wait()
+    await calls
+    assert len(await room.answers()) == 2
+
+
+@pytest.mark.parametrize("told_by", ["wait", "answer"])
+async def test_a_page_that_waits_hands_in_without_a_question_for_its_hold(
+    door, monkeypatch, told_by
+):
     monkeypatch.setattr(holds, "NEXT_WAIT_S", 3_600)
     room = await open_room(door.client)
     ben, number = await Device(door.http).join(room.code, "Ben"), room.set.question_ids[1]
@@ -182,8 +199,10 @@ async def test_a_page_that_waits_hands_in_without_a_question_for_its_hold(door, 
     door.clock.now_s += 2
     assert "answerId" in await ben.hand_in(number, "1")
     await door.client.joining.free(room.id, everybody=True)
-    assert await ben.hand_in(number, "2") == "NAME_FREED"
-    assert (await ben.work(knownVersion="old", wait="60s"), asked) == ("NAME_FREED", [])
+    call = (
+        ben.work(knownVersion="old", wait="60s") if told_by == "wait" else ben.hand_in(number, "2")
+    )
+    assert (await call, asked) == ("NAME_FREED", [])
     assert (await ben.hand_in(number, "3"), asked) == ("NAME_FREED", [1])
 
 

@@ -451,6 +451,11 @@ class WatchStatusResponse(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     STATUS_FIELD_NUMBER: _builtins.int
+    MAX_METRIC_DELAY_MS_FIELD_NUMBER: _builtins.int
+    max_metric_delay_ms: _builtins.int
+    """This peer's `limits.max_metric_delay_ms`, which also limits the delays of a web server. Peers
+    up to version 0.6.0 send 0.
+    """
     @_builtins.property
     def status(self) -> Global___GetStatusResponse:
         """The status."""
@@ -459,10 +464,11 @@ class WatchStatusResponse(_message.Message):
         self,
         *,
         status: Global___GetStatusResponse | None = ...,
+        max_metric_delay_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["status", b"status"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["status", b"status"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["max_metric_delay_ms", b"max_metric_delay_ms", "status", b"status"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
