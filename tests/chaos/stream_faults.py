@@ -12,6 +12,8 @@ from tests.support.patience import PATIENCE_S
 
 ELECTION_S = (10.0, 12.0)
 """Long enough for the other servers to go on alone."""
+CATCH_UP_S = 300.0
+"""nats-server 2.15.1 can take over two minutes for a former leader that was cut off."""
 
 
 def wait_for_servers(cell) -> None:
@@ -27,7 +29,7 @@ def wait_for_servers(cell) -> None:
         info = ask_nats(cell.nats, lambda jetstream: jetstream.stream_info("gaia-log-test-1"))
         return all(each.current for each in info.cluster.replicas)
 
-    cell.wait_until(all_current, "all servers have the stream", PATIENCE_S)
+    cell.wait_until(all_current, "all servers have the stream", CATCH_UP_S)
 
 
 class KillServer(Fault):
