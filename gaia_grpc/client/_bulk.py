@@ -89,11 +89,14 @@ class BulkActions(TaskReads):
         return await update_all(self._connection, request)
 
     async def requeue_all(
-        self, tasks: task_pb2.TaskFilter, *, dry_run: bool = False
+        self, tasks: task_pb2.TaskFilter, *, from_start: bool = False, dry_run: bool = False
     ) -> task_pb2.BulkUpdateTasksResponse:
         """Requeues the matching tasks that are FAILED or CANCELLED now; see `cancel_all`."""
         request = task_pb2.BulkUpdateTasksRequest(
-            action=task_pb2.BULK_ACTION_REQUEUE, filter=tasks, dry_run=dry_run
+            action=task_pb2.BULK_ACTION_REQUEUE,
+            filter=tasks,
+            from_start=from_start,
+            dry_run=dry_run,
         )
         return await update_all(self._connection, request)
 

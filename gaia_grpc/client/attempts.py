@@ -6,7 +6,9 @@ import asyncio
 import contextvars
 import inspect
 import logging
+import os
 import threading
+import traceback
 from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -15,13 +17,24 @@ from typing import Any
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client._headers import attach_trace_context
 from gaia_grpc.client._output_writer import TOO_LARGE
 from gaia_grpc.client.calls._text import clean_name, clean_text, counted
 from gaia_grpc.client.calls._usage import Usage
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.held_claim import HeldClaim
-from gaia_grpc.client.jobs import AnyJob, BlockingJob, Fail, Job, Pause, Release, Retry, current
+from gaia_grpc.client.jobs import (
+    AnyJob,
+    BlockingJob,
+    Fail,
+    Job,
+    Pause,
+    Release,
+    Retry,
+    _Suspend,
+    current,
+)
 from gaia_grpc.client.process._forks import in_handler_on_grpcio
 from gaia_grpc.client.tasks import MAX_ERROR_CHARACTERS, MAX_ERROR_TYPE_CHARACTERS
 from gaia_grpc.errors import (
@@ -86,6 +99,8 @@ class TaskHandler:
     timeout_s: float | None = None
     """Limit for one run. Without it, the worker renews the claim of a hanging handler for ever."""
     codec: Codec[Any] = BYTES
+    is_free: bool = False
+    """Whether it books only what it reports, and so also runs if its budget is spent."""
 
     def encode(self, result: object) -> bytes:
         """Returns the bytes of a result; raises `TypeError` if the codec rejects it."""
@@ -199,7 +214,9 @@ class Attempt:
             self.claim.use(Usage())
             await self._release()
             return
-        if self.task.over_budget:
+        if self._handler.is_free:
+            self.claim.use(Usage())
+        elif self.task.over_budget:
             spent = f"the budget of {self.task.account} is spent"
             await self._fail(Fail(spent, error_type="BudgetSpent"))
             return
@@ -276,6 +293,8 @@ class Attempt:
         kind = Job if handler.is_async else BlockingJob
         job: AnyJob = kind(self.claim, handler.codec)
         current.set(job)
+        if self.task.headers:
+            attach_trace_context(job.headers)
         in_handler_on_grpcio.set(self._transport == GRPCIO)
         argument = self.task if handler.wants_task else job
         try:
@@ -296,7 +315,9 @@ class Attempt:
     async def _report_end(self, work: asyncio.Future[Any]) -> None:
         cancelled = self._overrun or asyncio.CancelledError()
         error = cancelled if work.cancelled() else work.exception()
-        if isinstance(error, Pause):
+        if isinstance(error, _Suspend):
+            await self._release(after_s=error.delay_s, for_children=True)
+        elif isinstance(error, Pause):
             await self._release(pause=_text_of(error), after_s=error.after)
         elif isinstance(error, Release) or (work.cancelled() and self._interrupted):
             await self._release()
@@ -307,19 +328,22 @@ class Attempt:
         else:
             await self._complete(work.result())
 
-    async def _release(self, pause: str | None = None, after_s: float | None = None) -> None:
+    async def _release(
+        self, pause: str | None = None, after_s: float | None = None, *, for_children: bool = False
+    ) -> None:
         def release() -> Awaitable[object]:
             return self._tasks.release(
                 self.task,
                 usage=self.claim.usage,
                 pause=pause,
                 pause_for=after_s,
+                wait_for_children=for_children,
                 timeout=OUTCOME_TIMEOUT_S,
             )
 
         await self._report(release, "released")
         # Another worker gets a moment to claim the task.
-        if not self.claim.stopping.is_set():
+        if not (for_children or self.claim.stopping.is_set()):
             await asyncio.sleep(RELEASE_PAUSE_S)
 
     async def _complete(self, result: object) -> None:
@@ -360,6 +384,7 @@ class Attempt:
                 text,
                 permanent=permanent,
                 error_type=error_type_of(error),
+                traceback=_traceback_of(error),
                 retry_delay=after_s,
                 usage=self.claim.usage,
                 timeout=OUTCOME_TIMEOUT_S,
@@ -441,6 +466,14 @@ def _text_of(error: BaseException) -> str:
         return str(error)
     except Exception:  # the handler's own `__str__` may fail
         return ""
+
+
+def _traceback_of(error: BaseException) -> str:
+    """Leaves out the SDK's frames, and cuts long messages, which would displace the others."""
+    own = f'  File "{os.path.dirname(__file__)}'
+    parts = traceback.format_exception(error) if error.__traceback__ else []
+    kept = [each for each in parts if not each.startswith(own)]
+    return "".join(each if len(each) <= 1_000 else f"{each[:1_000]}…\n" for each in kept)
 
 
 def error_text(error: BaseException) -> str:

@@ -14,12 +14,13 @@ from __future__ import annotations
 
 import asyncio
 import threading
-from collections.abc import Callable
-from typing import Any
+from collections.abc import Awaitable, Callable
+from contextvars import ContextVar
+from typing import Any, TypeVar
 
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client._output_writer import OutputWriter
+from gaia_grpc.client._output_writer import RETRY_S, OutputWriter
 from gaia_grpc.client.calls._usage import Usage
 from gaia_grpc.client.client import Client
 from gaia_grpc.errors import (
@@ -27,6 +28,8 @@ from gaia_grpc.errors import (
     GaiaError,
     InvalidArgumentError,
     NotFoundError,
+    OutcomeUnknownError,
+    OverloadedError,
     StaleClaimError,
     UnavailableError,
     UnimplementedError,
@@ -43,6 +46,27 @@ DEADLINE_PAUSE_S = 0.25
 WATCH_AFTER_S = 1.0
 """Shorter attempts get no watch: they end before anybody could cancel the task."""
 _ADDING = threading.Lock()
+_T = TypeVar("_T")
+
+
+class _StepRecord:
+    """What a durable step has written and reported."""
+
+    def __init__(self) -> None:
+        self.output = bytearray()
+        self.costs: list[float] = []
+
+
+_open_steps: ContextVar[tuple[_StepRecord, ...]] = ContextVar("gaia_steps", default=())
+
+
+async def _through_outages(call: Callable[[], Awaitable[_T]]) -> _T:
+    """Retries until the cluster responds. The loss of the claim cancels the caller."""
+    while True:
+        try:
+            return await call()
+        except (UnavailableError, OutcomeUnknownError, OverloadedError):
+            await asyncio.sleep(RETRY_S)
 
 
 class HeldClaim:
@@ -82,6 +106,9 @@ class HeldClaim:
         self._progress_changed = asyncio.Event()
         self._extending = asyncio.Lock()
         self._checkpointing = asyncio.Lock()
+        self._steps: bytearray | None = None
+        """The whole checkpoint, once a step has been appended to it."""
+        self._stored_bytes = 0
         self.claim_s = claim_seconds(task)
         left_s = seconds_to_deadline(task)
         self._deadline_s = None if left_s is None else self.loop.time() + left_s
@@ -123,10 +150,17 @@ class HeldClaim:
         """Adds to the usage of the attempt. Any thread may call it."""
         with _ADDING:
             self.usage = usage if self.usage is None else self.usage + usage
+        for record in _open_steps.get():
+            record.costs.append(float(usage.cost))
 
     def write(self, data: bytes) -> None:
         """Adds to the output of the attempt. Any thread may call it."""
         self.raise_if_lost()
+        self._write(data)
+        for record in _open_steps.get():
+            record.output += data
+
+    def _write(self, data: bytes) -> None:
         with _ADDING:
             self.output = self.output or OutputWriter(
                 self.loop,
@@ -146,6 +180,8 @@ class HeldClaim:
 
     async def checkpoint(self, data: bytes, *, keep_output: bool, timeout: float) -> None:
         """Stores a checkpoint, after the output that it keeps. Renewals continue meanwhile."""
+        if self._steps is not None:
+            raise InvalidArgumentError("a checkpoint would overwrite the steps of this task")
         if keep_output and not data:
             raise InvalidArgumentError("keep_output needs a checkpoint that is not empty")
         size_bytes = self.output.size_bytes if self.output else self.task.kept_output_bytes
@@ -159,7 +195,31 @@ class HeldClaim:
                     raise UnavailableError(message) from None
             await self.extend(data, size_bytes if keep_output else 0, timeout=timeout)
 
-    async def extend(self, checkpoint: bytes = b"", kept_bytes: int = 0, *, timeout: float) -> None:
+    async def _append(self, line: bytes) -> None:
+        """Stores a step in the checkpoint. Steps that finish meanwhile share the next call."""
+        if self._steps is None:
+            self._steps = bytearray(self.task.checkpoint)
+            self._stored_bytes = len(self._steps)
+        self._steps += line
+        end = len(self._steps)
+        async with self._checkpointing:
+            if self._stored_bytes < end:
+                # A claim without this limit is from a cluster that can only replace a checkpoint.
+                offset = self._stored_bytes if self.task.max_output_bytes else None
+                data, end = bytes(self._steps[offset:]), len(self._steps)
+                await _through_outages(
+                    lambda: self.extend(data, offset=offset, timeout=OUTPUT_TIMEOUT_S)
+                )
+                self._stored_bytes = end
+
+    async def extend(
+        self,
+        checkpoint: bytes = b"",
+        kept_bytes: int = 0,
+        *,
+        offset: int | None = None,
+        timeout: float,
+    ) -> None:
         """Renews the claim. Only one call runs at a time, so that the latest checkpoint wins.
 
         Raises:
@@ -176,6 +236,8 @@ class HeldClaim:
                     progress=progress,
                     checkpoint=checkpoint,
                     kept_output_bytes=kept_bytes,
+                    checkpoint_offset=offset,
+                    usage=self.usage,
                     timeout=timeout,
                 )
             except (FailedPreconditionError, NotFoundError) as error:

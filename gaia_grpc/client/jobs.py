@@ -68,6 +68,14 @@ class Pause(Release):
         self.after = to_seconds(after)
 
 
+class _Suspend(Release):
+    """Releases a flow until its children have finished; if none is open, for `delay_s`."""
+
+    def __init__(self, delay_s: float | None = None) -> None:
+        super().__init__()
+        self.delay_s = delay_s
+
+
 PermanentTaskError = Fail
 """Former name of `Fail`."""
 
@@ -108,6 +116,11 @@ class JobView:
                 fails without a retry.
         """
         return self._codec.decode(self.task.payload)
+
+    @property
+    def headers(self) -> dict[str, str]:
+        """The headers of its enqueue."""
+        return {each.key: each.value for each in self.task.headers}
 
     @property
     def seconds_left(self) -> float | None:
@@ -164,7 +177,7 @@ class JobView:
         return self._claim.usage
 
     def use(self, *, input_tokens: int = 0, output_tokens: int = 0, cost: Money = 0.0) -> None:
-        """Adds the tokens and cost of a call to a model. They are sent when the attempt ends.
+        """Adds the tokens and cost of a call to a model. Each step and checkpoint sends them.
 
         An attempt that never calls this is booked at the worker's `estimate`. So call it without
         arguments if the attempt used nothing.

@@ -39,14 +39,18 @@ class TaskReads(TaskPolicies):
         state: task_pb2.TaskState.ValueType = task_pb2.TASK_STATE_UNSPECIFIED,
         task_type: str = "",
         claimed_by: str = "",
+        parent: TaskRef = "",
+        with_results: bool = False,
         page_size: int = 1_000,
         consistency: Consistency = LINEARIZABLE,
     ) -> AsyncIterator[task_pb2.Task]:
-        """Yields all matching tasks, in the order of their ids."""
+        """Yields all matching tasks, in the order of their ids. `parent` selects its children."""
         request = task_pb2.ListTasksRequest(
             state=state,
             task_type=task_type,
             claimed_by=claimed_by,
+            parent_task_id=task_id_of(parent, "parent") if parent else "",
+            with_results=with_results,
             page_size=page_size,
             consistency=consistency,
         )

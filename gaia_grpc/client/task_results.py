@@ -116,11 +116,14 @@ def outcome_error(task: task_pb2.Task) -> TaskOutcomeError:
             **_fields(task),
         )
     attempts = counted(task.retry_count, "failed attempt")
-    return TaskFailedError(
+    error = TaskFailedError(
         f"{named} failed for good after {attempts}: {kind}{why}; see its "
         f"history (`gaia tasks get {task.task_id}`), fix the cause, then {again}",
         **_fields(task),
     )
+    if task.traceback:
+        error.add_note(f"In the worker:\n{task.traceback}")
+    return error
 
 
 def _fields(task: task_pb2.Task) -> dict[str, Any]:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Any, TypeAlias
 
 from gaia.task.v1 import task_pb2
 from google.protobuf.duration_pb2 import Duration
 
+from gaia_grpc.client._headers import task_headers
 from gaia_grpc.client.calls._arguments import Seconds, names_bad_arguments
 from gaia_grpc.client.calls._responses import offer_id
 from gaia_grpc.client.codecs import BYTES, Codec
@@ -66,6 +67,7 @@ def new_task(
     depends_on: TaskRef | Iterable[TaskRef] = (),
     fair_key: str = "",
     account: str = "",
+    headers: Mapping[str, str] | None = None,
 ) -> task_pb2.NewTask:
     """Returns a task for `enqueue_batch`; see `TasksApi.enqueue` for the arguments.
 
@@ -83,6 +85,7 @@ def new_task(
         depends_on=task_ids_of(depends_on),
         fair_key=fair_key,
         account=account,
+        headers=task_headers(headers),
     )
 
 

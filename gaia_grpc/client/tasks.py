@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypeVar, overload
 
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client._bulk import BulkActions
+from gaia_grpc.client._headers import add_trace_context, task_headers
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls._series import OWN_ID
 from gaia_grpc.client.calls._text import clean_name, clean_text
@@ -24,6 +25,7 @@ from gaia_grpc.client.task_specs import (
     task_id_of,
     task_ids_of,
 )
+from gaia_grpc.common.task_parts import MAX_TRACEBACK_CHARACTERS
 from gaia_grpc.common.usage_bounds import LONGEST_PAUSE_MS, MOST_REASON_CHARACTERS
 from gaia_grpc.errors import GaiaError
 
@@ -52,6 +54,7 @@ class TasksApi(BulkActions):
         depends_on: TaskRef | Iterable[TaskRef] = (),
         fair_key: str = "",
         account: str = "",
+        headers: Mapping[str, str] | None = None,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> task_pb2.EnqueueTaskResponse:
@@ -73,6 +76,8 @@ class TasksApi(BulkActions):
             fair_key: tasks with the same key wait in one line, and lines take turns. Usually the
                 classroom.
             account: the account whose budget pays, usually the school.
+            headers: up to 8 short texts for the handler, which idempotency ignores. The current
+                OpenTelemetry context is added.
             request_id: makes a repeated call of yours safe; by default a new one.
             timeout: seconds for the whole call.
         """
@@ -88,10 +93,11 @@ class TasksApi(BulkActions):
             depends_on=task_ids_of(depends_on) or None,
             fair_key=fair_key,
             account=account,
+            headers=task_headers(headers),
             request_id=request_id or OWN_ID,
         )
         return await self._connection.call(
-            lambda peer: peer.tasks.EnqueueTask, request, timeout=timeout
+            lambda peer: peer.tasks.EnqueueTask, add_trace_context(request), timeout=timeout
         )
 
     @overload
@@ -189,10 +195,11 @@ class TasksApi(BulkActions):
         timeout: Seconds | None = None,
     ) -> task_pb2.BatchEnqueueTasksResponse:
         """Adds up to 1,000 tasks in one log entry. After an error, none of them was added."""
+        request = task_pb2.BatchEnqueueTasksRequest(tasks=new_tasks(tasks), request_id=request_id)
+        for task in request.tasks:
+            add_trace_context(task)
         return await self._connection.call(
-            lambda peer: peer.tasks.BatchEnqueueTasks,
-            task_pb2.BatchEnqueueTasksRequest(tasks=new_tasks(tasks), request_id=request_id),
-            timeout=timeout,
+            lambda peer: peer.tasks.BatchEnqueueTasks, request, timeout=timeout
         )
 
     async def claim(
@@ -249,21 +256,24 @@ class TasksApi(BulkActions):
         progress: float = 0.0,
         checkpoint: bytes = b"",
         kept_output_bytes: int = 0,
+        checkpoint_offset: int | None = None,
+        usage: Usage | None = None,
         timeout: Seconds | None = None,
     ) -> task_pb2.ExtendClaimResponse:
         """Renews a claim; raises `StaleClaimError` if it is no longer valid.
 
         With a `checkpoint`, the next attempt keeps the first `kept_output_bytes` of the output.
+        With `checkpoint_offset` it continues the stored one. `usage` is that of the attempt so far.
         """
         return await self._connection.call(
             lambda peer: peer.tasks.ExtendClaim,
             task_pb2.ExtendClaimRequest(
-                task_id=task.task_id,
-                claim_token=task.claim_token,
-                session_id=task.claimed_by,
+                **_claim_of(task),
                 progress=progress,
                 checkpoint=checkpoint,
                 kept_output_bytes=kept_output_bytes,
+                checkpoint_offset=checkpoint_offset,
+                usage=optional_usage("usage", usage),
                 request_id=OWN_ID,
             ),
             timeout=timeout,
@@ -276,13 +286,7 @@ class TasksApi(BulkActions):
 
         Handlers use `job.write` instead.
         """
-        request = task_pb2.WriteOutputRequest(
-            task_id=task.task_id,
-            claim_token=task.claim_token,
-            session_id=task.claimed_by,
-            offset=offset,
-            data=data,
-        )
+        request = task_pb2.WriteOutputRequest(**_claim_of(task), offset=offset, data=data)
         return await self._connection.call(
             lambda peer: peer.tasks.WriteOutput, request, timeout=timeout
         )
@@ -334,6 +338,7 @@ class TasksApi(BulkActions):
         *,
         permanent: bool = False,
         error_type: str = "",
+        traceback: str = "",
         retry_delay: Seconds | None = None,
         usage: Usage | None = None,
         timeout: Seconds | None = None,
@@ -346,12 +351,11 @@ class TasksApi(BulkActions):
         return await self._connection.call(
             lambda peer: peer.tasks.FailTask,
             task_pb2.FailTaskRequest(
-                task_id=task.task_id,
-                claim_token=task.claim_token,
-                session_id=task.claimed_by,
+                **_claim_of(task),
                 error=clean_text(error)[:MAX_ERROR_CHARACTERS],
                 permanent=permanent,
                 error_type=clean_name(error_type[:MAX_ERROR_TYPE_CHARACTERS]),
+                traceback=clean_text(traceback)[-MAX_TRACEBACK_CHARACTERS:],
                 retry_delay=optional_duration(retry_delay),
                 usage=optional_usage("usage", usage),
             ),
@@ -365,18 +369,18 @@ class TasksApi(BulkActions):
         usage: Usage | None = None,
         pause: str | None = None,
         pause_for: Seconds | None = None,
+        wait_for_children: bool = False,
         timeout: Seconds | None = None,
     ) -> task_pb2.ReleaseTaskResponse:
         """Gives a claimed task back to the queue. The attempt does not count.
 
         With a reason in `pause`, or seconds in `pause_for`, it also pauses the session's limit; see
-        `Pause`.
+        `Pause`. With `wait_for_children` only this task waits; see the RPC ReleaseTask.
         """
         request = task_pb2.ReleaseTaskRequest(
-            task_id=task.task_id,
-            claim_token=task.claim_token,
-            session_id=task.claimed_by,
+            **_claim_of(task),
             usage=optional_usage("usage", usage),
+            wait_for_children=wait_for_children,
         )
         if pause is not None or pause_for is not None:
             request.pause.reason = clean_name((pause or "")[:MOST_REASON_CHARACTERS])
@@ -409,12 +413,14 @@ class TasksApi(BulkActions):
         task_id: TaskRef,
         *,
         include_dependents: bool = False,
+        from_start: bool = False,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> task_pb2.RequeueTaskResponse:
         """Puts a FAILED or CANCELLED task back into the queue, with all its retries.
 
-        With `include_dependents` also the tasks that failed because of this one.
+        With `include_dependents` also the tasks that failed because of this one. `from_start`
+        discards its checkpoint, its finished steps and its children.
         """
         return await self._connection.call(
             lambda peer: peer.tasks.RequeueTask,
@@ -422,6 +428,11 @@ class TasksApi(BulkActions):
                 task_id=task_id_of(task_id),
                 request_id=request_id,
                 include_dependents=include_dependents,
+                from_start=from_start,
             ),
             timeout=timeout,
         )
+
+
+def _claim_of(task: task_pb2.Task) -> dict[str, Any]:
+    return {"task_id": task.task_id, "claim_token": task.claim_token, "session_id": task.claimed_by}

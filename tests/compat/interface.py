@@ -32,7 +32,7 @@ from gaia_grpc.config import PeerConfig, load_peer_config
 from gaia_grpc.state.base.setting_table import ORDERED_PAIRS, ROWS
 from gaia_grpc.testing import Cluster
 
-API = ("__init__.py", "client", "errors.py", "testing")
+API = ("__init__.py", "app.py", "client", "errors.py", "testing")
 """What programs import, in gaia_grpc."""
 NOT_FOR_PEERS = ("benchmarks", "evaluation")
 RECORDING = "log.csv"

@@ -13,7 +13,13 @@ import griffe
 
 from tests.reference.rpc_page import escape, link
 
-MODULES = ("gaia_grpc.client", "gaia_grpc.errors", "gaia_grpc.testing", "gaia_grpc.testing.plugin")
+MODULES = (
+    "gaia_grpc.app",
+    "gaia_grpc.client",
+    "gaia_grpc.errors",
+    "gaia_grpc.testing",
+    "gaia_grpc.testing.plugin",
+)
 MAX_LINE = 100
 DECORATORS = ("classmethod", "staticmethod", "contextmanager", "pytest.fixture")
 STATEMENTS = {

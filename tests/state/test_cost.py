@@ -285,6 +285,7 @@ BODIES = {
     "resume_task_type": lambda w: w.made("pause_task_type", "task_type"),
     # Other filters examine up to 1,000 tasks in a step.
     "bulk_update_tasks": lambda w: {"action": 1, "filter": {"task_id": w.enqueue()}},
+    "enqueue_child_tasks": lambda w: w.held(w.claimed(), tasks=[{"task_type": w.name()}]),
     "write_output": lambda w: w.held(w.claimed(), data=b"text"),
     "put_schedule": lambda w: {"name": w.name(), **SCHEDULE},
     "set_schedule_paused": lambda w: {**w.schedule(), "paused": True},

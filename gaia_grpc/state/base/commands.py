@@ -151,6 +151,8 @@ EVICTION_LEVEL: Final = 27
 """A full queue keeps what accepted work needs, and has a reserve for types that hold little."""
 KEPT_OUTPUT_LEVEL: Final = 27
 """A checkpoint can keep the output before it, and a claim has the limit of its output."""
+FLOWS_LEVEL: Final = 27
+"""Tasks have children, headers and a traceback. A renewal can append and report usage."""
 SHARED_WAITS_LEVEL: Final = 27
 """The attempts of a request share its wait, and say how long they need to accept a grant."""
 

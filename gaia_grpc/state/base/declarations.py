@@ -140,6 +140,7 @@ COMMANDS: Final[Mapping[str, Command]] = {
     "record_heartbeats": Command(1, Check.EACH_ITEM, Scope.ENDING),
     "deregister_session": Command(1, Check.SESSION, Scope.ENDING, costly=True),
     "enqueue_tasks": Command(1, Check.SHARED),
+    "enqueue_child_tasks": Command(27, Check.SESSION, Scope.ENDING),
     "claim_tasks": Command(1, Check.SESSION),
     "extend_claim": Command(1, Check.SESSION, Scope.ENDING),
     "complete_tasks": Command(1, Check.SESSION, Scope.ENDING),

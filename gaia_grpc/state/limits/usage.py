@@ -23,6 +23,9 @@ class Amount(NamedTuple):
     def plus(self, other: Amount) -> Amount:
         return Amount(*[min(a + b, MOST_IN_A_SUM) for a, b in zip(self, other, strict=True)])
 
+    def at_least(self, other: Amount) -> Amount:
+        return Amount(*map(max, self, other))
+
     def message(self) -> common_pb2.Usage | None:
         """Returns None for nothing, so that records without usage keep their bytes."""
         return common_pb2.Usage(**self._asdict()) if any(self) else None

@@ -15,6 +15,8 @@
     bulk.py              cancels, requeues and deletes tasks by a filter
     output.py            the output that an attempt writes and callers read
     dependencies.py      tasks that wait for others; causes.py has their errors
+    children.py          the children of each task
+    views.py             a task as callers see it
     store.py             all tasks, and every move between their states; counts.py counts them
     record.py            one task; optional_fields.py for fields that few tasks have
     retention.py         drops finished tasks after their time

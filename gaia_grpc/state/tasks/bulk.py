@@ -95,6 +95,7 @@ class BulkActions:
                 break
             if body.action == CANCEL:
                 self._store.note_cancel(task, left.cancel_id)
+                step.dependents += len(self._store.children.open_of(task.number))
                 self._endings.cancel(task, body.reason)
             elif body.action == REQUEUE:
                 try:
@@ -107,19 +108,33 @@ class BulkActions:
                     step.skipped += 1
                     continue
                 is_undo = self._has_undo and body.filter.cancel_id != 0
-                self._dependencies.requeue(task, is_undo=is_undo)
-            else:
-                self._store.delete(task)
+                self._dependencies.requeue(task, is_undo=is_undo, from_start=body.from_start)
+            elif not self._delete(task, step):
+                break
             step.count += 1
         if left.cancel_id:
             step.cancel_id = left.cancel_id
-            step.dependents = self._store.totals.dead_letters - dead_letters
+            step.dependents += self._store.totals.dead_letters - dead_letters
         step.next_page_token = _token(body, left)
         ends_deletion = body.action == task_pb2.BULK_ACTION_DELETE and not step.next_page_token
         if ends_deletion and self._context.feature_level >= TASK_ERASURE_LEVEL:
             # Even without a match, since the log may hold tasks that have expired.
             self._store.deletion_index = self._context.index
         return command_pb2.CommandResult(bulk_update=step)
+
+    def _delete(self, task: Task, step: task_pb2.BulkUpdateTasksResponse) -> bool:
+        """Deletes its finished children first, since they have parts of its payload.
+
+        Returns False if that takes another step.
+        """
+        numbers = self._store.children.by_parent.get(task.number, [])[:]
+        for child in filter(None, map(self._store.numbered, numbers)):
+            if child.state in FINISHED_STATES:
+                if step.dependents >= MAX_CHANGED or not self._delete(child, step):
+                    return False
+                step.dependents += 1
+        self._store.delete(task)
+        return True
 
     def count(self, body: task_pb2.BulkUpdateTasksRequest, now_ms: int) -> query_pb2.QueryResult:
         """Performs one step of a dry run. Each task comes after its dependencies."""
@@ -137,7 +152,7 @@ class BulkActions:
                 found.next_page_token = " ".join((_token(body, left, always=True), *needed))
                 break
             if task.number > left.last or not matches(task):
-                if body.action != CANCEL or not self._waits_for(task, changed):
+                if not self._follows(task, body.action, changed):
                     continue
                 found.dependents += 1
             elif body.action == REQUEUE and self._dependencies.failed_dependency(task, changed):
@@ -147,11 +162,17 @@ class BulkActions:
                 found.count += 1
                 if found.count <= MAX_EXAMPLES:
                     store.show(task, found.examples.add())
-            if dependents := store.extras.dependents_of(task.number):
-                changed[task.number], end = dependents[-1], max(end, dependents[-1])
+            last_child = store.children.by_parent.get(task.number, [0])[-1]
+            if last := max([last_child, *store.extras.dependents_of(task.number)]):
+                changed[task.number], end = last, max(end, last)
         return query_pb2.QueryResult(count_tasks=found)
 
-    def _waits_for(self, task: Task, numbers: Mapping[int, int]) -> bool:
+    def _follows(self, task: Task, action: int, numbers: Mapping[int, int]) -> bool:
+        """Returns whether the action on these tasks also ends or deletes this one."""
+        if action == REQUEUE or task.state not in STATES[action]:
+            return False
+        if task.parent in numbers:
+            return True
         extra = self._store.extras.get(task.number) if task.state == BLOCKED else None
         return extra is not None and any(each in numbers for each in extra.waiting_for)
 
@@ -231,7 +252,18 @@ class BulkActions:
                 and cancel_id in (0, task.cancel_id)
             )
 
-        return matches
+        def matches_by_itself(task: Task) -> bool:
+            """A child goes with its parent, which would otherwise resume with the child's error."""
+            if (parent := self._store.numbered(task.parent)) is None:
+                return matches(task)
+            if body.action == REQUEUE and task.number <= parent.children_after:
+                return False
+            ancestors = self._store.children.ancestors(task)
+            linked = takewhile(lambda each: each.state in STATES[body.action], ancestors)
+            return matches(task) and not any(map(matches, linked))
+
+        is_plain = wanted.task_id or (body.action == REQUEUE and not body.from_start)
+        return matches if is_plain else matches_by_itself
 
 
 def _selection(body: task_pb2.BulkUpdateTasksRequest) -> task_pb2.BulkUpdateTasksRequest:

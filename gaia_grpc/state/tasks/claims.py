@@ -84,7 +84,7 @@ class TaskClaims:
         ]
         if session.claims:
             found.append(self._store.numbered(max(session.claims)))
-        sizes = [len(task.payload) + len(task.checkpoint) for task in found if task is not None]
+        sizes = [task.input_bytes for task in found if task is not None]
         return body.max_tasks * (max(sizes) + TASK_BYTES) if sizes else 0
 
     def accept_waits(self, body: command_pb2.AcceptWaits) -> command_pb2.CommandResult:

@@ -4,19 +4,23 @@ This happens in the log entry in which the task finished. Dependents that fail f
 follow, and so on, up to `DEPENDENTS_PER_ENTRY` dependents. The rest follows in the next
 AdvanceTime, a millisecond later. The dependents of one task are never split, so an entry handles
 fewer than that limit and task.max_dependents together.
+
+The same queue cancels the children of a task that failed or was cancelled, and unblocks a parent
+whose children have all finished.
 """
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 from typing import Final
 
 from gaia.command.v1 import snapshot_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.common.task_parts import PARENT_ENDED
 from gaia_grpc.state.base import refusal
-from gaia_grpc.state.base.commands import TASK_ERASURE_LEVEL
+from gaia_grpc.state.base.commands import FLOWS_LEVEL, TASK_ERASURE_LEVEL
 from gaia_grpc.state.base.context import TASK_DEAD_LETTERED, Context
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Part, Section
@@ -37,6 +41,7 @@ from gaia_grpc.state.tasks.store import TaskStore
 DEPENDENTS_PER_ENTRY: Final = 1_000
 LOOKS_PER_REQUEUE: Final = 50_000
 """Dependents examined when a task is requeued with all that failed with it: 20 ms."""
+CHILDREN_PER_ENTRY: Final = 200
 ENDED_TIMER = "task.ended"
 
 
@@ -53,6 +58,7 @@ class TaskDependencies:
         A task may fail, be requeued and complete before its dependents are updated. Then they must
         not fail, even if the task is no longer retained.
         """
+        self.cancel: Callable[[Task, str], None] = lambda task, reason: None
         self._due_ms = 0
         self._spent = 0
         self._spent_index = 0
@@ -62,11 +68,33 @@ class TaskDependencies:
 
     def note_finished(self, task: Task) -> None:
         """Notes that the task is finished; `settle` updates its dependents."""
-        if not self._store.extras.dependent_count(task.number):
-            return
-        if task.number not in self._completed:
-            self._ended.append(task.number)
-        self._completed[task.number] = task.state == COMPLETED
+        store, number = self._store, task.number
+        if store.extras.dependent_count(number) or number in store.children.by_parent:
+            self._queue(number, completed=task.state == COMPLETED)
+        if task.parent and self._may_resume(store.numbered(task.parent)):
+            self._queue(task.parent, completed=False)
+
+    def _queue(self, number: int, *, completed: bool) -> None:
+        if number not in self._completed:
+            self._ended.append(number)
+        self._completed[number] = completed
+
+    def _may_resume(self, task: Task | None) -> bool:
+        """Only a task that has run can wait for children, and then it waits for nothing else."""
+        if task is None or task.state != BLOCKED or not task.claim_token:
+            return False
+        return not self._store.children.open_of(task.number)
+
+    def _cancel_children(self, number: int) -> None:
+        """Begins with the newest, so that a worker that becomes free gets none of the others."""
+        store = self._store
+        newest = sorted(store.children.open_of(number), reverse=True)[:CHILDREN_PER_ENTRY]
+        for child in filter(None, map(store.numbered, newest)):
+            self._spent += DEPENDENTS_PER_ENTRY // CHILDREN_PER_ENTRY
+            store.extras.set_error_type(child.number, PARENT_ENDED)
+            self.cancel(child, f"its parent {task_id_of(number)} has failed or was cancelled")
+        if store.children.open_of(number):
+            self._queue(number, completed=False)
 
     def settle(self) -> None:
         """Updates the dependents of finished tasks, as many as one entry may."""
@@ -82,9 +110,14 @@ class TaskDependencies:
         if self._ended and not self._due_ms:
             self._set_timer(self._context.now_ms + 1)
 
-    def requeue(self, task: Task, *, is_undo: bool = False) -> None:
+    def requeue(self, task: Task, *, is_undo: bool = False, from_start: bool = False) -> None:
         """Returns a failed or cancelled task to the queue; BLOCKED if a dependency is open."""
         extra = self._store.extras.get(task.number)
+        if self._context.feature_level >= FLOWS_LEVEL:
+            if from_start:
+                self._store.discard_progress(task)
+            if self._store.extras.error_type(task.number) == PARENT_ENDED:
+                self._store.extras.set_error_type(task.number, "")
         if is_undo:
             self._store.undo_cancel(task)
         else:
@@ -159,6 +192,9 @@ class TaskDependencies:
     def _update_dependents(self, number: int, *, completed: bool) -> None:
         cause = self._store.numbered(number)
         if cause is not None:
+            if self._may_resume(cause):
+                self._store.record(cause, task_pb2.TASK_EVENT_KIND_UNBLOCKED)
+                self._assignment.enter(cause)
             if cause.state in OPEN_STATES:
                 return  # requeued meanwhile: its dependents still wait
             completed = cause.state == COMPLETED
@@ -175,6 +211,8 @@ class TaskDependencies:
             elif task.state == BLOCKED:
                 self._store.note_cancel(task, cause.cancel_id if cause else 0)
                 self._fail(task, number, reason)
+        if not completed:
+            self._cancel_children(number)
 
     def _satisfy(self, task: Task, number: int) -> None:
         self._store.satisfy(task, number)

@@ -241,6 +241,9 @@ class TaskExplainer:
 
     def _describe_blocked(self, task: Task) -> str:
         """Names the open dependencies and their states."""
+        if task.claim_token:
+            count = len(self._store.children.open_of(task.number))
+            return f"blocked; waits for {count} of its children to finish"
         extra = self._store.extras.get(task.number)
         waiting_for = extra.waiting_for if extra is not None else ()
         named = []

@@ -81,9 +81,9 @@ def new_task_bytes(payload_bytes: int, key: str | None, dependencies: int) -> in
 def task_bytes(task: Task, dependencies: int) -> int:
     """Measures a task of a snapshot. The store keeps the same sum up to date with each change."""
     return (
-        new_task_bytes(len(task.payload), task.key[1] if task.key else None, dependencies)
+        new_task_bytes(task.input_bytes, task.key[1] if task.key else None, dependencies)
         + len(task.result)
-        + len(task.checkpoint)
+        + len(task.traceback)
         + len(task.output or b"")
         + text_bytes(task.last_error)
         + sum(map(event_bytes, task.history or ()))
@@ -202,6 +202,20 @@ class TaskMemory:
         self._removable.release(referenced)
         if not has_room:
             raise self._full("it is full, and finished tasks make room within seconds")
+
+    def admit_children(self, count: int, by_type: Mapping[str, int], *, has_begun: bool) -> None:
+        """Raises `Refused` if children have no room. Their parent should then free its worker.
+
+        They get more room than new tasks, or a queue that is full of parents could not drain.
+        Parents that have begun get more still, so that they end before others begin.
+        """
+        share = 2 * OVERDRAFT_SHARE * (1 if has_begun else 2)
+        max_open = self._context.settings.integer("task.max_pending")
+        if count and self._counts.open > max_open + max_open // share:
+            message = f"the queue holds over {max_open} unfinished tasks (task.max_pending)"
+            raise refusal.full("QUEUE_FULL", message, retry=False)
+        if by_type and not self._make_fit(by_type, self._bound + self._bound // share):
+            raise self._full(self._cause(), retry_after_ms=0)
 
     def admit_growth(self, task: Task, growth_bytes: int, what: str) -> None:
         """Raises `Refused` if a checkpoint or output has no room."""

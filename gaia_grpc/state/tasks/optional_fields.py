@@ -94,6 +94,10 @@ class TaskExtras:
             self._changing(number)
             extra.deadline_ms = extra.delay_ms = extra.failed_by = 0
 
+    def error_type(self, number: int) -> str:
+        extra = self._extras.get(number)
+        return "" if extra is None else extra.error_type
+
     def set_error_type(self, number: int, error_type: str) -> None:
         """Sets the type of the last error; empty if it has none."""
         if error_type or number in self._extras:

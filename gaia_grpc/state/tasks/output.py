@@ -20,6 +20,15 @@ from gaia_grpc.state.tasks.record import FINISHED_STATES, Task
 from gaia_grpc.state.tasks.store import TaskStore
 
 
+def new_bytes(stored: bytes | bytearray, offset: int, data: bytes, what: str) -> bytes:
+    """Returns the part of a write that is not stored yet. Raises `Refused`."""
+    if not 0 <= offset <= len(stored) or not data.startswith(stored[offset:][: len(data)]):
+        message = f"the write at {offset} does not continue the {what} of {len(stored)} bytes"
+        details = {"size_bytes": str(len(stored))}
+        raise refused(refusal.OUT_OF_RANGE, "OUTPUT_OFFSET", message, details=details)
+    return data[len(stored) - offset :]
+
+
 class TaskOutput:
     def __init__(
         self, context: Context, store: TaskStore, claimed: Callable[[str, int, str], Task]
@@ -32,12 +41,8 @@ class TaskOutput:
     def write(self, body: task_pb2.WriteOutputRequest) -> command_pb2.CommandResult:
         """Appends the bytes that the output does not have yet."""
         task = self._claimed(body.task_id, body.claim_token, body.session_id)
-        output, offset, data = task.output or b"", body.offset, body.data
-        if not 0 <= offset <= len(output) or not data.startswith(output[offset:][: len(data)]):
-            message = f"the write at {offset} does not continue the output of {len(output)} bytes"
-            details = {"size_bytes": str(len(output))}
-            raise refused(refusal.OUT_OF_RANGE, "OUTPUT_OFFSET", message, details=details)
-        if new := data[len(output) - offset :]:
+        output = task.output or b""
+        if new := new_bytes(output, body.offset, body.data, "output"):
             max_kib = self._context.settings.integer("task.max_output_kib")
             if len(output) + len(new) > max_kib << 10:
                 message = f"an attempt may write {max_kib} KiB of output (task.max_output_kib)"

@@ -28,6 +28,9 @@ from gaia_grpc.state.tasks.waits import WaitList
 EXAMINED_PER_PAGE = 5_000
 """A page of rare tasks ends here, even if it is short, with a token for the next."""
 
+MAX_RESULT_BYTES = 1 << 20
+"""A page with results ends after so many bytes of them."""
+
 MOST_TYPES = 1_000
 """Types in one answer."""
 
@@ -62,14 +65,16 @@ class TaskQueries:
         size = page_tokens.page_size(body.page_size)
         after = task_number_of(page_tokens.decode(body, body.page_token))
         answer = task_pb2.ListTasksResponse()
-        last_id = ""
+        last_id, size_bytes, has_results = "", 0, body.with_results and not self._context.slim
         for examined, task in enumerate(self._candidates(body, after)):
-            if len(answer.tasks) == size or examined == EXAMINED_PER_PAGE:
+            is_full = len(answer.tasks) == size or size_bytes > MAX_RESULT_BYTES
+            if is_full or examined == EXAMINED_PER_PAGE:
                 answer.next_page_token = page_tokens.encode(body, last_id)
                 break
             last_id = task.task_id
             if _selected(task, body):
-                answer.tasks.append(self._store.message(task))
+                answer.tasks.append(self._store.message(task, result=has_results))
+                size_bytes += has_results * (len(task.result) + len(task.traceback))
                 self._add_pause(task, answer.tasks[-1])
         return query_pb2.QueryResult(list_tasks=answer)
 
@@ -118,6 +123,8 @@ class TaskQueries:
         return found
 
     def _candidates(self, body: task_pb2.ListTasksRequest, after: int) -> Iterable[Task]:
+        if body.parent_task_id:
+            return self._store.children.current(self._store.existing(body.parent_task_id), after)
         if not body.claimed_by:
             return self._store.after(after)
         session = self._sessions.find(body.claimed_by)
@@ -127,6 +134,8 @@ class TaskQueries:
 
 
 def _selected(task: Task, body: task_pb2.ListTasksRequest) -> bool:
+    if body.claimed_by and (task.state != CLAIMED or task.session_id != body.claimed_by):
+        return False
     return body.state in (task_pb2.TASK_STATE_UNSPECIFIED, task.state) and body.task_type in (
         "",
         task.task_type,

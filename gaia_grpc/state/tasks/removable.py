@@ -27,8 +27,8 @@ _NUMBER_BITS: Final = 64
 
 
 def evictable_payload_bytes(task: Task) -> int:
-    """Returns the bytes of payload and checkpoint that may go once the task is completed."""
-    size_bytes = len(task.payload) + len(task.checkpoint)
+    """Returns the bytes of input and traceback that may go once the task is completed."""
+    size_bytes = task.input_bytes + len(task.traceback)
     return size_bytes if size_bytes >= MIN_EVICTED_BYTES else 0
 
 
@@ -82,9 +82,9 @@ class AgeOrder:
 
 
 class Removable:
-    """A task is needed while an unfinished or requeueable task depends on it.
+    """A task is needed while an unfinished or requeueable task depends on it, or is its parent.
 
-    A task depends only on older ones, so the newest of any group is never needed by that group.
+    That never forms a cycle, so each group has a task that the group does not need.
     """
 
     def __init__(

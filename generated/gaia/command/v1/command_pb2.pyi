@@ -200,6 +200,7 @@ class Command(_message.Message):
     DELETE_SCHEDULE_FIELD_NUMBER: _builtins.int
     RUN_SCHEDULE_FIELD_NUMBER: _builtins.int
     WRITE_OUTPUT_FIELD_NUMBER: _builtins.int
+    ENQUEUE_CHILD_TASKS_FIELD_NUMBER: _builtins.int
     elapsed_ms: _builtins.int
     """Log time in milliseconds, which all timers and windows use. It begins at the wall time at which
     the cluster was created. The leader's monotonic clock advances it, by at most 500 ms at once.
@@ -598,6 +599,10 @@ class Command(_message.Message):
     def write_output(self) -> _task_pb2.WriteOutputRequest:
         """Appends to a task's output."""
 
+    @_builtins.property
+    def enqueue_child_tasks(self) -> Global___EnqueueChildTasks:
+        """Adds children of a claimed task."""
+
     def __init__(
         self,
         *,
@@ -705,12 +710,13 @@ class Command(_message.Message):
         delete_schedule: _task_pb2.DeleteScheduleRequest | None = ...,
         run_schedule: Global___RunSchedule | None = ...,
         write_output: _task_pb2.WriteOutputRequest | None = ...,
+        enqueue_child_tasks: Global___EnqueueChildTasks | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "assign_set", b"assign_set", "body", b"body", "bulk_update_tasks", b"bulk_update_tasks", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_names", b"confirm_names", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_lms", b"delete_lms", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_schedule", b"delete_schedule", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "import_results", b"import_results", "invite_lms", b"invite_lms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "issue_links", b"issue_links", "lead_set", b"lead_set", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "pause_task_type", b"pause_task_type", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_schedule", b"put_schedule", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_lms", b"register_lms", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "report_places", b"report_places", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "resume_task_type", b"resume_task_type", "revoke_credential", b"revoke_credential", "run_schedule", b"run_schedule", "set_schedule_paused", b"set_schedule_paused", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "trigger_schedule", b"trigger_schedule", "update_settings", b"update_settings", "write_output", b"write_output"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "assign_set", b"assign_set", "body", b"body", "bulk_update_tasks", b"bulk_update_tasks", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_names", b"confirm_names", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_lms", b"delete_lms", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_schedule", b"delete_schedule", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "end_lesson", b"end_lesson", "enqueue_child_tasks", b"enqueue_child_tasks", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "import_results", b"import_results", "invite_lms", b"invite_lms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "issue_links", b"issue_links", "lead_set", b"lead_set", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "pause_task_type", b"pause_task_type", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_schedule", b"put_schedule", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_lms", b"register_lms", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "report_places", b"report_places", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "resume_task_type", b"resume_task_type", "revoke_credential", b"revoke_credential", "run_schedule", b"run_schedule", "set_schedule_paused", b"set_schedule_paused", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "trigger_schedule", b"trigger_schedule", "update_settings", b"update_settings", "write_output", b"write_output"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "assign_set", b"assign_set", "body", b"body", "bulk_update_tasks", b"bulk_update_tasks", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_names", b"confirm_names", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "credential", b"credential", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_lms", b"delete_lms", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_schedule", b"delete_schedule", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "import_results", b"import_results", "ingress_assigned", b"ingress_assigned", "invite_lms", b"invite_lms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "issue_links", b"issue_links", "lead_set", b"lead_set", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "pause_task_type", b"pause_task_type", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_schedule", b"put_schedule", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_lms", b"register_lms", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "report_places", b"report_places", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "resume_task_type", b"resume_task_type", "revoke_credential", b"revoke_credential", "run_schedule", b"run_schedule", "school_id", b"school_id", "set_schedule_paused", b"set_schedule_paused", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "trace_parent", b"trace_parent", "trigger_schedule", b"trigger_schedule", "update_settings", b"update_settings", "wall_ms", b"wall_ms", "write_output", b"write_output"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_claim_waits", b"accept_claim_waits", "accept_lock_waits", b"accept_lock_waits", "acknowledge_alert", b"acknowledge_alert", "acquire_lock", b"acquire_lock", "add_piece", b"add_piece", "advance_time", b"advance_time", "appoint_operator", b"appoint_operator", "assign_set", b"assign_set", "body", b"body", "bulk_update_tasks", b"bulk_update_tasks", "bundle", b"bundle", "cancel_claim_wait", b"cancel_claim_wait", "cancel_lock_wait", b"cancel_lock_wait", "cancel_task", b"cancel_task", "catch_up", b"catch_up", "change_classroom", b"change_classroom", "claim_tasks", b"claim_tasks", "client_id", b"client_id", "close_join", b"close_join", "close_school", b"close_school", "complete_tasks", b"complete_tasks", "confirm_names", b"confirm_names", "confirm_skips", b"confirm_skips", "correct_budget", b"correct_budget", "credential", b"credential", "delete_budget", b"delete_budget", "delete_classroom", b"delete_classroom", "delete_limit", b"delete_limit", "delete_lms", b"delete_lms", "delete_own_class", b"delete_own_class", "delete_principal", b"delete_principal", "delete_question", b"delete_question", "delete_schedule", b"delete_schedule", "delete_set", b"delete_set", "delete_student_data", b"delete_student_data", "delete_task_policy", b"delete_task_policy", "deregister_session", b"deregister_session", "elapsed_ms", b"elapsed_ms", "end_lesson", b"end_lesson", "enqueue_child_tasks", b"enqueue_child_tasks", "enqueue_tasks", b"enqueue_tasks", "extend_claim", b"extend_claim", "fail_task", b"fail_task", "found_cluster", b"found_cluster", "free_names", b"free_names", "import_classrooms", b"import_classrooms", "import_results", b"import_results", "ingress_assigned", b"ingress_assigned", "invite_lms", b"invite_lms", "invite_peer", b"invite_peer", "issue_credential", b"issue_credential", "issue_links", b"issue_links", "lead_set", b"lead_set", "leave_name", b"leave_name", "mark_answers", b"mark_answers", "merged_calls", b"merged_calls", "open_join", b"open_join", "pause_task_type", b"pause_task_type", "principal", b"principal", "publish_metrics", b"publish_metrics", "put_budget", b"put_budget", "put_classroom", b"put_classroom", "put_limit", b"put_limit", "put_own_class", b"put_own_class", "put_principal", b"put_principal", "put_question", b"put_question", "put_schedule", b"put_schedule", "put_school", b"put_school", "put_seats", b"put_seats", "put_set", b"put_set", "put_task_policy", b"put_task_policy", "raise_feature_level", b"raise_feature_level", "record_heartbeats", b"record_heartbeats", "record_intervention", b"record_intervention", "register_lms", b"register_lms", "register_session", b"register_session", "release_lock", b"release_lock", "release_task", b"release_task", "remove_answers", b"remove_answers", "renew_cluster", b"renew_cluster", "renew_lock", b"renew_lock", "report_certificate", b"report_certificate", "report_marks", b"report_marks", "report_peer", b"report_peer", "report_places", b"report_places", "request_digest", b"request_digest", "request_id", b"request_id", "requeue_task", b"requeue_task", "resolve_alert", b"resolve_alert", "restore_cluster", b"restore_cluster", "resume_task_type", b"resume_task_type", "revoke_credential", b"revoke_credential", "run_schedule", b"run_schedule", "school_id", b"school_id", "set_schedule_paused", b"set_schedule_paused", "sign_in", b"sign_in", "sign_out", b"sign_out", "snooze_alert", b"snooze_alert", "submit_answer", b"submit_answer", "take_back_skips", b"take_back_skips", "take_name", b"take_name", "trace_parent", b"trace_parent", "trigger_schedule", b"trigger_schedule", "update_settings", b"update_settings", "wall_ms", b"wall_ms", "write_output", b"write_output"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "confirm_skips", "take_back_skips", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_seats", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "sign_in", "sign_out", "invite_lms", "register_lms", "delete_lms", "put_school", "close_school", "put_question", "delete_question", "submit_answer", "report_marks", "mark_answers", "remove_answers", "put_set", "delete_set", "open_join", "close_join", "free_names", "take_name", "leave_name", "put_own_class", "delete_own_class", "confirm_names", "lead_set", "report_places", "assign_set", "import_results", "issue_links", "end_lesson", "put_limit", "delete_limit", "put_budget", "delete_budget", "correct_budget", "pause_task_type", "resume_task_type", "bulk_update_tasks", "put_schedule", "set_schedule_paused", "trigger_schedule", "delete_schedule", "run_schedule", "write_output"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["found_cluster", "advance_time", "update_settings", "raise_feature_level", "restore_cluster", "add_piece", "bundle", "catch_up", "renew_cluster", "merged_calls", "confirm_skips", "take_back_skips", "register_session", "record_heartbeats", "deregister_session", "enqueue_tasks", "claim_tasks", "cancel_claim_wait", "extend_claim", "complete_tasks", "fail_task", "release_task", "cancel_task", "requeue_task", "put_task_policy", "delete_task_policy", "accept_claim_waits", "publish_metrics", "acknowledge_alert", "snooze_alert", "resolve_alert", "record_intervention", "report_peer", "acquire_lock", "renew_lock", "release_lock", "cancel_lock_wait", "accept_lock_waits", "put_classroom", "delete_student_data", "change_classroom", "delete_classroom", "import_classrooms", "put_seats", "put_principal", "delete_principal", "issue_credential", "revoke_credential", "invite_peer", "appoint_operator", "report_certificate", "sign_in", "sign_out", "invite_lms", "register_lms", "delete_lms", "put_school", "close_school", "put_question", "delete_question", "submit_answer", "report_marks", "mark_answers", "remove_answers", "put_set", "delete_set", "open_join", "close_join", "free_names", "take_name", "leave_name", "put_own_class", "delete_own_class", "confirm_names", "lead_set", "report_places", "assign_set", "import_results", "issue_links", "end_lesson", "put_limit", "delete_limit", "put_budget", "delete_budget", "correct_budget", "pause_task_type", "resume_task_type", "bulk_update_tasks", "put_schedule", "set_schedule_paused", "trigger_schedule", "delete_schedule", "run_schedule", "write_output", "enqueue_child_tasks"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -1226,6 +1232,7 @@ class TaskSpec(_message.Message):
     CONTENT_DIGEST_FIELD_NUMBER: _builtins.int
     FAIR_KEY_FIELD_NUMBER: _builtins.int
     ACCOUNT_FIELD_NUMBER: _builtins.int
+    HEADERS_FIELD_NUMBER: _builtins.int
     task_type: _builtins.str
     """Kind of work."""
     payload: _builtins.bytes
@@ -1252,6 +1259,10 @@ class TaskSpec(_message.Message):
     def depends_on(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Tasks that must be completed first."""
 
+    @_builtins.property
+    def headers(self) -> _containers.RepeatedCompositeFieldContainer[_task_pb2.TaskHeader]:
+        """Headers. Ignored below feature level 27."""
+
     def __init__(
         self,
         *,
@@ -1267,10 +1278,11 @@ class TaskSpec(_message.Message):
         content_digest: _builtins.bytes = ...,
         fair_key: _builtins.str = ...,
         account: _builtins.str = ...,
+        headers: _abc.Iterable[_task_pb2.TaskHeader] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "max_retries", b"max_retries"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "account", b"account", "affinity", b"affinity", "content_digest", b"content_digest", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "fair_key", b"fair_key", "idempotency_key", b"idempotency_key", "max_retries", b"max_retries", "payload", b"payload", "priority", b"priority", "task_type", b"task_type"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "account", b"account", "affinity", b"affinity", "content_digest", b"content_digest", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "idempotency_key", b"idempotency_key", "max_retries", b"max_retries", "payload", b"payload", "priority", b"priority", "task_type", b"task_type"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__max_retries: _TypeAlias = _typing.Literal["max_retries"]  # noqa: Y015
     _WhichOneofArgType__max_retries: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries"]  # noqa: Y015
@@ -1301,6 +1313,42 @@ class EnqueueTasks(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___EnqueueTasks: _TypeAlias = EnqueueTasks  # noqa: Y015
+
+@_typing.final
+class EnqueueChildTasks(_message.Message):
+    """EnqueueChildTasks adds children of a claimed task: all or none."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    CLAIM_TOKEN_FIELD_NUMBER: _builtins.int
+    SESSION_ID_FIELD_NUMBER: _builtins.int
+    TASKS_FIELD_NUMBER: _builtins.int
+    task_id: _builtins.str
+    """The parent."""
+    claim_token: _builtins.int
+    """Token of the claim."""
+    session_id: _builtins.str
+    """Session that holds it."""
+    @_builtins.property
+    def tasks(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskSpec]:
+        """The children."""
+
+    def __init__(
+        self,
+        *,
+        task_id: _builtins.str = ...,
+        claim_token: _builtins.int = ...,
+        session_id: _builtins.str = ...,
+        tasks: _abc.Iterable[Global___TaskSpec] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "session_id", b"session_id", "task_id", b"task_id", "tasks", b"tasks"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___EnqueueChildTasks: _TypeAlias = EnqueueChildTasks  # noqa: Y015
 
 @_typing.final
 class ClaimTasks(_message.Message):
@@ -1428,6 +1476,8 @@ class ExtendClaim(_message.Message):
     PROGRESS_MICRO_FIELD_NUMBER: _builtins.int
     CHECKPOINT_FIELD_NUMBER: _builtins.int
     KEPT_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
+    CHECKPOINT_OFFSET_FIELD_NUMBER: _builtins.int
+    USAGE_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
@@ -1440,6 +1490,12 @@ class ExtendClaim(_message.Message):
     """Replaces the stored checkpoint if not empty."""
     kept_output_bytes: _builtins.int
     """Bytes of output that stay with the checkpoint, from feature level 27 on."""
+    checkpoint_offset: _builtins.int
+    """Where the checkpoint continues the stored one. Ignored below feature level 27."""
+    @_builtins.property
+    def usage(self) -> _common_pb2.Usage:
+        """Usage of the attempt so far. Ignored below feature level 27."""
+
     def __init__(
         self,
         *,
@@ -1449,12 +1505,16 @@ class ExtendClaim(_message.Message):
         progress_micro: _builtins.int = ...,
         checkpoint: _builtins.bytes = ...,
         kept_output_bytes: _builtins.int = ...,
+        checkpoint_offset: _builtins.int | None = ...,
+        usage: _common_pb2.Usage | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_checkpoint_offset", b"_checkpoint_offset", "checkpoint_offset", b"checkpoint_offset", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["checkpoint", b"checkpoint", "claim_token", b"claim_token", "kept_output_bytes", b"kept_output_bytes", "progress_micro", b"progress_micro", "session_id", b"session_id", "task_id", b"task_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_checkpoint_offset", b"_checkpoint_offset", "checkpoint", b"checkpoint", "checkpoint_offset", b"checkpoint_offset", "claim_token", b"claim_token", "kept_output_bytes", b"kept_output_bytes", "progress_micro", b"progress_micro", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__checkpoint_offset: _TypeAlias = _typing.Literal["checkpoint_offset"]  # noqa: Y015
+    _WhichOneofArgType__checkpoint_offset: _TypeAlias = _typing.Literal["_checkpoint_offset", b"_checkpoint_offset"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__checkpoint_offset) -> _WhichOneofReturnType__checkpoint_offset | None: ...
 
 Global___ExtendClaim: _TypeAlias = ExtendClaim  # noqa: Y015
 
@@ -1500,6 +1560,7 @@ class FailTask(_message.Message):
     RETRY_DELAY_MS_FIELD_NUMBER: _builtins.int
     ERROR_TYPE_FIELD_NUMBER: _builtins.int
     USAGE_FIELD_NUMBER: _builtins.int
+    TRACEBACK_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
@@ -1514,6 +1575,8 @@ class FailTask(_message.Message):
     """Wait before the retry, in milliseconds, instead of the backoff."""
     error_type: _builtins.str
     """Kind of the error."""
+    traceback: _builtins.str
+    """Traceback. Ignored below feature level 27."""
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
         """Usage of the attempt. Ignored below feature level 18."""
@@ -1529,10 +1592,11 @@ class FailTask(_message.Message):
         retry_delay_ms: _builtins.int | None = ...,
         error_type: _builtins.str = ...,
         usage: _common_pb2.Usage | None = ...,
+        traceback: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_retry_delay_ms", b"_retry_delay_ms", "retry_delay_ms", b"retry_delay_ms", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_retry_delay_ms", b"_retry_delay_ms", "claim_token", b"claim_token", "error", b"error", "error_type", b"error_type", "permanent", b"permanent", "retry_delay_ms", b"retry_delay_ms", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_retry_delay_ms", b"_retry_delay_ms", "claim_token", b"claim_token", "error", b"error", "error_type", b"error_type", "permanent", b"permanent", "retry_delay_ms", b"retry_delay_ms", "session_id", b"session_id", "task_id", b"task_id", "traceback", b"traceback", "usage", b"usage"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__retry_delay_ms: _TypeAlias = _typing.Literal["retry_delay_ms"]  # noqa: Y015
     _WhichOneofArgType__retry_delay_ms: _TypeAlias = _typing.Literal["_retry_delay_ms", b"_retry_delay_ms"]  # noqa: Y015
@@ -1551,12 +1615,15 @@ class ReleaseTask(_message.Message):
     SESSION_ID_FIELD_NUMBER: _builtins.int
     USAGE_FIELD_NUMBER: _builtins.int
     PAUSE_FIELD_NUMBER: _builtins.int
+    WAIT_FOR_CHILDREN_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
     """Token of the claim."""
     session_id: _builtins.str
     """Session that holds it."""
+    wait_for_children: _builtins.bool
+    """Waits for its children. Ignored below feature level 27."""
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
         """Usage of the attempt. Ignored below feature level 18."""
@@ -1573,10 +1640,11 @@ class ReleaseTask(_message.Message):
         session_id: _builtins.str = ...,
         usage: _common_pb2.Usage | None = ...,
         pause: _task_pb2.Pause | None = ...,
+        wait_for_children: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["pause", b"pause", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "pause", b"pause", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "pause", b"pause", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage", "wait_for_children", b"wait_for_children"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1616,19 +1684,23 @@ class RequeueTask(_message.Message):
 
     TASK_ID_FIELD_NUMBER: _builtins.int
     INCLUDE_DEPENDENTS_FIELD_NUMBER: _builtins.int
+    FROM_START_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     include_dependents: _builtins.bool
     """Also those that failed because it did."""
+    from_start: _builtins.bool
+    """Discards the checkpoint with its steps and kept output, and the children. Needs feature level 27."""
     def __init__(
         self,
         *,
         task_id: _builtins.str = ...,
         include_dependents: _builtins.bool = ...,
+        from_start: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["include_dependents", b"include_dependents", "task_id", b"task_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["from_start", b"from_start", "include_dependents", b"include_dependents", "task_id", b"task_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

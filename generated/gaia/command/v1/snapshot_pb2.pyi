@@ -1192,6 +1192,10 @@ class TaskRecord(_message.Message):
     KEPT_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
     PAYLOAD_EVICTED_FIELD_NUMBER: _builtins.int
     EXPIRED_FIELD_NUMBER: _builtins.int
+    HEADERS_FIELD_NUMBER: _builtins.int
+    TRACEBACK_FIELD_NUMBER: _builtins.int
+    PARENT_FIELD_NUMBER: _builtins.int
+    CHILDREN_AFTER_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     task_type: _builtins.str
@@ -1266,6 +1270,14 @@ class TaskRecord(_message.Message):
     """Payload and checkpoint were evicted."""
     expired: _builtins.bool
     """Its retention has ended, but another task needs it."""
+    headers: _builtins.bytes
+    """A serialized Task with only the headers."""
+    traceback: _builtins.bytes
+    """Traceback of the last error, in UTF-8."""
+    parent: _builtins.int
+    """Number of its parent; 0 if it has none."""
+    children_after: _builtins.int
+    """Its children up to this number were discarded by a requeue from the start."""
     @_builtins.property
     def history(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEventRecord]:
         """Events, oldest first, without the one for its creation."""
@@ -1326,10 +1338,14 @@ class TaskRecord(_message.Message):
         kept_output_bytes: _builtins.int = ...,
         payload_evicted: _builtins.bool = ...,
         expired: _builtins.bool = ...,
+        headers: _builtins.bytes = ...,
+        traceback: _builtins.bytes = ...,
+        parent: _builtins.int = ...,
+        children_after: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["share", b"share"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "available_ms", b"available_ms", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "has_key", b"has_key", "history", b"history", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "number", b"number", "output", b"output", "owner", b"owner", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "result", b"result", "retry_count", b"retry_count", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "update_ms", b"update_ms", "waiting_for", b"waiting_for"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "available_ms", b"available_ms", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "has_key", b"has_key", "headers", b"headers", "history", b"history", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "number", b"number", "output", b"output", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "result", b"result", "retry_count", b"retry_count", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "traceback", b"traceback", "update_ms", b"update_ms", "waiting_for", b"waiting_for"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1348,6 +1364,7 @@ class TaskShareRecord(_message.Message):
     OVER_BUDGET_FIELD_NUMBER: _builtins.int
     TURN_FIELD_NUMBER: _builtins.int
     AFTER_NUMBER_FIELD_NUMBER: _builtins.int
+    REPORTED_FIELD_NUMBER: _builtins.int
     fair_key: _builtins.str
     """Key of its line; may be empty."""
     account: _builtins.str
@@ -1364,6 +1381,10 @@ class TaskShareRecord(_message.Message):
     def usage(self) -> _common_pb2.Usage:
         """Sum over its ended attempts."""
 
+    @_builtins.property
+    def reported(self) -> _common_pb2.Usage:
+        """Usage that the current attempt has reported so far."""
+
     def __init__(
         self,
         *,
@@ -1374,10 +1395,11 @@ class TaskShareRecord(_message.Message):
         over_budget: _builtins.bool = ...,
         turn: _builtins.int = ...,
         after_number: _builtins.int = ...,
+        reported: _common_pb2.Usage | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["usage", b"usage"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["reported", b"reported", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "after_number", b"after_number", "by_name_only", b"by_name_only", "fair_key", b"fair_key", "over_budget", b"over_budget", "turn", b"turn", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "after_number", b"after_number", "by_name_only", b"by_name_only", "fair_key", b"fair_key", "over_budget", b"over_budget", "reported", b"reported", "turn", b"turn", "usage", b"usage"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -43,7 +43,7 @@ class _TaskStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_TaskState.V
     TASK_STATE_CANCELLED: _TaskState.ValueType  # 6
     """Cancelled; can be requeued."""
     TASK_STATE_BLOCKED: _TaskState.ValueType  # 7
-    """Waits for the tasks that it depends on."""
+    """Waits for the tasks that it depends on, or for its children."""
 
 class TaskState(_TaskState, metaclass=_TaskStateEnumTypeWrapper):
     """TaskState is the state of a task."""
@@ -63,7 +63,7 @@ TASK_STATE_FAILED: TaskState.ValueType  # 5
 TASK_STATE_CANCELLED: TaskState.ValueType  # 6
 """Cancelled; can be requeued."""
 TASK_STATE_BLOCKED: TaskState.ValueType  # 7
-"""Waits for the tasks that it depends on."""
+"""Waits for the tasks that it depends on, or for its children."""
 Global___TaskState: _TypeAlias = TaskState  # noqa: Y015
 
 class _TaskEventKind:
@@ -101,7 +101,7 @@ class _TaskEventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_TaskEve
     TASK_EVENT_KIND_DEADLINE_PASSED: _TaskEventKind.ValueType  # 13
     """The deadline passed before it was completed."""
     TASK_EVENT_KIND_UNBLOCKED: _TaskEventKind.ValueType  # 14
-    """The last task that it depended on was completed."""
+    """The last task that it depended on was completed, or its last child has finished."""
     TASK_EVENT_KIND_DEPENDENCY_FAILED: _TaskEventKind.ValueType  # 15
     """A task that it depended on failed, was cancelled or is no longer retained."""
 
@@ -137,7 +137,7 @@ TASK_EVENT_KIND_AVAILABLE: TaskEventKind.ValueType  # 12
 TASK_EVENT_KIND_DEADLINE_PASSED: TaskEventKind.ValueType  # 13
 """The deadline passed before it was completed."""
 TASK_EVENT_KIND_UNBLOCKED: TaskEventKind.ValueType  # 14
-"""The last task that it depended on was completed."""
+"""The last task that it depended on was completed, or its last child has finished."""
 TASK_EVENT_KIND_DEPENDENCY_FAILED: TaskEventKind.ValueType  # 15
 """A task that it depended on failed, was cancelled or is no longer retained."""
 Global___TaskEventKind: _TypeAlias = TaskEventKind  # noqa: Y015
@@ -373,6 +373,11 @@ class Task(_message.Message):
     PAYLOAD_EVICTED_FIELD_NUMBER: _builtins.int
     KEPT_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
     MAX_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
+    HEADERS_FIELD_NUMBER: _builtins.int
+    TRACEBACK_FIELD_NUMBER: _builtins.int
+    PARENT_TASK_ID_FIELD_NUMBER: _builtins.int
+    CHILD_COUNT_FIELD_NUMBER: _builtins.int
+    OPEN_CHILD_COUNT_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """Id, assigned by the cluster."""
     task_type: _builtins.str
@@ -422,13 +427,23 @@ class Task(_message.Message):
     task belongs to the school that is its account, if any.
     """
     payload_evicted: _builtins.bool
-    """The task is completed, and a full queue has deleted its payload and checkpoint."""
+    """The task is completed, and a full queue has deleted its payload, checkpoint, headers and
+    traceback.
+    """
     kept_output_bytes: _builtins.int
     """In a claim, the bytes of output that were kept with the checkpoint: the offset of the
     first write of this attempt.
     """
     max_output_bytes: _builtins.int
     """In a claim, the size that the output may reach; 0 below feature level 27."""
+    traceback: _builtins.str
+    """Traceback of last_error, if the worker sent one. Only callers who may read the result get it."""
+    parent_task_id: _builtins.str
+    """The task that added it by EnqueueChildTasks; empty if there is none."""
+    child_count: _builtins.int
+    """Number of its retained children."""
+    open_child_count: _builtins.int
+    """Number of its children that have not finished. A watch does not report changes of both counts."""
     @_builtins.property
     def claim_expire_time(self) -> _timestamp_pb2.Timestamp:
         """Log time at which the claim ends unless it is extended."""
@@ -464,6 +479,10 @@ class Task(_message.Message):
     @_builtins.property
     def pause(self) -> Global___TaskTypePause:
         """The pause that keeps workers from claiming it. Only GetTask and ListTasks set it."""
+
+    @_builtins.property
+    def headers(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskHeader]:
+        """Headers of its enqueue; set wherever the payload is."""
 
     def __init__(
         self,
@@ -501,14 +520,45 @@ class Task(_message.Message):
         payload_evicted: _builtins.bool = ...,
         kept_output_bytes: _builtins.int = ...,
         max_output_bytes: _builtins.int = ...,
+        headers: _abc.Iterable[Global___TaskHeader] | None = ...,
+        traceback: _builtins.str = ...,
+        parent_task_id: _builtins.str = ...,
+        child_count: _builtins.int = ...,
+        open_child_count: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["available_time", b"available_time", "claim_expire_time", b"claim_expire_time", "create_time", b"create_time", "deadline_time", b"deadline_time", "pause", b"pause", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "over_budget", b"over_budget", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "child_count", b"child_count", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "open_child_count", b"open_child_count", "over_budget", b"over_budget", "parent_task_id", b"parent_task_id", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "traceback", b"traceback", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Task: _TypeAlias = Task  # noqa: Y015
+
+@_typing.final
+class TaskHeader(_message.Message):
+    """TaskHeader passes context, such as a W3C traceparent, from a caller to the handler."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEY_FIELD_NUMBER: _builtins.int
+    VALUE_FIELD_NUMBER: _builtins.int
+    key: _builtins.str
+    """Key, unique in its task."""
+    value: _builtins.str
+    """Value, at most 512 characters of one line."""
+    def __init__(
+        self,
+        *,
+        key: _builtins.str = ...,
+        value: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TaskHeader: _TypeAlias = TaskHeader  # noqa: Y015
 
 @_typing.final
 class TaskEvent(_message.Message):
@@ -571,6 +621,7 @@ class NewTask(_message.Message):
     DEPENDS_ON_FIELD_NUMBER: _builtins.int
     FAIR_KEY_FIELD_NUMBER: _builtins.int
     ACCOUNT_FIELD_NUMBER: _builtins.int
+    HEADERS_FIELD_NUMBER: _builtins.int
     task_type: _builtins.str
     """Type of work; required."""
     payload: _builtins.bytes
@@ -609,6 +660,10 @@ class NewTask(_message.Message):
         names its first task and so on. Only earlier tasks can be named.
         """
 
+    @_builtins.property
+    def headers(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskHeader]:
+        """At most 8 headers. Idempotency ignores them. Stored from feature level 27 on."""
+
     def __init__(
         self,
         *,
@@ -623,10 +678,11 @@ class NewTask(_message.Message):
         depends_on: _abc.Iterable[_builtins.str] | None = ...,
         fair_key: _builtins.str = ...,
         account: _builtins.str = ...,
+        headers: _abc.Iterable[Global___TaskHeader] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "deadline", b"deadline", "delay", b"delay", "max_retries", b"max_retries"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "account", b"account", "affinity", b"affinity", "deadline", b"deadline", "delay", b"delay", "depends_on", b"depends_on", "fair_key", b"fair_key", "idempotency_key", b"idempotency_key", "max_retries", b"max_retries", "payload", b"payload", "priority", b"priority", "task_type", b"task_type"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "account", b"account", "affinity", b"affinity", "deadline", b"deadline", "delay", b"delay", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "idempotency_key", b"idempotency_key", "max_retries", b"max_retries", "payload", b"payload", "priority", b"priority", "task_type", b"task_type"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__max_retries: _TypeAlias = _typing.Literal["max_retries"]  # noqa: Y015
     _WhichOneofArgType__max_retries: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries"]  # noqa: Y015
@@ -652,6 +708,7 @@ class EnqueueTaskRequest(_message.Message):
     FAIR_KEY_FIELD_NUMBER: _builtins.int
     ACCOUNT_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    HEADERS_FIELD_NUMBER: _builtins.int
     task_type: _builtins.str
     """Type of work; required."""
     payload: _builtins.bytes
@@ -692,6 +749,10 @@ class EnqueueTaskRequest(_message.Message):
         fails or is cancelled, this one is FAILED.
         """
 
+    @_builtins.property
+    def headers(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskHeader]:
+        """At most 8 headers. Idempotency ignores them. Stored from feature level 27 on."""
+
     def __init__(
         self,
         *,
@@ -707,10 +768,11 @@ class EnqueueTaskRequest(_message.Message):
         fair_key: _builtins.str = ...,
         account: _builtins.str = ...,
         request_id: _builtins.str = ...,
+        headers: _abc.Iterable[Global___TaskHeader] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "deadline", b"deadline", "delay", b"delay", "max_retries", b"max_retries"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "account", b"account", "affinity", b"affinity", "deadline", b"deadline", "delay", b"delay", "depends_on", b"depends_on", "fair_key", b"fair_key", "idempotency_key", b"idempotency_key", "max_retries", b"max_retries", "payload", b"payload", "priority", b"priority", "request_id", b"request_id", "task_type", b"task_type"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "account", b"account", "affinity", b"affinity", "deadline", b"deadline", "delay", b"delay", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "idempotency_key", b"idempotency_key", "max_retries", b"max_retries", "payload", b"payload", "priority", b"priority", "request_id", b"request_id", "task_type", b"task_type"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__max_retries: _TypeAlias = _typing.Literal["max_retries"]  # noqa: Y015
     _WhichOneofArgType__max_retries: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries"]  # noqa: Y015
@@ -813,6 +875,70 @@ class BatchEnqueueTasksResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___BatchEnqueueTasksResponse: _TypeAlias = BatchEnqueueTasksResponse  # noqa: Y015
+
+@_typing.final
+class EnqueueChildTasksRequest(_message.Message):
+    """EnqueueChildTasksRequest adds children of a claimed task."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    CLAIM_TOKEN_FIELD_NUMBER: _builtins.int
+    SESSION_ID_FIELD_NUMBER: _builtins.int
+    TASKS_FIELD_NUMBER: _builtins.int
+    task_id: _builtins.str
+    """The parent."""
+    claim_token: _builtins.int
+    """Token of the claim."""
+    session_id: _builtins.str
+    """Session that holds it."""
+    @_builtins.property
+    def tasks(self) -> _containers.RepeatedCompositeFieldContainer[Global___NewTask]:
+        """The children; 1 to 1,000. The idempotency_key alone identifies each among its siblings. One
+        that exists stays as it is, but is requeued if it was cancelled with the parent.
+        """
+
+    def __init__(
+        self,
+        *,
+        task_id: _builtins.str = ...,
+        claim_token: _builtins.int = ...,
+        session_id: _builtins.str = ...,
+        tasks: _abc.Iterable[Global___NewTask] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "session_id", b"session_id", "task_id", b"task_id", "tasks", b"tasks"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___EnqueueChildTasksRequest: _TypeAlias = EnqueueChildTasksRequest  # noqa: Y015
+
+@_typing.final
+class EnqueueChildTasksResponse(_message.Message):
+    """EnqueueChildTasksResponse confirms the children. ListTasks reads them."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___EnqueueChildTasksResponse: _TypeAlias = EnqueueChildTasksResponse  # noqa: Y015
 
 @_typing.final
 class ClaimTasksRequest(_message.Message):
@@ -920,6 +1046,8 @@ class ExtendClaimRequest(_message.Message):
     CHECKPOINT_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     KEPT_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
+    CHECKPOINT_OFFSET_FIELD_NUMBER: _builtins.int
+    USAGE_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
@@ -936,6 +1064,16 @@ class ExtendClaimRequest(_message.Message):
     """With a checkpoint, the number of bytes at the start of the output that the next attempt keeps.
     They must have been written already. Needs feature level 27.
     """
+    checkpoint_offset: _builtins.int
+    """If set, the checkpoint continues the stored one at this offset, as WriteOutput does for output.
+    The whole may have 1 MiB. Needs feature level 27.
+    """
+    @_builtins.property
+    def usage(self) -> _common_pb2.Usage:
+        """Usage of this attempt so far. If the attempt ends without a report, the higher of this and the
+        session's estimate is booked.
+        """
+
     def __init__(
         self,
         *,
@@ -946,12 +1084,16 @@ class ExtendClaimRequest(_message.Message):
         checkpoint: _builtins.bytes = ...,
         request_id: _builtins.str = ...,
         kept_output_bytes: _builtins.int = ...,
+        checkpoint_offset: _builtins.int | None = ...,
+        usage: _common_pb2.Usage | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_checkpoint_offset", b"_checkpoint_offset", "checkpoint_offset", b"checkpoint_offset", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["checkpoint", b"checkpoint", "claim_token", b"claim_token", "kept_output_bytes", b"kept_output_bytes", "progress", b"progress", "request_id", b"request_id", "session_id", b"session_id", "task_id", b"task_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_checkpoint_offset", b"_checkpoint_offset", "checkpoint", b"checkpoint", "checkpoint_offset", b"checkpoint_offset", "claim_token", b"claim_token", "kept_output_bytes", b"kept_output_bytes", "progress", b"progress", "request_id", b"request_id", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__checkpoint_offset: _TypeAlias = _typing.Literal["checkpoint_offset"]  # noqa: Y015
+    _WhichOneofArgType__checkpoint_offset: _TypeAlias = _typing.Literal["_checkpoint_offset", b"_checkpoint_offset"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__checkpoint_offset) -> _WhichOneofReturnType__checkpoint_offset | None: ...
 
 Global___ExtendClaimRequest: _TypeAlias = ExtendClaimRequest  # noqa: Y015
 
@@ -1203,6 +1345,7 @@ class FailTaskRequest(_message.Message):
     RETRY_DELAY_FIELD_NUMBER: _builtins.int
     ERROR_TYPE_FIELD_NUMBER: _builtins.int
     USAGE_FIELD_NUMBER: _builtins.int
+    TRACEBACK_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
@@ -1217,6 +1360,8 @@ class FailTaskRequest(_message.Message):
     """Kind of the error, for example the name of an exception, at most 128 characters; see
     TaskPolicy.final_error_types.
     """
+    traceback: _builtins.str
+    """Where the error was raised; at most 8,192 characters."""
     @_builtins.property
     def retry_delay(self) -> _duration_pb2.Duration:
         """Wait before the retry, instead of the backoff, at most 30 days; unset takes the backoff."""
@@ -1236,10 +1381,11 @@ class FailTaskRequest(_message.Message):
         retry_delay: _duration_pb2.Duration | None = ...,
         error_type: _builtins.str = ...,
         usage: _common_pb2.Usage | None = ...,
+        traceback: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["retry_delay", b"retry_delay", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "error", b"error", "error_type", b"error_type", "permanent", b"permanent", "retry_delay", b"retry_delay", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "error", b"error", "error_type", b"error_type", "permanent", b"permanent", "retry_delay", b"retry_delay", "session_id", b"session_id", "task_id", b"task_id", "traceback", b"traceback", "usage", b"usage"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1288,12 +1434,17 @@ class ReleaseTaskRequest(_message.Message):
     SESSION_ID_FIELD_NUMBER: _builtins.int
     USAGE_FIELD_NUMBER: _builtins.int
     PAUSE_FIELD_NUMBER: _builtins.int
+    WAIT_FOR_CHILDREN_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
     """Token of the claim."""
     session_id: _builtins.str
     """Session that holds it."""
+    wait_for_children: _builtins.bool
+    """The task is BLOCKED until all its children have finished, in any way. If they have already, it
+    waits for pause.duration, if set; no limit is paused. Needs feature level 27.
+    """
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
         """Usage of this attempt; unset books the session's estimate, or nothing if there is a pause."""
@@ -1310,10 +1461,11 @@ class ReleaseTaskRequest(_message.Message):
         session_id: _builtins.str = ...,
         usage: _common_pb2.Usage | None = ...,
         pause: Global___Pause | None = ...,
+        wait_for_children: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["pause", b"pause", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "pause", b"pause", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "pause", b"pause", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage", "wait_for_children", b"wait_for_children"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1452,22 +1604,26 @@ class RequeueTaskRequest(_message.Message):
     TASK_ID_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     INCLUDE_DEPENDENTS_FIELD_NUMBER: _builtins.int
+    FROM_START_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
     include_dependents: _builtins.bool
     """Also the tasks that failed because this one did, and those that failed because of them."""
+    from_start: _builtins.bool
+    """Discards the checkpoint with its steps and kept output, and the children. Needs feature level 27."""
     def __init__(
         self,
         *,
         task_id: _builtins.str = ...,
         request_id: _builtins.str = ...,
         include_dependents: _builtins.bool = ...,
+        from_start: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["include_dependents", b"include_dependents", "request_id", b"request_id", "task_id", b"task_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["from_start", b"from_start", "include_dependents", b"include_dependents", "request_id", b"request_id", "task_id", b"task_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1575,6 +1731,8 @@ class ListTasksRequest(_message.Message):
     TASK_TYPE_FIELD_NUMBER: _builtins.int
     CLAIMED_BY_FIELD_NUMBER: _builtins.int
     CONSISTENCY_FIELD_NUMBER: _builtins.int
+    PARENT_TASK_ID_FIELD_NUMBER: _builtins.int
+    WITH_RESULTS_FIELD_NUMBER: _builtins.int
     page_size: _builtins.int
     """Most tasks to return, 1 to 1,000; 0 is 100."""
     page_token: _builtins.str
@@ -1587,6 +1745,10 @@ class ListTasksRequest(_message.Message):
     """Only tasks held by this session, if set."""
     consistency: _common_pb2.Consistency.ValueType
     """Freshness of the answer; linearizable by default."""
+    parent_task_id: _builtins.str
+    """Only the children of this task, if set. Peers before 0.7.0 ignore it."""
+    with_results: _builtins.bool
+    """Adds each task's result and traceback, if the caller may read them."""
     def __init__(
         self,
         *,
@@ -1596,10 +1758,12 @@ class ListTasksRequest(_message.Message):
         task_type: _builtins.str = ...,
         claimed_by: _builtins.str = ...,
         consistency: _common_pb2.Consistency.ValueType = ...,
+        parent_task_id: _builtins.str = ...,
+        with_results: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claimed_by", b"claimed_by", "consistency", b"consistency", "page_size", b"page_size", "page_token", b"page_token", "state", b"state", "task_type", b"task_type"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claimed_by", b"claimed_by", "consistency", b"consistency", "page_size", b"page_size", "page_token", b"page_token", "parent_task_id", b"parent_task_id", "state", b"state", "task_type", b"task_type", "with_results", b"with_results"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3176,6 +3340,7 @@ class BulkUpdateTasksRequest(_message.Message):
     DRY_RUN_FIELD_NUMBER: _builtins.int
     PAGE_TOKEN_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    FROM_START_FIELD_NUMBER: _builtins.int
     action: Global___BulkAction.ValueType
     """The action; required."""
     reason: _builtins.str
@@ -3188,6 +3353,8 @@ class BulkUpdateTasksRequest(_message.Message):
     """next_page_token of the previous call; empty for the first."""
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    from_start: _builtins.bool
+    """For a requeue, as in RequeueTask."""
     @_builtins.property
     def filter(self) -> Global___TaskFilter:
         """The tasks; it must not be empty."""
@@ -3201,10 +3368,11 @@ class BulkUpdateTasksRequest(_message.Message):
         dry_run: _builtins.bool = ...,
         page_token: _builtins.str = ...,
         request_id: _builtins.str = ...,
+        from_start: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["filter", b"filter"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["action", b"action", "dry_run", b"dry_run", "filter", b"filter", "page_token", b"page_token", "reason", b"reason", "request_id", b"request_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["action", b"action", "dry_run", b"dry_run", "filter", b"filter", "from_start", b"from_start", "page_token", b"page_token", "reason", b"reason", "request_id", b"request_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3235,8 +3403,9 @@ class BulkUpdateTasksResponse(_message.Message):
     applied_index: _builtins.int
     """Index of the log entry."""
     dependents: _builtins.int
-    """Other tasks that fail because they depend on the cancelled ones. A dry run counts all. A step
-    counts about the first 1,000; the others fail a moment later.
+    """Other tasks that fail because they depend on the cancelled ones, and children that are
+    cancelled or deleted with their parent. A dry run counts all. A step of a cancel counts the
+    direct children and about the first 1,000 dependents; the others follow a moment later.
     """
     cancel_id: _builtins.int
     """Identifies a cancel for TaskFilter.cancel_id; the same in all its steps. From feature level 27."""

@@ -52,6 +52,11 @@ class TaskServiceStub(object):
                 request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.BatchEnqueueTasksRequest.SerializeToString,
                 response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.BatchEnqueueTasksResponse.FromString,
                 _registered_method=True)
+        self.EnqueueChildTasks = channel.unary_unary(
+                '/gaia.task.v1.TaskService/EnqueueChildTasks',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksResponse.FromString,
+                _registered_method=True)
         self.ClaimTasks = channel.unary_unary(
                 '/gaia.task.v1.TaskService/ClaimTasks',
                 request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.ClaimTasksRequest.SerializeToString,
@@ -240,6 +245,15 @@ class TaskServiceServicer(object):
 
     def BatchEnqueueTasks(self, request, context):
         """BatchEnqueueTasks adds many tasks in one log entry: all of them or, on an error, none.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def EnqueueChildTasks(self, request, context):
+        """EnqueueChildTasks adds children of a claimed task: all of them or none. A task has at most
+        10,000. They inherit its owner, school, account and fair key, are cancelled if it fails or is
+        cancelled, and are retained until it is completed. ReleaseTask waits for them.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -508,6 +522,11 @@ def add_TaskServiceServicer_to_server(servicer, server):
                     request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.BatchEnqueueTasksRequest.FromString,
                     response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.BatchEnqueueTasksResponse.SerializeToString,
             ),
+            'EnqueueChildTasks': grpc.unary_unary_rpc_method_handler(
+                    servicer.EnqueueChildTasks,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksResponse.SerializeToString,
+            ),
             'ClaimTasks': grpc.unary_unary_rpc_method_handler(
                     servicer.ClaimTasks,
                     request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.ClaimTasksRequest.FromString,
@@ -736,6 +755,33 @@ class TaskService(object):
             '/gaia.task.v1.TaskService/BatchEnqueueTasks',
             gaia_dot_task_dot_v1_dot_task__pb2.BatchEnqueueTasksRequest.SerializeToString,
             gaia_dot_task_dot_v1_dot_task__pb2.BatchEnqueueTasksResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def EnqueueChildTasks(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/EnqueueChildTasks',
+            gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksResponse.FromString,
             options,
             channel_credentials,
             insecure,

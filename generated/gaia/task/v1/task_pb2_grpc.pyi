@@ -47,6 +47,11 @@ class TaskServiceStub:
     """
     BatchEnqueueTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.BatchEnqueueTasksRequest, _task_pb2.BatchEnqueueTasksResponse]
     """BatchEnqueueTasks adds many tasks in one log entry: all of them or, on an error, none."""
+    EnqueueChildTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.EnqueueChildTasksRequest, _task_pb2.EnqueueChildTasksResponse]
+    """EnqueueChildTasks adds children of a claimed task: all of them or none. A task has at most
+    10,000. They inherit its owner, school, account and fair key, are cancelled if it fails or is
+    cancelled, and are retained until it is completed. ReleaseTask waits for them.
+    """
     ClaimTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
     A pending task gains one level of priority each task.ageing_interval. So a task of priority p
@@ -167,6 +172,11 @@ class TaskServiceAsyncStub(TaskServiceStub):
     """
     BatchEnqueueTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.BatchEnqueueTasksRequest, _task_pb2.BatchEnqueueTasksResponse]  # type: ignore[assignment]
     """BatchEnqueueTasks adds many tasks in one log entry: all of them or, on an error, none."""
+    EnqueueChildTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.EnqueueChildTasksRequest, _task_pb2.EnqueueChildTasksResponse]  # type: ignore[assignment]
+    """EnqueueChildTasks adds children of a claimed task: all of them or none. A task has at most
+    10,000. They inherit its owner, school, account and fair key, are cancelled if it fails or is
+    cancelled, and are retained until it is completed. ReleaseTask waits for them.
+    """
     ClaimTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]  # type: ignore[assignment]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
     A pending task gains one level of priority each task.ageing_interval. So a task of priority p
@@ -294,6 +304,16 @@ class TaskServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_task_pb2.BatchEnqueueTasksResponse, _abc.Awaitable[_task_pb2.BatchEnqueueTasksResponse]]:
         """BatchEnqueueTasks adds many tasks in one log entry: all of them or, on an error, none."""
+
+    def EnqueueChildTasks(
+        self,
+        request: _task_pb2.EnqueueChildTasksRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.EnqueueChildTasksResponse, _abc.Awaitable[_task_pb2.EnqueueChildTasksResponse]]:
+        """EnqueueChildTasks adds children of a claimed task: all of them or none. A task has at most
+        10,000. They inherit its owner, school, account and fair key, are cancelled if it fails or is
+        cancelled, and are retained until it is completed. ReleaseTask waits for them.
+        """
 
     def ClaimTasks(
         self,

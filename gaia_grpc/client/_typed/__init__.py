@@ -1,0 +1,10 @@
+"""Typed tasks, durable steps and flows: a layer over `Worker`, exported by `gaia_grpc.app`.
+
+_app.py      `App`: the tasks and schedules of a program
+_caller.py   the connection of its callers
+_task.py     `Task`, which enqueues and runs one function, and `TaskHandle`
+_codec.py    JSON by a type annotation
+_run.py      one run of a task's function, and `step`
+_children.py starts the children of a flow, and reads their outcomes
+_local.py    stands in for the cluster in a unit test
+"""

@@ -1,0 +1,85 @@
+"""Starts the children of a flow, and reads their outcomes.
+
+A child's idempotency key is NAME/INDEX/FINGERPRINT, so the flow stores nothing about them.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterator, Sequence
+
+from gaia.task.v1.task_pb2 import TASK_STATE_CANCELLED, EnqueueChildTasksRequest, NewTask, Task
+
+from gaia_grpc.client.attempts import LOG
+from gaia_grpc.client.held_claim import HeldClaim, _through_outages
+from gaia_grpc.client.jobs import Fail, _Suspend
+from gaia_grpc.client.task_results import FINISHED
+from gaia_grpc.client.tasks import _claim_of
+from gaia_grpc.common.task_parts import PARENT_ENDED
+from gaia_grpc.errors import InvalidArgumentError, ResourceExhaustedError
+
+MAX_BATCH_TASKS = 200
+MAX_BATCH_BYTES = 256 << 10
+FULL_QUEUE_DELAY_S = 10.0
+
+
+class Children:
+    def __init__(self, claim: HeldClaim) -> None:
+        self.claim = claim
+        self.handlers: dict[str, object] = {}
+        """Those of the children's types, for a run without a cluster."""
+        self._known: dict[str, Task] | None = None
+        self._reading = asyncio.Lock()
+
+    async def outcomes(self, specs: Sequence[NewTask]) -> list[Task] | _Suspend:
+        """Returns the finished children. Otherwise starts the missing ones; the flow must wait."""
+        async with self._reading:
+            if self._known is None:
+                self._known = {_position(each): each for each in await _through_outages(self.read)}
+        found, missing = list[Task](), list[NewTask]()
+        for spec in specs:
+            child = self._known.get(_position(spec))
+            if child is not None and child.idempotency_key != spec.idempotency_key:
+                raise Fail(
+                    f"the argument {_position(spec)} of map differs from that of an earlier run: "
+                    "compute the arguments in a step, and use `gaia tasks requeue --from-start`",
+                    error_type="StepChanged",
+                )
+            ended = child and (child.state, child.last_error_type)
+            if child is None or ended == (TASK_STATE_CANCELLED, PARENT_ENDED):
+                missing.append(spec)
+            elif child.state in FINISHED:
+                found.append(child)
+        try:
+            for batch in _batches(missing):
+                await self.start(batch)
+        except InvalidArgumentError as error:
+            raise Fail(f"map: {error.message}") from error
+        except ResourceExhaustedError as error:
+            LOG.warning("flow %s waits for room: %r", self.claim.task.task_id, error.message)
+            return _Suspend(FULL_QUEUE_DELAY_S)
+        return found if len(found) == len(specs) else _Suspend()
+
+    async def read(self) -> list[Task]:
+        task, tasks = self.claim.task, self.claim._client.tasks
+        if not task.child_count:
+            return []
+        return [each async for each in tasks.list(parent=task, with_results=True)]
+
+    async def start(self, specs: Sequence[NewTask]) -> None:
+        task, call = self.claim.task, self.claim._client.call
+        request = EnqueueChildTasksRequest(**_claim_of(task), tasks=specs)
+        await _through_outages(lambda: call(lambda peer: peer.tasks.EnqueueChildTasks, request))
+
+
+def _position(task: Task | NewTask) -> str:
+    return task.idempotency_key.rpartition("/")[0]
+
+
+def _batches(specs: Sequence[NewTask]) -> Iterator[Sequence[NewTask]]:
+    start = size_bytes = 0
+    for end, spec in enumerate(specs, 1):
+        size_bytes += spec.ByteSize()
+        if end in (start + MAX_BATCH_TASKS, len(specs)) or size_bytes >= MAX_BATCH_BYTES:
+            yield specs[start:end]
+            start, size_bytes = end, 0

@@ -1,0 +1,72 @@
+"""Stands in for the cluster in a unit test."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+from collections.abc import Sequence
+from contextlib import suppress
+from typing import Any, cast
+
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client._typed._children import Children
+from gaia_grpc.client.attempts import error_text, error_type_of, in_thread
+from gaia_grpc.client.held_claim import HeldClaim, _open_steps
+from gaia_grpc.client.jobs import BlockingJob, Job, _Suspend, current
+from gaia_grpc.common.task_parts import MAX_STEPS_BYTES
+from gaia_grpc.errors import InvalidArgumentError
+
+
+class LocalClaim(HeldClaim):
+    def __init__(self, task: task_pb2.Task, store: dict[str, Any]) -> None:
+        unused = cast(Any, None)
+        super().__init__(
+            unused, task, draw=unused, on_lost=unused, on_extended=unused, on_error=unused
+        )
+        self.store, store["output"] = store, ""
+
+    def _write(self, data: bytes) -> None:
+        self.store["output"] += data.decode(errors="replace")
+
+    async def extend(self, checkpoint: bytes = b"", kept_bytes: int = 0, **_: Any) -> None:
+        if len(checkpoint) > MAX_STEPS_BYTES:
+            raise InvalidArgumentError("checkpoint would exceed 1 MiB")
+        self.store["checkpoint"] = checkpoint
+
+
+class LocalChildren(Children):
+    def __init__(self, claim: LocalClaim) -> None:
+        super().__init__(claim)
+        self._finished: list[task_pb2.Task] = claim.store.setdefault("children", [])
+
+    async def read(self) -> list[task_pb2.Task]:
+        return self._finished
+
+    async def start(self, specs: Sequence[task_pb2.NewTask]) -> None:
+        for spec in specs:
+            child = task_pb2.Task(task_type=spec.task_type, idempotency_key=spec.idempotency_key)
+            try:
+                child.result = await run_locally(self.handlers[spec.task_type], spec, {})
+                child.state = task_pb2.TASK_STATE_COMPLETED
+            except Exception as error:
+                child.state, child.retry_count = task_pb2.TASK_STATE_FAILED, 1
+                child.last_error, child.last_error_type = error_text(error), error_type_of(error)
+            self._finished.append(child)
+
+
+async def run_locally(handler: Any, spec: task_pb2.NewTask, store: dict[str, Any]) -> bytes:
+    """Makes one attempt. As on a cluster, a flow runs again after each wait."""
+
+    async def run() -> bytes:
+        task = task_pb2.Task(task_id="local", task_type=spec.task_type, payload=spec.payload)
+        task.checkpoint = store.get("checkpoint", b"")
+        is_async = inspect.iscoroutinefunction(handler)
+        current.set(job := (Job if is_async else BlockingJob)(LocalClaim(task, store)))
+        _open_steps.set(())
+        result = await (handler(job) if is_async else in_thread(handler, job, name="task local"))
+        return cast(bytes, result if isinstance(result, bytes) else await result)
+
+    while True:
+        with suppress(_Suspend):
+            return await asyncio.create_task(run())

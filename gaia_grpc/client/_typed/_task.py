@@ -1,0 +1,179 @@
+"""A typed task, which enqueues and runs one function, and the handle of an enqueued one."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
+from typing import Any, Generic, TypedDict, TypeVar, Unpack, cast
+
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client._headers import add_trace_context
+from gaia_grpc.client._output_reader import OutputChunk, OutputStream
+from gaia_grpc.client._typed._caller import Caller
+from gaia_grpc.client._typed._children import MAX_BATCH_TASKS, Children
+from gaia_grpc.client._typed._codec import codec_of
+from gaia_grpc.client._typed._local import LocalChildren, LocalClaim, run_locally
+from gaia_grpc.client._typed._run import Run, current_run
+from gaia_grpc.client.calls._arguments import Seconds
+from gaia_grpc.client.client import Client
+from gaia_grpc.client.codecs import Codec
+from gaia_grpc.client.held_claim import _open_steps
+from gaia_grpc.client.jobs import AnyJob, Fail, Release, current_job
+from gaia_grpc.client.task_results import outcome_error
+from gaia_grpc.client.task_specs import new_task
+from gaia_grpc.common.task_parts import MAX_CHILDREN
+from gaia_grpc.errors import ConfigError, InvalidArgumentError, TaskOutcomeError
+
+A = TypeVar("A")
+R = TypeVar("R")
+
+
+class ChildOptions(TypedDict, total=False):
+    affinity: str
+    priority: int
+    max_retries: int
+    delay: Seconds
+    deadline: Seconds
+    headers: Mapping[str, str]
+
+
+class Options(ChildOptions, total=False):
+    idempotency_key: str
+    fair_key: str
+    account: str
+
+
+class TaskHandle(Generic[R]):
+    """An enqueued task. `Task.handle` makes one from its `task_id`."""
+
+    def __init__(self, task_id: str, caller: Caller, codec: Codec[R]) -> None:
+        """Use `Task.enqueue`."""
+        self.task_id = task_id
+        self._caller, self._codec = caller, codec
+
+    def _result(self, timeout: Seconds | None) -> Callable[[Client], Awaitable[R]]:
+        return lambda client: client.tasks.result(self.task_id, codec=self._codec, timeout=timeout)
+
+    async def result(self, *, timeout: Seconds | None = None) -> R:
+        """Waits for the result; see `TasksApi.result` for errors."""
+        return await self._caller.call(self._result(timeout))
+
+    def result_blocking(self, *, timeout: Seconds | None = None) -> R:
+        """The same as `result`, without asyncio."""
+        return self._caller.call_blocking(self._result(timeout))
+
+    async def cancel(self, reason: str = "") -> None:
+        """Cancels the task and its children."""
+        await self._caller.call(lambda client: client.tasks.cancel(self.task_id, reason))
+
+    async def output(self) -> AsyncIterator[OutputChunk]:
+        """Yields what the task writes with `current_job().write`, until it has finished."""
+        call = self._caller.call
+        stream: OutputStream = await call(lambda at: at.tasks.output(self.task_id).__aenter__())
+        try:
+            while (chunk := await call(lambda _: stream.next())) is not None:
+                yield chunk
+        finally:
+            await asyncio.shield(call(lambda _: stream.close()))
+
+
+class Task(Generic[A, R]):
+    """A function of `@app.task` or `@app.flow`. The options are those of `TasksApi.enqueue`."""
+
+    def __init__(
+        self, name: str, function: Callable[[A], Any], caller: Caller, is_flow: bool
+    ) -> None:
+        """Use `App.task` or `App.flow`."""
+        if len(names := list(inspect.signature(function).parameters)) != 1:
+            raise ConfigError(
+                f"the task {name} must take one argument, such as a dataclass or None"
+            )
+        self.name = name
+        self._function, self._caller, self._is_flow = function, caller, is_flow
+        self._argument, self._result = codec_of(function, names[0]), codec_of(function, "return")
+        self._handler: Any = self._run if inspect.iscoroutinefunction(function) else self._run_plain
+
+    def spec(self, argument: A, **options: Unpack[Options]) -> task_pb2.NewTask:
+        """Returns a new task for `App.schedule` or `TasksApi.enqueue_batch`."""
+        return new_task(self.name, argument, codec=self._argument, **options)
+
+    def _enqueue(self, argument: A, options: Options) -> Callable[[Client], Awaitable[Any]]:
+        payload = self._argument.encode(argument)
+        return lambda client: client.tasks.enqueue(self.name, payload, **options)
+
+    async def enqueue(self, argument: A, **options: Unpack[Options]) -> TaskHandle[R]:
+        """Adds the task to the queue."""
+        return self.handle((await self._caller.call(self._enqueue(argument, options))).task_id)
+
+    def enqueue_blocking(self, argument: A, **options: Unpack[Options]) -> TaskHandle[R]:
+        """The same as `enqueue`, without asyncio."""
+        return self.handle(self._caller.call_blocking(self._enqueue(argument, options)).task_id)
+
+    def handle(self, task_id: str) -> TaskHandle[R]:
+        """Returns the handle of an existing task of this type."""
+        return TaskHandle(task_id, self._caller, self._result)
+
+    async def local(self, argument: A, store: dict[str, Any] | None = None) -> R:
+        """Makes one attempt without a cluster, for a unit test. Errors are raised as they are.
+
+        A second call with the same `store` is a retry. `store["output"]` has the written text.
+        """
+        store = {} if store is None else store
+        data = await run_locally(self._handler, self.spec(argument), store)
+        return cast(R, self._result.decode(data))
+
+    async def map(
+        self, name: str, arguments: Iterable[A], **options: Unpack[ChildOptions]
+    ) -> list[R | TaskOutcomeError]:
+        """In a flow, runs one child for each argument; returns their results or errors in order.
+
+        The flow leaves its worker meanwhile, and then runs again from its start.
+        """
+        run = current_run.get()
+        if run is None or run.children is None or _open_steps.get():
+            raise Fail("map works only in a function of @app.flow, and outside its steps")
+        with run.named(name):
+            run.children.handlers[self.name] = self._handler
+            children = await run.children.outcomes(await self._specs(name, arguments, options))
+        if isinstance(children, Release):
+            await run.park(children)
+        return [
+            self._result.decode(each.result)
+            if each.state == task_pb2.TASK_STATE_COMPLETED
+            else outcome_error(each)
+            for each in children
+        ]
+
+    async def _specs(
+        self, name: str, arguments: Iterable[A], options: ChildOptions
+    ) -> list[task_pb2.NewTask]:
+        job, specs = current_job(), list[task_pb2.NewTask]()
+        options = {"priority": job.task.priority, "headers": job.headers, **options}
+        for index, each in enumerate(arguments):
+            if index == MAX_CHILDREN:
+                raise Fail(f"map {name!r}: a flow may have {MAX_CHILDREN:,} children")
+            key = f"{name}/{index}/{self._argument.fingerprint(each)}"
+            specs.append(add_trace_context(self.spec(each, idempotency_key=key, **options)))
+            if len(specs) % MAX_BATCH_TASKS == 0:
+                await asyncio.sleep(0)  # the worker's other tasks continue
+        return specs
+
+    async def _run(self, job: AnyJob, call: Awaitable[R] | None = None) -> bytes:
+        claim, children = job._claim, None
+        if self._is_flow:
+            children = LocalChildren(claim) if isinstance(claim, LocalClaim) else Children(claim)
+        call = call or self._function(self._argument.decode(job.payload))
+        return self._encode(await Run(claim, children).drive(call))
+
+    def _run_plain(self, job: AnyJob) -> bytes | Awaitable[bytes]:
+        current_run.set(None)
+        value = self._function(self._argument.decode(job.payload))
+        return self._run(job, value) if inspect.isawaitable(value) else self._encode(value)
+
+    def _encode(self, result: R) -> bytes:
+        try:
+            return self._result.encode(result)
+        except InvalidArgumentError as error:
+            raise Fail(f"the result: {error.message}", error_type="TypeError") from None

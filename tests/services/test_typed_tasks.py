@@ -1,0 +1,227 @@
+"""Typed tasks, steps and flows, through a worker and the client port."""
+
+import asyncio
+import functools
+from collections import Counter
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+
+import pytest
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.app import App, step
+from gaia_grpc.client import JSON, Client, Fail, Usage, Worker, current_job
+from gaia_grpc.errors import TaskCancelledError, TaskFailedError
+from tests.support.served_peer import TIMEOUT_S, eventually
+
+
+@dataclass
+class Essay:
+    text: str
+
+
+class Rig:
+    def __init__(self, client):
+        self.client, self.tasks = client, client.tasks
+        self.app, self.calls = App(), Counter()
+
+    async def ask(self, text: str) -> Essay:
+        self.calls[text] += 1
+        current_job().write(f"[{text}]")
+        current_job().use(cost=0.25)
+        return Essay(text.upper())
+
+    @asynccontextmanager
+    async def worker(self, **options):
+        worker = Worker(self.client, name="w", **options)
+        await self.app.register(worker)
+        async with worker:
+            yield worker
+
+    async def start(self, task, argument, **options):
+        return (await self.tasks.enqueue_batch([task.spec(argument, **options)])).tasks[0]
+
+    async def run(self, task, argument, **options):
+        return await self.wait(await self.start(task, argument, **options))
+
+    async def wait(self, task):
+        return await self.tasks.wait(task, timeout=TIMEOUT_S)
+
+
+@pytest.fixture
+async def rig(serve):
+    async with (
+        serve({"task.retry_base": "0ms"}) as peer,
+        Client.connect(peer.address, discover_peers=False, timeout=TIMEOUT_S) as client,
+    ):
+        yield Rig(client)
+
+
+async def test_any_caller_sends_plain_json_and_a_bad_payload_has_no_retry(rig):
+    @rig.app.task("shout")
+    def shout(essay: Essay) -> Essay:
+        return Essay(essay.text.upper())
+
+    async with rig.worker():
+        assert await rig.tasks.run("shout", {"text": "ice"}, codec=JSON) == {"text": "ICE"}
+        bad = await rig.wait(await rig.tasks.enqueue("shout", {"text": ["secret"]}, codec=JSON))
+    assert (bad.state, bad.retry_count) == (task_pb2.TASK_STATE_FAILED, 1)
+    assert "text: Input should be a valid string" in bad.last_error
+    assert "secret" not in bad.last_error + bad.traceback
+
+
+async def test_a_step_survives_retries_and_a_requeue_with_its_output_and_cost(rig):
+    @rig.app.task("grade")
+    async def grade(essay: Essay) -> str:
+        current_job().write("begin ")
+        draft = await step("draft", rig.ask, essay.text)
+        return {}[draft.text]
+
+    async with rig.worker(estimate=Usage(cost=1)):
+        task = await rig.run(grade, Essay("é"))
+        await rig.tasks.requeue(task)
+        task = await rig.wait(task)
+        assert (rig.calls, task.usage.cost_micros) == ({"é": 1}, 250_000)
+        assert "".join([each.text async for each in rig.tasks.output(task)]) == "begin [é]"
+        await rig.tasks.requeue(task, from_start=True)
+        with pytest.raises(TaskFailedError) as raised:
+            await rig.tasks.result(task)
+    assert rig.calls == {"é": 2}
+    assert "return {}[draft.text]" in task.traceback
+    assert "attempts.py" not in task.traceback
+    assert task.traceback in raised.value.__notes__[0]
+
+
+async def test_a_step_outlives_its_failed_sibling(rig):
+    has_failed = asyncio.Event()
+
+    async def slow() -> Essay:
+        await has_failed.wait()
+        await rig.tasks.stats()
+        return await rig.ask("slow")
+
+    async def broken() -> None:
+        has_failed.set()
+        raise OSError
+
+    @rig.app.task("both")
+    async def both(_: None) -> None:
+        await asyncio.gather(step("a", slow), step("b", broken))
+
+    async with rig.worker():
+        assert b"SLOW" in (await rig.run(both, None)).checkpoint
+    assert rig.calls == {"slow": 1}
+
+
+async def test_a_stopping_worker_finishes_its_step_and_leaves_the_next_to_another(rig):
+    async def first() -> Essay:
+        worker.request_stop()
+        return await rig.ask("one")
+
+    @rig.app.task("tutor")
+    async def tutor(_: None) -> Essay:
+        await step("one", first)
+        try:
+            return await step("two", rig.ask, "two")
+        except Exception:
+            return Essay("fallback")
+
+    async with rig.worker() as worker:
+        task = await rig.start(tutor, None)
+        await eventually(lambda: worker.counters.released)
+    assert rig.calls == {"one": 1}
+    async with rig.worker():
+        task = await rig.wait(task)
+    assert (task.result, task.retry_count, rig.calls.total()) == (b'{"text":"TWO"}', 0, 2)
+
+
+async def test_steps_over_the_limit_fail_at_once(rig):
+    @rig.app.task("large")
+    async def large(size: int) -> None:
+        for name in "ab":
+            await step(name, lambda: "x" * size)
+
+    async with rig.worker():
+        task = await rig.run(large, 600_000)
+    assert (task.last_error_type, task.retry_count) == ("StepsTooLarge", 1)
+
+
+async def test_many_concurrent_steps_behind_a_decorator_are_all_stored(rig):
+    async def many(count: int) -> None:
+        await asyncio.gather(*(step(str(at), rig.ask, str(at)) for at in range(count)))
+        raise OSError
+
+    task = rig.app.task("many")(functools.wraps(many)(lambda count: many(count)))
+    async with rig.worker():
+        assert (await rig.run(task, 200)).checkpoint.count(b"\n") == rig.calls.total() == 200
+
+
+async def test_one_slot_runs_a_flow_whose_children_use_the_whole_budget(rig):
+    @rig.app.task("grade")
+    async def grade(text: str) -> Essay:
+        essay = await step("draft", rig.ask, text)
+        if text == "bad":
+            raise Fail("unreadable")
+        return essay
+
+    @rig.app.flow("class")
+    async def flow(texts: list[str]) -> list[str]:
+        rig.calls["runs"] += 1
+        halves = grade.map("a", texts[:2]), grade.map("b", texts[2:]), grade.map("none", [])
+        found = [
+            each for at in await asyncio.gather(*halves, return_exceptions=True) for each in at
+        ]
+        return [each.text if isinstance(each, Essay) else each.last_error for each in found]
+
+    await rig.client.budgets.put("north", cap=1)
+    shared = {"account": "north", "fair_key": "5b", "priority": 3, "headers": {"id": "7"}}
+    async with rig.worker(estimate=Usage(cost=0.25)):
+        task = await rig.run(flow, ["x", "bad", "y", "z"], **shared)
+    assert JSON.decode(task.result) == ["X", "unreadable", "Y", "Z"]
+    assert (task.usage.cost_micros, task.child_count, rig.calls["runs"]) == (0, 4, 2)
+    child = (await rig.tasks.get(await anext(rig.tasks.list(parent=task)))).task
+    assert (child.account, child.fair_key, child.priority) == ("north", "5b", 3)
+    assert (child.parent_task_id, child.headers[0].value) == (task.task_id, "7")
+
+
+async def test_children_are_cancelled_with_their_flow_and_return_with_its_requeue(rig):
+    may_end = asyncio.Event()
+
+    @rig.app.task("grade")
+    async def grade(number: int) -> int:
+        await step("draft", rig.ask, str(number))
+        rig.calls["stored"] += 1
+        await may_end.wait()
+        return number
+
+    @rig.app.flow("class")
+    async def flow(count: int) -> list[int]:
+        return await grade.map("marks", range(count))
+
+    async with rig.worker():
+        task = await rig.start(flow, 3)
+        await eventually(lambda: rig.calls["stored"])
+        assert "3 of its children" in (await rig.tasks.explain(task)).explanation
+        await rig.tasks.cancel(task)
+        assert (await rig.tasks.stats()).cancelled == 4
+        with pytest.raises(TaskCancelledError, match="its parent"):
+            await rig.tasks.result(await anext(rig.tasks.list(parent=task)))
+        may_end.set()
+        await rig.tasks.requeue(task)
+        assert (await rig.wait(task)).result == b"[0,1,2]"
+    assert rig.calls["0"] == 1
+
+
+async def test_headers_carry_the_trace_and_idempotency_ignores_them(rig):
+    trace = pytest.importorskip("opentelemetry.trace")
+
+    @rig.app.task("traced")
+    def traced(_: None) -> int:
+        return trace.get_current_span().get_span_context().trace_id
+
+    tasks = []
+    for trace_id, request_id in ((7, "a"), (8, "a"), (9, "b")):
+        with trace.use_span(trace.NonRecordingSpan(trace.SpanContext(trace_id, 1, False))):
+            tasks += [await rig.tasks.enqueue("traced", idempotency_key="k", request_id=request_id)]
+    async with rig.worker():
+        assert [(await rig.wait(each)).result for each in tasks] == [b"7"] * 3
