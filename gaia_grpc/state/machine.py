@@ -408,7 +408,7 @@ class StateMachine:
         ).SerializeToString()
         results: list[bytes] = []
         size_bytes, prefix = 0, f"{merged.receipt.series}."
-        columns = merged.bodies, merged.request_ids, merged.digests, merged.numbers
+        columns = merged.bodies[:], merged.request_ids[:], merged.digests[:], merged.numbers[:]
         for body, request_id, digest, number in zip(*columns, strict=True):
             call, name = _decode(index, body + origin)
             if request_id or number:
@@ -418,8 +418,10 @@ class StateMachine:
             size_bytes += len(results[-1])
             if size_bytes >= MERGED_RESULTS_BYTES or not self._context.work.has_room():
                 break
-        answer = command_pb2.MergedResults(results=results, received=series is not None)
-        return command_pb2.CommandResult(merged=answer).SerializeToString(deterministic=True)
+        result = command_pb2.CommandResult()
+        result.merged.received = series is not None
+        result.merged.results.extend(results)
+        return result.SerializeToString(deterministic=True)
 
     def _run(
         self, name: str, command: command_pb2.Command, series: Series | None = None, number: int = 0
@@ -441,7 +443,7 @@ class StateMachine:
         replay = self._replays.get(name)
         try:
             if request_id := command.request_id:
-                repeated = self._requests.find(command, replay)
+                repeated = self._requests.find(name, command, replay)
                 if repeated is not None:
                     return repeated
                 if series is not None and number < series.below:
@@ -463,7 +465,7 @@ class StateMachine:
             result = command_pb2.CommandResult(refusal=error.refusal)
             transient = error.transient
         encoded = result.SerializeToString(deterministic=True)
-        if request_id and not transient and not self._requests.skips(command):
+        if request_id and not transient and not self._requests.skips(name):
             outcome = replay.to_stored(result) if replay else encoded
             if result.audited_student_ids:
                 result.ClearField("audited_student_ids")  # they would outlive a deleted student

@@ -178,10 +178,13 @@ def format_setting(definition: Definition, value: Value) -> str:
 class Settings:
     """All values of one version; immutable."""
 
-    __slots__ = ("_values", "version")
+    __slots__ = ("_integers", "_values", "version")
 
     def __init__(self, values: Mapping[str, Value] | None = None, version: int = 0) -> None:
         self._values: Mapping[str, Value] = DEFAULTS if values is None else values
+        self._integers = {
+            name: each for name, each in self._values.items() if isinstance(each, int)
+        }
         self.version = version
 
     def value(self, name: str) -> Value:
@@ -190,7 +193,7 @@ class Settings:
 
     def milliseconds(self, name: str) -> int:
         """Returns the value of a duration."""
-        return int(self._values[name])
+        return self._integers[name]
 
     def retentions(self, name: str) -> Mapping[str, int]:
         """Returns the durations of a retentions setting, by metric type."""
@@ -198,7 +201,7 @@ class Settings:
 
     def integer(self, name: str) -> int:
         """Returns the value of a whole number."""
-        return int(self._values[name])
+        return self._integers[name]
 
     def text(self, name: str) -> str:
         """Returns the version of a model."""

@@ -93,9 +93,9 @@ class RequestTable:
             return "request.max_entries"
         return "request.max_mib" if self._lacks_memory() else ""
 
-    def skips(self, command: command_pb2.Command) -> bool:
+    def skips(self, name: str) -> bool:
         """Returns whether the command runs although its outcome has no room."""
-        may_pass = command.WhichOneof("body") in ENDS_WORK
+        may_pass = name in ENDS_WORK
         return (
             may_pass and self._context.feature_level >= MEMORY_LEVEL and bool(self._reached_limit())
         )
@@ -106,7 +106,7 @@ class RequestTable:
             return refusal.full("REQUEST_TABLE_FULL", text)
         return refusal.full("REQUEST_TABLE_FULL", f"{text} ({setting})")
 
-    def find(self, command: command_pb2.Command, replay: Replay | None) -> bytes | None:
+    def find(self, name: str, command: command_pb2.Command, replay: Replay | None) -> bytes | None:
         """Returns the serialized result of the first request with this id; None if this is it.
 
         Raises `Refused` if the id was used with other content, or if the table is full.
@@ -120,7 +120,7 @@ class RequestTable:
         if key is None or packed is None:
             # A full table still accepts new settings: only a higher limit makes room at once.
             setting = self._reached_limit()
-            if setting and not command.HasField("update_settings") and not self.skips(command):
+            if setting and name != "update_settings" and not self.skips(name):
                 raise self._full(setting)
             return None
         entry = unpack(packed)

@@ -76,9 +76,16 @@ class TaskCounts:
             self.needed.add(task.task_type, task.size_bytes)
 
     def move(self, task: Task, before: State, after: State) -> None:
-        self._count(task, before, -1)
-        self._count(task, after, 1)
+        of_type = self._by_type[task.task_type]
+        of_type[before] -= 1
+        of_type[after] += 1
+        self._all[before] -= 1
+        self._all[after] += 1
+        self.size_bytes[before] -= task.size_bytes
+        self.size_bytes[after] += task.size_bytes
         if change := (after in OPEN_STATES) - (before in OPEN_STATES):
+            self.open += change
+            self.finished -= change
             self.needed.add(task.task_type, change * task.size_bytes)
 
     def leave(self, task: Task, state: State) -> None:

@@ -139,8 +139,11 @@ class PendingIndex:
         before, after, group.first = (group.first, group.account), (key, group.account), key
         for place in () if group.is_paused else group.places:
             order = self._orders[place]
-            del order[bisect_left(order, before)]
-            insort(order, after)
+            if len(order) == 1:
+                order[0] = after
+            else:
+                del order[bisect_left(order, before)]
+                insort(order, after)
 
     def _list(self, group: _Group) -> None:
         for place in () if group.is_paused else group.places:
