@@ -7,6 +7,7 @@ import contextvars
 import inspect
 import logging
 import os
+import sys
 import threading
 import traceback
 from collections.abc import Awaitable, Callable, Iterable
@@ -193,9 +194,13 @@ class Attempt:
         parts = (self._thread, self._work)
         return next((part for part in parts if part is not None and not part.done()), None)
 
-    def leave(self) -> None:
-        """Gives up the claim of a handler that does not end. Its result is not sent."""
+    async def leave(self, running: asyncio.Task[None]) -> None:
+        """Cancels `run` for a handler that does not end. Its usage is sent, but not its result."""
+        has_usage = self.in_handler and self.claim.usage is not None
         self.claim.abandon("the worker stopped")
+        running.cancel()
+        if has_usage:
+            await self._release()
 
     def interrupt(self) -> None:
         """Cancels the handler because the worker stops; the task goes back to the queue."""
@@ -293,6 +298,8 @@ class Attempt:
         kind = Job if handler.is_async else BlockingJob
         job: AnyJob = kind(self.claim, handler.codec)
         current.set(job)
+        if bind := getattr(sys.modules.get("structlog.contextvars"), "bind_contextvars", None):
+            bind(task_id=self.task.task_id)
         if self.task.headers:
             attach_trace_context(job.headers)
         in_handler_on_grpcio.set(self._transport == GRPCIO)
@@ -373,7 +380,8 @@ class Attempt:
             isinstance(error, GaiaError) and error.instance_reason == TOO_LARGE
         )
         after_s = error.after if isinstance(error, Retry) else None
-        is_planned = isinstance(error, Fail | Retry)
+        has_cause = isinstance(error, Fail | Retry) and error.__cause__ is not None
+        is_planned = isinstance(error, Fail | Retry) and not has_cause
         is_news = not is_planned and error_type_of(error) != self.task.last_error_type
         if not is_planned and not is_news:
             LOG.info("task %s failed", self.task.task_id, exc_info=error)
@@ -396,7 +404,7 @@ class Attempt:
                     self.task.task_type,
                     counted(answer.task.retry_count, "attempt"),
                     text,
-                    exc_info=None if permanent else error,
+                    exc_info=None if permanent and not has_cause else error,
                 )
             elif is_news:
                 LOG.warning(

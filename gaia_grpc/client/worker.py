@@ -14,6 +14,7 @@ session fail, so that the cluster shows the truth, until enough of them have end
 from __future__ import annotations
 
 import asyncio
+import logging
 import os
 import random
 import sys
@@ -37,7 +38,7 @@ from gaia_grpc.client.calls._text import counted
 from gaia_grpc.client.calls._usage import Usage, optional_usage
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import BYTES, Codec
-from gaia_grpc.client.jobs import BlockingJob, Job
+from gaia_grpc.client.jobs import BlockingJob, Job, current
 from gaia_grpc.client.process.signals import SIGNALS as SIGNALS
 from gaia_grpc.client.process.signals import on_stop_signals
 from gaia_grpc.client.resources import session_labels
@@ -258,6 +259,7 @@ class Worker:
                 LOG.warning(
                     "worker %s will fail %s tasks: %s", self.name, task_type, handler.mistake
                 )
+        _log_task_ids()
         self._stopping.clear()
         self._skip_grace.clear()
         await self._keeper.register_first()
@@ -363,12 +365,11 @@ class Worker:
         ending = {task for task, attempt in self._running.items() if not attempt.is_stuck_in_thread}
         if ending:
             await asyncio.wait(ending, timeout=CANCEL_S)
-        for left in list(self._running):
-            # Threads, and handlers that ignore the cancellation: their tasks go back too.
-            self._running[left].leave()
-            left.cancel()
-        if self._running:
-            await asyncio.wait(set(self._running), timeout=CANCEL_S)
+        # Threads, and handlers that ignore the cancellation: their tasks go back too.
+        leaving = {asyncio.create_task(each.leave(task)) for task, each in self._running.items()}
+        if leaving:
+            await asyncio.wait({*self._running, *leaving}, timeout=CANCEL_S)
+            await cancel(leaving)
 
     # --- claims
 
@@ -539,6 +540,19 @@ class Worker:
             LOG.warning("worker %s takes tasks again: an abandoned handler has ended", self.name)
             self._keeper.beat_now.set()
             self._slot_free.set()
+
+
+def _add_task_id(record: logging.LogRecord) -> bool:
+    if (job := current.get(None)) is not None:
+        vars(record).setdefault("task_id", job.task_id)
+    return True
+
+
+def _log_task_ids() -> None:
+    """Filters each log handler. With a record factory, `extra={"task_id": ...}` would raise."""
+    for logger in (logging.root, *logging.root.manager.loggerDict.values()):
+        for handler in getattr(logger, "handlers", ()):
+            handler.addFilter(_add_task_id)
 
 
 def _grace_s(grace: Seconds) -> float:

@@ -16,6 +16,7 @@ from collections.abc import Mapping, MutableMapping
 from typing import TextIO
 
 import structlog
+from structlog.stdlib import ExtraAdder, ProcessorFormatter, add_logger_name
 
 _LEVELS: Mapping[str, int] = {
     "debug": logging.DEBUG,
@@ -29,24 +30,32 @@ _FIRST = ("timestamp", "level", "event")
 EventDict = MutableMapping[str, object]
 
 
-def configure_logs(level: str, log_format: str, stream: TextIO | None = None) -> None:
-    """Sets up structlog and the standard library for this process."""
-    target = stream if stream is not None else sys.stderr
-    structlog.configure(
-        processors=[
-            structlog.contextvars.merge_contextvars,
-            structlog.processors.add_log_level,
-            structlog.processors.TimeStamper(fmt="iso", utc=True),
-            structlog.processors.format_exc_info,
-            {"json": render_json, "console": render_console}.get(log_format, render_text),
-        ],
-        wrapper_class=structlog.make_filtering_bound_logger(_LEVELS[level]),
-        logger_factory=_LoggerFactory(target),
-        cache_logger_on_first_use=False,
-    )
-    root = logging.getLogger()
-    root.handlers[:] = [_Forwarder()]
-    root.setLevel(max(_LEVELS[level], logging.WARNING))
+def configure_logs(
+    level: str, log_format: str, stream: TextIO | None = None, *, force: bool = True
+) -> None:
+    """Sets up structlog and the standard library. Without `force`, an application's setup stays."""
+    lines = _LineLogger(stream if stream is not None else sys.stderr)
+    render = {"json": render_json, "console": render_console}.get(log_format, render_text)
+    processors: list[structlog.typing.Processor] = [
+        structlog.contextvars.merge_contextvars,
+        structlog.processors.add_log_level,
+        structlog.processors.TimeStamper(fmt="iso", utc=True),
+        structlog.processors.format_exc_info,
+    ]
+    if force or not structlog.is_configured():
+        structlog.configure(
+            processors=[*processors, render],
+            wrapper_class=structlog.make_filtering_bound_logger(_LEVELS[level]),
+            logger_factory=lambda *_: lines,
+            cache_logger_on_first_use=False,
+        )
+    chain = [add_logger_name, *([] if force else [ExtraAdder()]), *processors]
+    lines.setFormatter(ProcessorFormatter(render, foreign_pre_chain=chain))
+    if force:
+        lines.setLevel(_LEVELS[level])  # a library's debug records may quote a student's text
+        logging.root.setLevel(max(_LEVELS[level], logging.WARNING))
+    if force or not logging.root.handlers:
+        logging.root.handlers[:] = [lines]
     # gRPC's server forgets the coroutine of a call that ended before its first step.
     warnings.filterwarnings(
         "ignore", message="coroutine '_handle_rpc' was never awaited", category=RuntimeWarning
@@ -93,10 +102,11 @@ def _escaped(text: str) -> str:
     return text if text.isprintable() else json.dumps(text).replace("\x7f", "\\u007f")
 
 
-class _LineLogger:
-    """Writes one line per call. A closed stderr must not stop a peer."""
+class _LineLogger(logging.Handler):
+    """Writes a line per call of structlog, or per record. A closed stderr must not stop a peer."""
 
     def __init__(self, stream: TextIO) -> None:
+        super().__init__()
         self._stream = stream
 
     def msg(self, message: str) -> None:
@@ -108,30 +118,13 @@ class _LineLogger:
 
     debug = info = warning = error = critical = exception = msg
 
-
-class _LoggerFactory:
-    def __init__(self, stream: TextIO) -> None:
-        self._stream = stream
-
-    def __call__(self, *names: object) -> _LineLogger:
-        return _LineLogger(self._stream)
-
-
-class _Forwarder(logging.Handler):
-    """Passes records of the standard library to structlog."""
-
     def emit(self, record: logging.LogRecord) -> None:
-        if record.name.startswith("grpc") and _is_cancellation(record):
+        error = record.exc_info[1] if record.exc_info else None
+        if record.name.startswith("grpc") and isinstance(error, asyncio.CancelledError):
             # Not an error: the caller gave up before the call had begun here, for example after a
             # stall of this process. gRPC's server reports that as an unhandled exception.
             return
-        log = structlog.get_logger()
-        fields: dict[str, object] = {"logger": record.name}
-        if record.exc_info:
-            fields["exc_info"] = record.exc_info
-        log.log(record.levelno, record.getMessage(), **fields)
-
-
-def _is_cancellation(record: logging.LogRecord) -> bool:
-    kind = record.exc_info[0] if record.exc_info else None
-    return kind is not None and issubclass(kind, asyncio.CancelledError)
+        try:
+            self.msg(self.format(record))
+        except Exception:  # a wrong log call must not fail its caller
+            self.handleError(record)

@@ -1,11 +1,11 @@
-"""With default settings, a stopping worker releases its tasks before Kubernetes would kill it."""
+"""A stopping worker releases its tasks with their usage, before Kubernetes would kill it."""
 
 import asyncio
 
 import pytest
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client import Worker
+from gaia_grpc.client import Worker, current_job
 from gaia_grpc.http2.choice import NGHTTP2, VARIABLE
 from tests.support.twin_cluster import TwinCluster
 from tests.support.virtual_time import in_virtual_time
@@ -24,6 +24,7 @@ async def test_a_task_is_released_in_time_even_if_its_cleanup_hangs():
     loop, started = asyncio.get_running_loop(), asyncio.Event()
 
     async def hang(job):
+        current_job().use(cost=0.5)
         started.set()
         try:
             await loop.create_future()
@@ -38,3 +39,4 @@ async def test_a_task_is_released_in_time_even_if_its_cleanup_hangs():
         assert loop.time() - stop_s < KUBERNETES_GRACE_S
         task = (await client.tasks.get(task_id)).task
         assert (task.state, task.retry_count) == (task_pb2.TASK_STATE_PENDING, 0)
+        assert task.usage.cost_micros == 500_000

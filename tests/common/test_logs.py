@@ -133,3 +133,34 @@ def test_a_programmer_gets_a_traceback_in_lines_that_pass_for_no_event() -> None
     assert first.endswith("failed logger=worker")
     assert others[0] == "    Traceback (most recent call last):"
     assert all(line.startswith("    ") and line.isprintable() for line in others)
+
+
+def test_a_wrong_call_or_a_custom_level_raises_nothing(capsys) -> None:
+    stream = configure("info", "text")
+    logging.getLogger("app").warning("%d points", None)
+    logging.getLogger("app").log(35, "audit")
+    assert "audit" in stream.getvalue()
+    assert "TypeError" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("force", [True, False])
+def test_only_an_application_can_turn_on_debug_records(force, caplog) -> None:
+    caplog.set_level("DEBUG", "model")
+    logging.root.handlers.clear()
+    configure_logs("info", "text", stream := io.StringIO(), force=force)
+    logging.getLogger("model").debug("an answer")
+    assert ("an answer" in stream.getvalue()) != force
+
+
+@pytest.mark.parametrize("has_handler", [True, False])
+def test_the_configuration_of_an_application_stays(has_handler) -> None:
+    own, ours = io.StringIO(), io.StringIO()
+    logging.root.handlers[:] = [logging.StreamHandler(own)] if has_handler else []
+    logging.root.setLevel("INFO")
+    structlog.configure(
+        [structlog.processors.JSONRenderer()], logger_factory=lambda: logging.getLogger("app")
+    )
+    configure_logs("info", "text", ours, force=False)
+    structlog.get_logger().info("graded")
+    found = ['{"event": "graded"}' in each.getvalue() for each in (own, ours)]
+    assert found == [has_handler, not has_handler]

@@ -70,6 +70,65 @@ async def test_a_module_runs_and_finishes_its_task_on_sigterm(cluster1, tmp_path
         assert session_pb2.HEALTH_HEALTHY not in health
 
 
+STUBBORN = """
+import asyncio, logging
+from gaia_grpc.app import App
+from gaia_grpc.client import worker
+
+worker.CANCEL_S = 0.2
+app = App()
+
+@app.task("stubborn")
+async def stubborn(points: int) -> None:
+    logging.warning("got %d", points, extra={"essay": "e1"})
+    while True:
+        try:
+            await asyncio.Event().wait()
+        except asyncio.CancelledError:
+            pass
+"""
+
+
+@pytest.mark.e2e
+async def test_an_app_logs_its_task_id_and_exits_despite_a_stuck_handler(cluster1, tmp_path):
+    (tmp_path / "essays.py").write_text(STUBBORN)
+    async with (
+        cluster1.client(timeout=PATIENCE_S) as client,
+        worker_process(cluster1, "essays.py:app", "--grace", "0s", cwd=tmp_path) as worker,
+    ):
+        task = (await client.tasks.enqueue("stubborn", b"7")).task
+        await worker.read_until(f"got 7 logger=root essay=e1 task_id={task.task_id}")
+        worker.process.send_signal(signal.SIGTERM)
+        assert await worker.finish() == 1
+        assert "a handler ignores its cancellation" in worker.text
+        await client.tasks.cancel(task)
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize(("options", "grace_s"), [("", 20), ("--grace 30s", 30), ("--grace 0s", 0)])
+def test_grace_in_kubernetes(cluster1, monkeypatch, options, grace_s):
+    found = []
+
+    async def hire_only(cluster, hire):
+        async with cluster1.client(timeout=PATIENCE_S) as client:
+            found.extend(worker._grace for worker in await hire(client))
+
+    monkeypatch.setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
+    monkeypatch.setattr(running, "configure_logs", lambda *_: None)
+    monkeypatch.setattr(running, "_serve", hire_only)
+    assert main(["worker", "--limit", "shared", *options.split()]) == 0
+    assert found == [grace_s, grace_s]
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize(("name", "start"), [("at_import", ""), ("in_setup", "def setup(w): ")])
+def test_an_os_error_of_the_module_keeps_its_traceback(refusal, cluster1, tmp_path, name, start):
+    (tmp_path / f"{name}.py").write_text(f"{start}open('absent')")
+    with pytest.raises(RuntimeError, match=f"{name} failed to start") as raised:
+        refusal(name, cluster=cluster1.addresses)
+    assert isinstance(raised.value.__cause__, FileNotFoundError)
+
+
 POOLED = """
 import multiprocessing
 from grpc._cython import cygrpc
@@ -114,6 +173,11 @@ async def test_a_signal_ends_a_worker_that_waits_for_its_name(cluster1):
         ("no_setup.py", "no_setup.py has no function setup(worker)"),
         ("app/jobs/relative.py", "run `gaia worker app.jobs.relative` in /"),
         ("app/absolute.py", "imports its own package: run `gaia worker app.absolute` in /"),
+        ("no_setup.py:app", "no_setup.py has no gaia_grpc.app.App named app"),
+        ("json:loads", "has no gaia_grpc.app.App named loads"),
+        ("app/absolute.py:app", "run `gaia worker app.absolute:app` in /"),
+        ("--grace soon", "--grace"),
+        ("evaluate . --grace 0s", "--grace is not for evaluate"),
         (".tasks", "is neither a module"),
         ("one two", "runs one module"),
         ("evaluate", "name the folder"),

@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
 from gaia_grpc.errors import ConfigError
 
@@ -15,13 +16,13 @@ FOR_MODELS = (
     "price", "base_url", "key_file", "proxy", "call_timeout", "max_tokens", "reasoning", "trust",
     "answers",
 )  # fmt: skip
-FOR_SESSIONS = ("name", "specialty", "limit", "estimate", "trust")
+FOR_SESSIONS = ("name", "specialty", "limit", "estimate", "grace", "trust")
 FOR_EVALUATE = ("answers", "json_output", "classrooms")
 
 Target = Annotated[
     str | None,
     typer.Argument(
-        metavar="[MODULE | evaluate]", help="A Python module or file that defines setup(worker)."
+        metavar="[MODULE | evaluate]", help="A module or file with setup, or MODULE:APP."
     ),
 ]
 Folder = Annotated[
@@ -91,6 +92,10 @@ Estimate = Annotated[
     str | None,
     typer.Option(metavar="IN,OUT,COST", help="Typical tokens of a task, and its highest cost."),
 ]
+Grace = Annotated[
+    str | None,
+    typer.Option(metavar="DURATION", help="Time for tasks after SIGTERM: 30s, in Kubernetes 20s."),
+]
 Answers = Annotated[
     int | None,
     typer.Option(min=1, help="For evaluate --model: answers of each corpus; by default 200."),
@@ -122,6 +127,7 @@ def worker(
     specialty: Specialty = None,
     limit: Limit = None,
     estimate: Estimate = None,
+    grace: Grace = None,
     answers: Answers = None,
     classrooms: Classrooms = None,
     json_output: JsonOption = False,
@@ -132,6 +138,7 @@ def worker(
     \b
     gaia worker                   the embedded grader, which needs no key
     gaia worker --model API:NAME  a language model as the grader
+    gaia worker myapp.tasks:app   runs the typed tasks of an App
     gaia worker myapp.tasks       imports the module and calls its setup(worker)
     gaia worker evaluate FOLDER   compares a grader with marks of people; or --classroom 5b
     """
@@ -158,12 +165,13 @@ def worker(
         return
     from gaia_grpc.cli.workers.running import Session, run_grader, run_module
 
-    session = Session(cluster, name, concurrency, specialty, limit, choices.estimate(estimate))
+    usage, grace_time = choices.estimate(estimate), parse_duration("--grace", grace)
+    session = Session(cluster, name, concurrency, specialty, limit, usage, grace_time)
+    note = "" if chosen is None else choices.budget_note(chosen, price, session.estimate)
     if target:
         run_async(run_module(session, target))
-        return
-    note = "" if chosen is None else choices.budget_note(chosen, price, session.estimate)
-    run_async(run_grader(session, chosen, trust=trust, budget_note=note))
+    else:
+        run_async(run_grader(session, chosen, trust=trust, budget_note=note))
 
 
 def _refuse_misfits(context: typer.Context, target: str | None, folder: Path | None) -> None:

@@ -4,23 +4,25 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-import logging
 import os
 import re
 import socket
 import sys
-from collections.abc import Awaitable, Callable
-from contextlib import suppress
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from importlib import import_module
 from pathlib import Path
 
 from gaia.session.v1 import session_pb2
+from google.protobuf.duration_pb2 import Duration
 
+from gaia_grpc.app import App
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.output import print_note, printable
 from gaia_grpc.client import Client, Usage, Worker
 from gaia_grpc.client.process.signals import on_stop_signals
+from gaia_grpc.client.worker import GRACE_S
 from gaia_grpc.common.logs import configure_logs
 from gaia_grpc.errors import ConfigError, GaiaError
 from gaia_grpc.grading.handlers import EMBEDDED, GRADE, REGRADE, EmbeddedHandler, ModelHandler
@@ -45,6 +47,7 @@ class Session:
     specialty: str | None = None
     limit: str | None = None
     estimate: Usage | None = None
+    grace: Duration | None = None
 
     def worker(self, client: Client, provider: str = "") -> Worker:
         """Returns a worker without handlers. Only a grader has a provider."""
@@ -57,22 +60,33 @@ class Session:
             provider=provider,
             limit=self.limit or "",
             estimate=self.estimate,
+            grace=GRACE_S if self.grace is None else self.grace.ToTimedelta(),
             name_wait=NAME_WAIT_S,
         )
 
 
+@contextmanager
+def _with_traceback(module: str) -> Iterator[None]:
+    """The command would print the application's `OSError` in one line, like one of its own."""
+    try:
+        yield
+    except (OSError, ExceptionGroup) as error:
+        raise RuntimeError(f"{module} failed to start") from error
+
+
 async def run_module(session: Session, module: str) -> None:
-    """Runs the handlers that the module's `setup` adds."""
-    setup = _find_setup(module)
-    if not logging.getLogger().handlers:  # else the module has chosen its own
-        configure_logs("info", "console")
+    """Runs the handlers that the module's `setup` adds, or the tasks of `module:app`."""
+    with _with_traceback(module):
+        setup = _find_setup(module)
 
     async def hire(client: Client) -> list[Worker]:
         worker = session.worker(client)
         wants_client = "client" in inspect.signature(setup).parameters
-        outcome = setup(worker, client=client) if wants_client else setup(worker)
-        if inspect.isawaitable(outcome):
-            await outcome
+        with _with_traceback(module):
+            outcome = setup(worker, client=client) if wants_client else setup(worker)
+            if inspect.isawaitable(outcome):
+                await outcome
+        configure_logs("info", "console", force=False)
         print(f"{worker.name} runs {module}", flush=True)
         return [worker]
 
@@ -121,7 +135,7 @@ def hire_graders(
     workers[0].task(GRADE)((model or embedded).grade)
     if session.limit or session.estimate:  # regrading is free, and must go on during a pause
         free = Session(session.cluster, workers[0].name + REGRADER, 1, session.specialty)
-        workers.append(free.worker(client, EMBEDDED))
+        workers.append(replace(free, grace=session.grace).worker(client, EMBEDDED))
     workers[-1].task(REGRADE)(embedded.grade)
     return workers
 
@@ -135,7 +149,8 @@ async def _serve(cluster: str, hire: Callable[[Client], Awaitable[list[Worker]]]
         async with connect(cluster) as client, asyncio.TaskGroup() as group:
             workers = await hire(client)
             for worker in workers:
-                group.create_task(worker.run())
+                # A sole worker takes over the signals, and so exits even if a handler does not.
+                group.create_task(worker.run(signals=len(workers) == 1))
             while not all(worker.session for worker in workers):  # noqa: ASYNC110 - has no event
                 await asyncio.sleep(POLL_INTERVAL_S)
             running.extend(workers)
@@ -153,8 +168,9 @@ async def _serve(cluster: str, hire: Callable[[Client], Awaitable[list[Worker]]]
     print("stopped", flush=True)
 
 
-def _find_setup(module: str) -> Callable[..., object]:
-    """Imports a module as Python would in this folder, or a file, and returns its `setup`."""
+def _find_setup(target: str) -> Callable[..., object]:
+    """Imports a module as Python would in this folder, or a file, and returns its setup."""
+    module, app_name = target.rsplit(":", 1) if re.search(r":\w+$", target) else (target, "")
     file = Path(module)
     folder, name = (file.parent, file.stem) if file.suffix == ".py" else (Path(), module)
     if not all(name.split(".")) or "/" in name:
@@ -168,17 +184,21 @@ def _find_setup(module: str) -> Callable[..., object]:
                 f"there is no module {name} in {folder.resolve()} or among the installed packages"
             ) from error
         if file.suffix == ".py" and error.name == file.resolve().parent.name:
-            raise _in_package(module, file, "imports its own package") from error
+            raise _in_package(target, file, "imports its own package") from error
         raise ConfigError(f"{module} imports {error.name}, which is not installed") from error
     except ImportError as error:
         if "no known parent package" not in str(error):
             raise
         why = "has a relative import, so it is part of a package"
-        raise _in_package(module, folder / f"{name}.py", why) from error
+        raise _in_package(target, folder / f"{name}.py", why) from error
+    place = getattr(loaded, "__file__", None) or module
+    if app_name:
+        if not isinstance(app := getattr(loaded, app_name, None), App):
+            raise ConfigError(f"{place} has no gaia_grpc.app.App named {app_name}")
+        return app.register
     setup: Callable[..., object] | None = getattr(loaded, "setup", None)
     if not callable(setup):
-        place = getattr(loaded, "__file__", None) or module
-        raise ConfigError(f"{place} has no function setup(worker), which adds its handlers")
+        raise ConfigError(f"{place} has no function setup(worker); for an App, use {module}:app")
     return setup
 
 
@@ -189,6 +209,7 @@ def _in_package(module: str, file: Path, why: str) -> ConfigError:
     while (package.parent / "__init__.py").exists() and package.parent != package:
         package = package.parent
     dotted = ".".join(file.relative_to(package.parent).with_suffix("").parts)
+    dotted += "".join(re.findall(r":\w+$", module))
     return ConfigError(f"{module} {why}: run `gaia worker {dotted}` in {package.parent}")
 
 
