@@ -17,6 +17,8 @@ metric_ages.py      how old the metrics of such devices are when they are stored
 machine_speed.py    how fast the machine is while a case runs
 devices.py          metrics from devices with a connection each
 simulated.py        such a device that costs little
+overload.py         up to three times the batches that the peers can store
+fixed_rate.py       its devices, which never slow down
 windows.py          metrics of up to 100,000 students; memory of a full school and of a term
 results.py          the memory of a school's results in sets
 alerts.py           alerts: delay, deliveries, slow subscribers, detection

@@ -129,7 +129,7 @@ async def _simulate(
     """Yields connected devices that have sent for a while; a third of them uses each peer."""
     name, addresses = bed.name("device"), bed.cluster.addresses
     students = [f"{name}.{number}" for number in range(bed.scaled(count))]
-    credentials = await _admit_apps(bed, students) if bed.cluster.credentials else {}
+    credentials = await admit_apps(bed, students) if bed.cluster.credentials else {}
     simulated = []
     for number, student_id in enumerate(students):
         address, app = (
@@ -137,7 +137,7 @@ async def _simulate(
             APPS[number // len(addresses) % len(APPS)],
         )
         simulated.append(
-            Device(address, student_id, _class_of(student_id), credentials.get(app), app)
+            Device(address, student_id, class_of(student_id), credentials.get(app), app)
         )
     if is_late:
         await _fill_windows(bed, simulated)
@@ -146,21 +146,21 @@ async def _simulate(
             for device in simulated:
                 stack.push_async_callback(device.close)
                 await device.connect()
-        _freeze(stack)
+        freeze(stack)
         await _work(bed, [each.send for each in simulated], PLAN, WARM_UP_BATCHES)
         yield simulated
 
 
-def _class_of(student_id: str) -> str:
+def class_of(student_id: str) -> str:
     name, _, number = student_id.rpartition(".")
     return f"{name}.class{int(number) // CLASS_SIZE}"
 
 
-async def _admit_apps(bed: Bed, students: Sequence[str]) -> dict[str, Credentials]:
+async def admit_apps(bed: Bed, students: Sequence[str]) -> dict[str, Credentials]:
     """Returns the credentials of each app, for these students."""
     for first in range(0, len(students), CLASS_SIZE):
         members = students[first : first + CLASS_SIZE]
-        await bed.client.classrooms.put(_class_of(members[0]), student_ids=members)
+        await bed.client.classrooms.put(class_of(members[0]), student_ids=members)
     with tempfile.TemporaryDirectory(prefix="gaia-bench-") as folder:
         for app in APPS:
             wanted = access_pb2.PutPrincipalRequest(
@@ -184,7 +184,7 @@ async def _fill_windows(bed: Bed, simulated: Sequence[Device]) -> None:
     await asyncio.gather(*(fill() for _ in range(FILLS_AT_ONCE)))
 
 
-def _freeze(stack: AsyncExitStack) -> None:
+def freeze(stack: AsyncExitStack) -> None:
     """No real device has the objects of a thousand others to search for garbage."""
     gc.freeze()
     stack.callback(gc.unfreeze)
@@ -212,7 +212,7 @@ async def _measure_real_clients(bed: Bed) -> Figure:
         buffer = client.metrics.buffer(
             student_id=student_id,
             app_name="math",
-            classroom_id=_class_of(student_id),
+            classroom_id=class_of(student_id),
             flush_interval=FLUSH_SHARE * bed.seconds(1.0),
         )
 
@@ -225,7 +225,7 @@ async def _measure_real_clients(bed: Bed) -> Figure:
     name = bed.name("client")
     async with AsyncExitStack() as stack:
         senders = [await connect(f"{name}.{each}") for each in range(bed.scaled(REAL_DEVICES))]
-        _freeze(stack)
+        freeze(stack)
         await _work(bed, senders, KEYS, WARM_UP_BATCHES)
         before_s, client_s = [cpu_seconds(pid) for pid in bed.pids], time.process_time()
         batches = await _work(bed, senders, KEYS, BATCHES)
@@ -259,7 +259,7 @@ async def _hold_lesson(
         ages = MetricAges(first_index, simulated)
         watching = group.create_task(ages.watch(bed))
         stuck = simulated[:: len(simulated) // bed.scaled(alerts)]
-        delays = group.create_task(_get_stuck(bed, stuck, bed.seconds(seconds)))
+        delays = group.create_task(get_stuck(bed, stuck, bed.seconds(seconds)))
         before = sum(each.sent for each in simulated)
         peers_s, client_s = -sum(map(cpu_seconds, bed.pids)), -time.process_time()
         begin_s = time.perf_counter()
@@ -325,7 +325,7 @@ async def _count_snapshots(bed: Bed, first_index: int, wait_s: float) -> int:
         await asyncio.sleep(0.2)
 
 
-async def _get_stuck(bed: Bed, stuck: Sequence[Device], seconds: float) -> list[float]:
+async def get_stuck(bed: Bed, stuck: Sequence[Device], seconds: float) -> list[float]:
     """Lets one student after the other make errors; returns the times from the plan to alerts."""
     due_s: dict[str, float] = {}
     delays_s: list[float] = []

@@ -28,6 +28,7 @@ from gaia_grpc.benchmarks import (
     mixed,
     monitoring,
     outage,
+    overload,
     queue,
     scenarios,
     snapshots,
@@ -98,6 +99,8 @@ FRESH_CASES: Mapping[str, Case] = {
     "small-lesson": devices.small_lesson,
     "long-lesson": devices.long_lesson,
     "reconnect": devices.reconnect,
+    "overload": overload.streams,
+    "stub-overload": overload.stubs,
     "browsers": browsers.browsers,
     "capacity": capacity.capacity,
     "passes": passes.passes,
@@ -111,6 +114,8 @@ FRESH_CASES: Mapping[str, Case] = {
 }
 """Cases that get a new cluster each, because they stop peers or fill them with data."""
 SECURE_CASES = (
+    "overload",
+    "stub-overload",
     "browsers",
     "capacity",
     "grid",
@@ -130,6 +135,8 @@ ONE_OTHER = {"jetstream": JETSTREAM, "etcd": ETCD}
 ONLY_WHEN_NAMED = (
     "apply",
     "outage",
+    "overload",
+    "stub-overload",
     "million",
     "term",
     "devices",

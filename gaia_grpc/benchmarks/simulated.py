@@ -95,16 +95,20 @@ class Device:
 
     async def connect(self) -> None:
         """Returns once the peer has greeted on the new stream."""
+        self._open_channel()
+        stub: Any = batch_pb2_grpc.BatchServiceStub(self._channel)
+        self._stream = stub.StreamCalls(metadata=self._metadata, wait_for_ready=True)
+        self._reading = asyncio.create_task(self._read(greeted := asyncio.Event()))
+        await greeted.wait()
+        self._check()
+
+    def _open_channel(self) -> None:
         tls, metadata = None, [("gaia-client", self.student_id)]
         if (credentials := self._credentials) is not None:
             tls = ClientTls(credentials.ca, credentials.server_name)
             metadata.append((HEADER, f"Bearer {credentials.token}"))
         self._channel = open_channel(cheapest_transport(), self._address, OPTIONS, tls)
-        stub: Any = batch_pb2_grpc.BatchServiceStub(self._channel)
-        self._stream = stub.StreamCalls(metadata=tuple(metadata), wait_for_ready=True)
-        self._reading = asyncio.create_task(self._read(greeted := asyncio.Event()))
-        await greeted.wait()
-        self._check()
+        self._metadata = tuple(metadata)
 
     async def close(self) -> None:
         self._reading.cancel()

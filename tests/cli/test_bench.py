@@ -172,6 +172,19 @@ def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_pat
 
 @pytest.mark.long
 @pytest.mark.benchmark
+@pytest.mark.uncounted
+@pytest.mark.parametrize("case", ["overload", "stub-overload"])
+def test_each_multiple_of_the_capacity_gets_acknowledgements_and_alerts(tmp_path, case):
+    assert main(["bench", "--quick", "--only", case, "--out", str(tmp_path)]) == 0
+    _, *figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
+    assert len(figures) == 8
+    for batches, alerts in zip(figures[::2], figures[1::2], strict=True):
+        assert 0 < batches["operations"] <= batches["samples"]
+        assert alerts["value"] < devices.WAIT_S * 1000, "an alert did not come"
+
+
+@pytest.mark.long
+@pytest.mark.benchmark
 def test_each_answer_gets_a_proposal_of_the_embedded_grader(tmp_path):
     assert main(["bench", "--quick", "--only", "grading", "--out", str(tmp_path)]) == 0
     [figure] = json.loads((tmp_path / "bench.json").read_text())["figures"]
