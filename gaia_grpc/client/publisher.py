@@ -196,6 +196,7 @@ class MetricsPublisher:
         def stamp(outgoing: metrics_pb2.PublishMetricsRequest) -> None:
             for item, message in zip(batches, outgoing.batches, strict=True):
                 item.stamp(message)
+                outgoing.may_wait &= item.may_wait  # it may have been hurried between attempts
 
         self.calls_total += 1
         may_wait = all(item.may_wait for item in batches)

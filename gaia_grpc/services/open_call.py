@@ -6,8 +6,13 @@ import asyncio
 from collections.abc import Callable
 from typing import Any
 
-from gaia_grpc.errors import GaiaError
+from gaia_grpc.errors import GaiaError, OverloadedError
 from gaia_grpc.services.port.error_table import copy_error
+
+SHED = OverloadedError(
+    "the peer is overloaded and can't store this in time; nothing was applied", retry_after_ms=1_000
+)
+"""An outcome that is always the same, so that the flat path encodes it only once."""
 
 
 class OpenCall:
@@ -30,7 +35,8 @@ class OpenCall:
         if not self.has_ended:
             self.has_ended, self.on_leave = True, None
             # An exception that is raised in many tasks would collect the tracebacks of all.
-            self._on_end(self, copy_error(outcome) if isinstance(outcome, GaiaError) else outcome)
+            is_copied = isinstance(outcome, GaiaError) and outcome is not SHED
+            self._on_end(self, copy_error(outcome) if is_copied else outcome)
 
     def leave(self) -> None:
         self.has_ended = True
@@ -59,5 +65,5 @@ class AwaitedCall(OpenCall):
         finally:
             self.leave()
         if isinstance(outcome, Exception):
-            raise outcome
+            raise copy_error(SHED) if outcome is SHED else outcome
         return outcome

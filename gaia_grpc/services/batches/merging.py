@@ -22,7 +22,7 @@ from gaia.command.v1 import command_pb2
 from gaia_grpc.errors import GaiaError, OutcomeUnknownError
 from gaia_grpc.node.api import Applied
 from gaia_grpc.services.access.caller import clear_origin, mark
-from gaia_grpc.services.batches.single import Result, failed
+from gaia_grpc.services.batches.single import SHED_RESULT, SHED_WIRE, Result, failed
 from gaia_grpc.services.ingress import (
     Change,
     Ingress,
@@ -32,7 +32,7 @@ from gaia_grpc.services.ingress import (
     outcome_of,
 )
 from gaia_grpc.services.methods import Steps
-from gaia_grpc.services.open_call import OpenCall
+from gaia_grpc.services.open_call import SHED, OpenCall
 from gaia_grpc.services.port.calls import Calls
 from gaia_grpc.services.port.deadlines import Context, has_left, log_timeout_s
 from gaia_grpc.services.undelivered import caller_left, grants
@@ -364,6 +364,11 @@ class Group:
     def _report(self, member: _Member, outcome: Any) -> None:
         call, calls = member.call, self._merger.calls
         del self._members[member]
+        if outcome is SHED:
+            calls.release()
+            calls.ended[call.method].ended(SHED_WIRE.code.name, self._started_s)
+            self._answers.answer(call.call_id, SHED_RESULT)
+            return
         if isinstance(outcome, Exception):
             if isinstance(outcome, OutcomeUnknownError):
                 self._give_back(member)

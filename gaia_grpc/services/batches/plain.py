@@ -22,7 +22,7 @@ from gaia_grpc.common.credentials import HEADER
 from gaia_grpc.http2.types import PlainCall
 from gaia_grpc.services.access.caller import SCHOOL_KEY
 from gaia_grpc.services.batches.merging import MOST_CALLS, Group, Merger, SmallCall
-from gaia_grpc.services.batches.single import CallContext, Result
+from gaia_grpc.services.batches.single import SHED_RESULT, CallContext, Result
 from gaia_grpc.services.ingress import CLIENT_KEY
 from gaia_grpc.services.port.deadlines import Context
 from gaia_grpc.services.port.error_table import error_trailers
@@ -33,6 +33,7 @@ DEADLINE_STEP = 0.01
 """Merged calls have the shortest of their deadlines, which differ by at most this share."""
 _ORIGIN = frozenset((HEADER, SCHOOL_KEY, CLIENT_KEY))
 _CODES = {code.value[0]: code for code in grpc.StatusCode}
+_SHED_TRAILERS = error_trailers(SHED_RESULT.status_details)
 
 
 class PlainCalls:
@@ -116,8 +117,8 @@ class PlainCalls:
         if isinstance(result, bytes):
             call.answer(result, (leader,))
         else:
-            trailers = (*error_trailers(result.status_details), leader)
-            call.end_with(_CODES[result.code], result.message, trailers)
+            own = _SHED_TRAILERS if result is SHED_RESULT else error_trailers(result.status_details)
+            call.end_with(_CODES[result.code], result.message, (*own, leader))
 
     def go_alone(self, call: SmallCall, context: Context) -> None:
         if (own := self._close(call.call_id)) is not None:

@@ -12,9 +12,10 @@ from typing import Any, TypeAlias
 import grpc
 from gaia.batch.v1 import batch_pb2
 
+from gaia_grpc.services.open_call import SHED
 from gaia_grpc.services.port.calls import UnaryCall
 from gaia_grpc.services.port.deadlines import Context
-from gaia_grpc.services.port.error_table import CallFailed, WireError
+from gaia_grpc.services.port.error_table import CallFailed, WireError, row_of, to_wire
 
 Result: TypeAlias = bytes | batch_pb2.BatchedResult
 """A serialized response, or an error."""
@@ -57,6 +58,10 @@ def failed(wire: WireError) -> batch_pb2.BatchedResult:
     return batch_pb2.BatchedResult(
         code=wire.code.value[0], message=wire.message, status_details=wire.details
     )
+
+
+SHED_WIRE = to_wire(SHED, row_of(type(SHED)))
+SHED_RESULT = failed(SHED_WIRE)
 
 
 async def perform(

@@ -16,7 +16,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.common.channels import REQUIRE_LEADER
 from gaia_grpc.http2.duplex import Duplex
 from gaia_grpc.services.batches.merging import MOST_CALLS, Group, Merger, SmallCall, without_news
-from gaia_grpc.services.batches.single import CallContext, Result, failed, perform
+from gaia_grpc.services.batches.single import SHED_RESULT, CallContext, Result, failed, perform
 from gaia_grpc.services.port.answer_size import MAX_ANSWER_SIZE_BYTES
 from gaia_grpc.services.port.budget import SMALL_BYTES
 from gaia_grpc.services.port.calls import StreamCall, UnaryCall
@@ -30,6 +30,9 @@ CHUNK_BYTES = 64 << 10
 """The first chunk has only `SMALL_BYTES`, so that the client soon learns of the transfer."""
 CHUNKED_WRITE_TIMEOUT_S = 60.0
 """Flow control grants room in large steps, which are far apart on a slow line."""
+REFUSAL_DELAY_SHARE = 2 / 3
+"""For this share of its time, the refusal of a call that is shed on arrival may wait for the next
+message. A message of its own would cost as much as all the rest of the call."""
 WATCH_TASKS = "/gaia.task.v1.TaskService/WatchTasks"
 CANCELLED = batch_pb2.BatchedResult(code=grpc.StatusCode.CANCELLED.value[0], message="cancelled")
 
@@ -77,6 +80,10 @@ class CallStream:
         self._offset = 0
         self._cancellable: dict[int, asyncio.Task[None]] = {}
         self._waits: set[asyncio.Task[None]] = set()
+        self._arriving: Context | None = None
+        """That of the calls which are being started."""
+        self._refusal_timer: asyncio.TimerHandle | None = None
+        self._refusals_due_s = 0.0
         self._owes_heartbeat = True
         self._sends_chunks = self._is_paused = False
         self.duplex = Duplex(requests, self._take, self._give)
@@ -100,6 +107,7 @@ class CallStream:
     async def aclose(self) -> None:
         """Reads no more. Small writes that have begun go on."""
         self._context.close()
+        self._stop_refusal_timer()
         for task in self._cancellable.values():
             task.cancel()
         while self._large:
@@ -121,6 +129,7 @@ class CallStream:
     def _give(self) -> batch_pb2.StreamCallsResponse | None:
         if not (self._owes_heartbeat or self._answers or self._large):
             return None
+        self._stop_refusal_timer()
         message = self._take_answers()
         if self._owes_heartbeat:
             self._owes_heartbeat = False
@@ -190,6 +199,8 @@ class CallStream:
         if self._owed - len(self._waits) >= MAX_OWED:
             self._is_paused = True
             self.duplex.pause_reading()
+        if self._refusal_timer is not None and (message.hurry or self._is_paused):
+            self.duplex.flush_soon()
 
     def _start_calls(self, message: batch_pb2.StreamCallsRequest) -> None:
         """Merges neighbours of one kind, and so keeps the order."""
@@ -212,10 +223,27 @@ class CallStream:
                 last_kind = kind
         receipt = message.receipt if message.receipt.series else None
         for calls in groups:
-            context = CallContext(self._context, calls[0].timeout_ms)
+            context = self._arriving = CallContext(self._context, calls[0].timeout_ms)
             merger.perform(group := Group(merger, calls, receipt, context, self))
+            self._arriving = None
             if receipt is not None and group.proposes:
                 receipt = without_news(receipt)
+
+    def _delay_refusal(self, left_s: float | None) -> None:
+        delay_s = self._parts.merger.ingress.limits.max_metric_delay_ms / 1000
+        if left_s is not None:
+            delay_s = min(delay_s, REFUSAL_DELAY_SHARE * left_s)
+        loop = asyncio.get_running_loop()
+        due_s = loop.time() + delay_s
+        if self._refusal_timer is None or due_s < self._refusals_due_s:
+            self._stop_refusal_timer()
+            self._refusals_due_s = due_s
+            self._refusal_timer = loop.call_at(due_s, self.duplex.flush)
+
+    def _stop_refusal_timer(self) -> None:
+        if self._refusal_timer is not None:
+            self._refusal_timer.cancel()
+            self._refusal_timer = None
 
     # --- calls that end when their caller leaves
 
@@ -271,7 +299,9 @@ class CallStream:
             self.duplex.wake_writer()  # only that task counts the message in the budget
             return
         self._answers.append((call_id, result, None))
-        if len(self._answers) == self._owed - len(self._waits):
+        if result is SHED_RESULT and self._arriving is not None:
+            self._delay_refusal(self._arriving.time_remaining())
+        elif len(self._answers) == self._owed - len(self._waits):
             self.duplex.flush()
         else:
             self.duplex.flush_soon()

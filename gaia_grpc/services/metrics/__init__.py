@@ -4,6 +4,7 @@ service.py           the RPCs
 stream.py            one stream of batches
 backlog.py           the queue before the log, and who may pass whom
 pace.py              measures the load, and derives how long ordinary metrics wait
+overload.py          decides whether more metrics arrive than the peer has CPU time for
 waiting.py           delays responses to such metrics; ends their waits early
 gate.py              limits how many metrics a peer holds; says when to retry
 publishing.py        packs batches of many callers into log entries

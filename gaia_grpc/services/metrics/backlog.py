@@ -13,8 +13,8 @@ A command may be lost, or its entry may leave batches. So its subjects are reser
 from __future__ import annotations
 
 from collections import OrderedDict
-from collections.abc import Hashable, Iterable
-from itertools import count
+from collections.abc import Collection, Hashable, Iterable
+from itertools import count, islice
 from typing import Generic, Protocol, TypeVar
 
 from gaia.metrics.v1 import metrics_pb2
@@ -77,9 +77,13 @@ class Backlog(Generic[Call]):
         return self._urgent.calls
 
     @property
-    def patient(self) -> Iterable[Call]:
+    def patient(self) -> Collection[Call]:
         """The calls that may wait."""
         return self._patient.calls
+
+    def patient_of(self, subject: str, limit: int) -> list[Call]:
+        """Returns a subject's first calls that may wait, in their order."""
+        return list(islice(self._patient.by_subject.get(subject, ()), limit))
 
     def add(self, call: Call, *, may_wait: bool) -> None:
         if may_wait or self._patient.calls:

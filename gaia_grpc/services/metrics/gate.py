@@ -11,6 +11,7 @@ and times belong to this peer alone and are not replicated.
 from __future__ import annotations
 
 import asyncio
+import math
 import time
 from collections import Counter, deque
 from collections.abc import Callable
@@ -18,6 +19,7 @@ from dataclasses import dataclass
 
 from gaia_grpc.config import LimitsConfig
 from gaia_grpc.errors import OverloadedError
+from gaia_grpc.services.metrics.overload import Overload
 from gaia_grpc.services.metrics.pace import Pace
 
 SHARE_OF_A_SOURCE = 4
@@ -26,6 +28,10 @@ SHARE_OF_STREAMS = 2
 """All streams together may use half of the room, since streams wait for room and calls don't."""
 URGENT_SHARE = 0.125
 """Calls that may wait leave this share of the room, or their backlog would keep urgent ones out."""
+MAX_WAIT_SHARE, MAX_RUN_WAIT_SHARE = 0.4, 0.6
+"""The share of a call's time that the mean wait may take under overload. The second is for a
+source that already waits, since its batches are stored together and cost less."""
+MAX_OVERLAPPING = 10_000
 PRESSURE_BEGINS = 0.5
 PRESSURE_ENDS = 0.25
 """Used shares of the room. Between the two the pressure stays as it was."""
@@ -34,7 +40,7 @@ LONGEST_RETRY_MS = 5_000
 UNKNOWN_RETRY_MS = 200
 """Retry time until the first acknowledgement."""
 RATE_INTERVAL_S = 0.050
-RATE_WEIGHT = 0.2
+RATE_MEMORY_S = 1.0
 STALLED_AFTER_S = 1.0
 """After this time without an acknowledgement the old rate is no longer used."""
 
@@ -64,6 +70,13 @@ class IngestStats:
     refused: int = 0
     """Metrics of calls that got a retry time."""
     refused_calls: int = 0
+    shed_on_arrival: int = 0
+    shed_from_backlog: int = 0
+    """Both count refused calls that an overloaded peer could not have stored in time."""
+
+    def count_refusal(self, metrics: int) -> None:
+        self.refused += metrics
+        self.refused_calls += 1
 
 
 class DrainRate:
@@ -104,8 +117,10 @@ class DrainRate:
     def _take(self, now_s: float) -> None:
         if self._since_s is None or not self._count:
             return
-        rate = self._count / max(now_s - self._since_s, 1e-3)
-        self._rate = rate if not self._rate else self._rate + RATE_WEIGHT * (rate - self._rate)
+        passed_s = max(now_s - self._since_s, 1e-3)
+        # By time, since acknowledgements come in bursts, and short intervals would count too much.
+        weight = -math.expm1(-passed_s / RATE_MEMORY_S) if self._rate else 1.0
+        self._rate += weight * (self._count / passed_s - self._rate)
 
 
 class MetricGate:
@@ -120,9 +135,12 @@ class MetricGate:
         self.stats = IngestStats()
         self.rate = DrainRate(now_s)
         self.pace = Pace(limits.max_metric_delay_ms / 1000, now_s)
+        self.overload = Overload(self.pace, now_s)
         self._now_s = now_s
         self._streamed = 0
         self._of_source: Counter[str] = Counter()
+        self._overlapping: set[str] = set()
+        """Sources that had several calls here since the gate was last empty."""
         self._waiting: deque[tuple[asyncio.Future[None], Hold]] = deque()
         self._promised_s = 0.0
         """Future room is promised to rejected calls up to this time."""
@@ -135,6 +153,19 @@ class MetricGate:
         self._pressure = filled >= (PRESSURE_ENDS if self._pressure else PRESSURE_BEGINS)
         return self._pressure
 
+    def waits_for_responses(self, source_id: str) -> bool:
+        """Notes a new call; returns False once a source has sent one while another was held."""
+        if source_id in self._of_source:
+            if len(self._overlapping) >= MAX_OVERLAPPING:
+                self._overlapping.clear()
+            self._overlapping.add(source_id)
+        return source_id not in self._overlapping
+
+    def drains_in_time(self, source_id: str, timeout_s: float) -> bool:
+        """Returns whether a call behind all that is held can expect to meet its deadline."""
+        share = MAX_RUN_WAIT_SHARE if source_id in self._of_source else MAX_WAIT_SHARE
+        return self.metrics <= self.rate.per_second() * share * timeout_s
+
     def admit(
         self, source_id: str, metrics: int, size_bytes: int, *, may_wait: bool = False
     ) -> Hold:
@@ -142,8 +173,7 @@ class MetricGate:
         hold = self._hold(source_id, metrics, size_bytes, streamed=False)
         missing = self._missing(hold, URGENT_SHARE * self.max_metrics if may_wait else 0)
         if missing > 0:
-            self.stats.refused += metrics
-            self.stats.refused_calls += 1
+            self.stats.count_refusal(metrics)
             raise OverloadedError(
                 f"{self.metrics} metrics are waiting at this peer",
                 retry_after_ms=self._retry_after_ms(hold, missing),
@@ -190,6 +220,7 @@ class MetricGate:
             self._waiting.popleft()
         if not self.metrics:
             self.rate.idle()
+            self._overlapping.clear()
 
     def _hold(self, source_id: str, metrics: int, size_bytes: int, *, streamed: bool) -> Hold:
         """Counts more than a source's share as that share; otherwise it would never be admitted."""

@@ -6,6 +6,9 @@ At most `max_metrics_in_log` metrics are proposed at once. So another command wa
 than that many in the log, however many metrics wait here.
 
 An entry whose work is done leaves its last batches (state/base/work.py). They wait again.
+
+An overloaded peer (overload.py) sheds ordinary calls that would miss their deadline: on arrival if
+it can tell, and otherwise before it packs them.
 """
 
 from __future__ import annotations
@@ -13,7 +16,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
@@ -22,11 +25,14 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
 from gaia_grpc.services.access.caller import CALLER, Origin, origin
+from gaia_grpc.services.access.rates import sender_of
 from gaia_grpc.services.access.rights import OPERATOR
 from gaia_grpc.services.ingress import Ingress, Outcome, propose
 from gaia_grpc.services.metrics.backlog import Backlog, subjects_of
-from gaia_grpc.services.metrics.gate import Hold, MetricGate
+from gaia_grpc.services.metrics.gate import URGENT_SHARE, Hold, MetricGate
+from gaia_grpc.services.metrics.pace import MAX_LINGER_S
 from gaia_grpc.services.metrics.waiting import Wait, Waits
+from gaia_grpc.services.open_call import SHED
 from gaia_grpc.services.settings_cache import SettingsCache
 from gaia_grpc.state.base.commands import OMISSIONS_LEVEL
 from gaia_grpc.state.windows.packing import MAX_TIME_MS, Packing, pack_batch
@@ -42,6 +48,10 @@ MAX_COMMANDS_IN_LOG = 4
 PATIENT_BATCHES = 80
 """Calls that may wait have one command at a time, which takes no further call after so many
 batches. A larger one would cost less, but urgent calls would wait longer while it is applied."""
+MAX_RUN_CALLS = 8
+"""So many calls of one source share its turn."""
+MIN_COMMITS_LEFT = 1.5
+"""An overloaded peer sheds an ordinary call that has less time than so many commits take."""
 MIN_COUNTED_WAIT_S = 0.02
 PACK_SLICE_NS = 2_000_000
 """Packing pauses after this time, since peers wait for heartbeats."""
@@ -64,6 +74,7 @@ class Submission:
     """The batches of one caller; `finish` gets their results, or an error."""
 
     batches: Sequence[metrics_pb2.MetricBatch]
+    arrived_s: float
     deadline_s: float
     finish: Finish
     origin: Origin
@@ -176,7 +187,8 @@ class Publisher:
         self._max_in_log = ingress.limits.max_metrics_in_log
         self._backlog: Backlog[Submission] = Backlog()
         # Delayed calls count as running, and must leave room for others.
-        self._waits = Waits(gate.pace, ingress.limits.max_concurrent_calls // 2, self._make_urgent)
+        self._waits = Waits(gate, ingress.limits.max_concurrent_calls // 2, self._make_urgent)
+        self._max_waits = (1 - URGENT_SHARE) * ingress.limits.max_concurrent_calls
         self._may_wait = True
         self._linger: asyncio.TimerHandle | None = None
         """Runs from a round of patient calls to the earliest time for the next one."""
@@ -186,6 +198,28 @@ class Publisher:
         self._is_woken = False
         self._is_patient_first = False
         """Set if they found the log full. Otherwise urgent calls could keep them out for ever."""
+
+    def shed(
+        self, batches: Sequence[metrics_pb2.MetricBatch], timeout_s: float, *, can_hurry: bool
+    ) -> bool:
+        """Returns whether an overloaded peer refuses a new ordinary call, and counts it if so."""
+        gate, source_id = self.gate, sender_of(batches[0])
+        # The SDK slows down while its call waits, and can hurry that call, but not a refused one.
+        slows_down = can_hurry and gate.waits_for_responses(source_id)
+        # Without enough calls for a command, the rate would fall, and still more would be shed.
+        is_needed = len(self._backlog.patient) < PATIENT_BATCHES
+        if (
+            self._can_commit_in(timeout_s)
+            and len(self._waits) < self._max_waits
+            and (slows_down or is_needed or gate.drains_in_time(source_id, timeout_s))
+        ):
+            return False
+        gate.stats.shed_on_arrival += 1
+        gate.stats.count_refusal(sum([len(batch.metrics) for batch in batches]))
+        return True
+
+    def _can_commit_in(self, left_s: float) -> bool:
+        return left_s >= MIN_COMMITS_LEFT * self.gate.overload.commit_s
 
     def submit(
         self,
@@ -209,9 +243,9 @@ class Publisher:
             is_stored = isinstance(outcome, Published)
             self._waits.respond(submission, partial(finish, outcome), is_stored=is_stored)
 
-        deadline_s = time.monotonic() + timeout_s
+        now_s, subjects = time.monotonic(), subjects_of(batches)
         since_s = None if wait is None else wait.since_s
-        submission = Submission(batches, deadline_s, end, origin(), subjects_of(batches), since_s)
+        submission = Submission(batches, now_s, now_s + timeout_s, end, origin(), subjects, since_s)
         if (caller := CALLER.get()) is not None and caller.role != OPERATOR:
             submission.max_sources = self._ingress.limits.max_sources_per_principal
         expiries.add(submission, timeout_s, submission.expire)
@@ -290,14 +324,18 @@ class Publisher:
         self._in_log += gathered.metrics
         self._commands[task := loop.create_task(self._send(gathered))] = gathered
         task.add_done_callback(self._sent)
-        if is_patient and not gathered.full and (linger_s := self.gate.pace.linger_s):
+        # Under overload, calls without `may_wait` are here too, and their senders may be waiting.
+        may_linger = is_patient and not gathered.full and not self.gate.overload.is_active
+        if may_linger and (linger_s := self.gate.pace.linger_s):
             self._linger = loop.call_later(linger_s, self._end_linger)
 
     async def _gather(self, gathered: Gathered) -> None:
         """Fills a command with the batches that may go, in the order of their calls."""
         backlog, slice_end_ns = self._backlog, time.perf_counter_ns() + PACK_SLICE_NS
-        for submission in list(backlog.patient if gathered.is_patient else backlog.urgent):
-            gathered.full |= gathered.is_patient and len(gathered.parts) >= PATIENT_BATCHES
+        # Each pause would last a long iteration of the loop, and urgent calls would wait for all.
+        may_pause = not self.gate.overload.is_active
+        calls = self._patient_calls(gathered) if gathered.is_patient else list(backlog.urgent)
+        for submission in calls:
             if gathered.full:
                 break
             if submission.is_done or not backlog.may_go(submission, gathered):
@@ -307,7 +345,7 @@ class Publisher:
                 if not gathered.take(submission, submission.packed[0]):
                     break
                 submission.packed.popleft()
-                if time.perf_counter_ns() >= slice_end_ns:
+                if may_pause and time.perf_counter_ns() >= slice_end_ns:
                     await asyncio.sleep(0)
                     slice_end_ns = time.perf_counter_ns() + PACK_SLICE_NS
             if len(gathered.parts) > before:
@@ -316,6 +354,37 @@ class Publisher:
                 backlog.discard(submission)
             elif gathered.full and not before:
                 backlog.let_others_go_first(submission)  # it has filled a command alone
+
+    def _patient_calls(self, gathered: Gathered) -> Iterator[Submission]:
+        """Yields the calls that may wait, each followed by the later ones of its source.
+
+        A sender that does not wait for responses has several here. As neighbours, their batches
+        are applied as one (state/metrics/runs.py), and their responses share a message.
+        """
+        backlog = self._backlog
+        is_overloaded, now_s = self.gate.overload.is_active, time.monotonic()
+        for first in list(backlog.patient):
+            if len(gathered.parts) >= PATIENT_BATCHES:
+                gathered.full = True
+                return
+            if first not in backlog.patient:
+                continue
+            if is_overloaded and not (
+                first.next_batch or self._can_commit_in(first.deadline_s - now_s)
+            ):
+                self.gate.stats.shed_from_backlog += 1
+                self.gate.stats.count_refusal(sum([len(each.metrics) for each in first.batches]))
+                first.end(SHED)
+                continue
+            before = len(gathered.parts)
+            yield first
+            if len(gathered.parts) == before:
+                continue
+            for later in backlog.patient_of(first.batches[-1].source_id, MAX_RUN_CALLS - 1):
+                if later is not first:
+                    self._waits.skip_delay(first)
+                    self._waits.skip_delay(later)
+                    yield later
 
     def _pack(self, submission: Submission) -> bool:
         """Packs the next batch. If it is invalid, fails the submission and returns False."""
@@ -358,8 +427,10 @@ class Publisher:
         body = command_pb2.PublishMetrics(batches=[packed.packing.batch for _, packed in parts])
         command = command_pb2.Command(publish_metrics=body).SerializeToString()
         try:
-            timeout_s = max(deadline_s - time.monotonic(), 0.001)
-            outcome = await propose(self._ingress.log, command, timeout_s)
+            begin_s = time.monotonic()
+            outcome = await propose(self._ingress.log, command, max(deadline_s - begin_s, 0.001))
+            due_s = submissions[0].arrived_s + (MAX_LINGER_S if gathered.is_patient else 0)
+            self.gate.overload.note_command(max(begin_s - due_s, 0), time.monotonic() - begin_s)
             self._settle(gathered, outcome)
         except Exception as error:  # for every caller; the interceptor maps it
             for submission in submissions:

@@ -12,7 +12,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.services.ingress import CLIENT_KEY
-from gaia_grpc.services.metrics.pace import Pace
+from gaia_grpc.services.metrics.gate import MetricGate
 from gaia_grpc.services.port.deadlines import Context
 from gaia_grpc.services.port.metadata import find_text
 
@@ -23,6 +23,9 @@ RELEASE_EVERY_S = 0.125
 """Delayed responses leave together, since a thread that is woken for each one costs more."""
 MAX_DELAYED_BATCHES = 8
 """A call with more already saves enough calls, and a delay would fill its sender's buffers."""
+MAX_JUDGED_BYTES = 16 << 10
+URGENT_TYPES = frozenset({"error", "hesitation", "help"})
+"""Those that the SDKs send at once."""
 
 Call = TypeVar("Call", bound=Hashable)
 
@@ -34,6 +37,7 @@ class Wait:
     """After this time the call is urgent, or gets its delayed response."""
     may_delay: bool
     since_s: float
+    is_browser: bool = False
     respond: Callable[[], object] | None = None
     """Set while the response is delayed."""
 
@@ -43,21 +47,36 @@ def connection_of(context: Context) -> str:
     return f"{context.peer()} {find_text(context.invocation_metadata(), CLIENT_KEY)}"
 
 
+def is_ordinary(request: metrics_pb2.PublishMetricsRequest, *, can_hurry: bool) -> bool:
+    """Returns whether an overloaded peer lets others pass this call, and may shed it.
+
+    Few plain stubs set `may_wait`, so their small calls are judged by their types. The web server
+    slows its browsers down itself.
+    """
+    if request.sender_id:
+        return False
+    if request.may_wait or can_hurry or request.ByteSize() > MAX_JUDGED_BYTES:
+        return request.may_wait
+    types = [each.metric_type for batch in request.batches[:] for each in batch.metrics[:]]
+    return URGENT_TYPES.isdisjoint(types)
+
+
 def wait_of(
     request: metrics_pb2.PublishMetricsRequest,
     connection: str,
     timeout_s: float,
     *,
     can_hurry: bool,
+    must_wait: bool,
 ) -> Wait | None:
     """Returns None for an urgent call. `can_hurry` says whether its sender can end a wait."""
-    if not request.may_wait or timeout_s < MIN_TIMEOUT_S:
+    if not must_wait and (not request.may_wait or timeout_s < MIN_TIMEOUT_S):
         return None
     now_s = time.monotonic()
     if request.sender_id:
         # A browser can't hurry its call when its student asks for help, so it joins no backlog.
         # All such waits end at the same moments, and still share a round.
-        return Wait(connection, BROWSER_S - now_s % BROWSER_S, False, now_s)
+        return Wait(connection, BROWSER_S - now_s % BROWSER_S, False, now_s, is_browser=True)
     may_delay = can_hurry and len(request.batches) <= MAX_DELAYED_BATCHES
     return Wait(connection, timeout_s / 2, may_delay, now_s)
 
@@ -65,8 +84,11 @@ def wait_of(
 class Waits(Generic[Call]):
     """The calls of one peer that may wait, from their arrival to their response."""
 
-    def __init__(self, pace: Pace, max_delayed: int, make_urgent: Callable[[Call], object]) -> None:
-        self._pace = pace
+    def __init__(
+        self, gate: MetricGate, max_delayed: int, make_urgent: Callable[[Call], object]
+    ) -> None:
+        self._pace = gate.pace
+        self._overload = gate.overload
         self._max_delayed = max_delayed
         self._make_urgent = make_urgent
         self._waits: dict[Call, Wait] = {}
@@ -79,7 +101,8 @@ class Waits(Generic[Call]):
     def add(self, call: Call, wait: Wait) -> None:
         self._waits[call] = wait
         self._by_connection.setdefault(wait.connection, {})[call] = None
-        self._expiries.add(call, wait.max_s, partial(self._end, call))
+        if self._may_become_urgent(wait):
+            self._expiries.add(call, wait.max_s, partial(self._expire, call))
         if wait.may_delay:
             self._pace.count_call()
 
@@ -102,6 +125,18 @@ class Waits(Generic[Call]):
         """Ends the waits of a connection, or all."""
         calls = self._waits if connection is None else self._by_connection.get(connection, {})
         for call in list(calls):
+            self._end(call)
+
+    def skip_delay(self, call: Call) -> None:
+        if (wait := self._waits.get(call)) is not None:
+            wait.may_delay = False
+
+    def _may_become_urgent(self, wait: Wait) -> bool:
+        """Under overload every call would, and a request for help would wait behind them all."""
+        return wait.is_browser or not self._overload.is_active
+
+    def _expire(self, call: Call) -> None:
+        if self._may_become_urgent(self._waits[call]):
             self._end(call)
 
     def _end(self, call: Call) -> None:

@@ -242,6 +242,13 @@ def _of_student_metrics(gate: MetricGate) -> Iterator[Metric]:
         },
     )
     yield _gauge("gaia_student_metrics_waiting", "Metrics not acknowledged yet", gate.metrics)
+    text = "1 while more metrics arrive than the peer has CPU time for"
+    yield _gauge("gaia_student_metrics_overloaded", text, gate.overload.is_active)
+    text = "Calls that were refused because they would have missed their deadline"
+    yield _by_label(
+        CounterMetricFamily("gaia_student_metrics_shed_calls", text, labels=["stage"]),
+        {"arrival": stats.shed_on_arrival, "backlog": stats.shed_from_backlog},
+    )
     pace = gate.pace
     yield _gauge("gaia_event_loop_load", "Share of time in which the peer wants a core", pace.load)
     yield _gauge(

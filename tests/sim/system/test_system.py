@@ -69,6 +69,17 @@ def test_a_waiting_claim_leaves_a_silently_dead_connection():
     )
 
 
+@pytest.mark.parametrize(("slowdown", "is_shed"), [(60, True), (1, False)])
+def test_a_lack_of_cpu_time_sheds_metrics_but_a_slow_disk_or_an_election_does_not(
+    slowdown, is_shed
+):
+    plan = {"sync_s": 0.3, "slow_disks": 3, "slowdown": slowdown, "has_balancer": False}
+    counts = simulate(1, users=["timers"], faults=["freeze"], seconds=8, **plan)
+    assert ("shed keypress" in counts) == is_shed
+    assert "stored help" in counts
+    assert "shed help" not in counts
+
+
 @pytest.mark.timeout(900)
 def test_fixed_seeds_find_no_fault():
     """The last of them lasts 21 minutes."""

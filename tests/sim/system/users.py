@@ -14,6 +14,7 @@ from tests.chaos.workload import Consumer, Producer, SettingClients, TaskRegiste
 from tests.sim.system.kernel import KERNEL
 from tests.sim.system.lock_users import SdkLocks, StubLocks
 from tests.sim.system.task_users import StubTasks, two_schools
+from tests.sim.system.timer_users import timers
 from tests.sim.system.world import SCHOOLS, until
 
 BUSY_S = 30
@@ -111,5 +112,6 @@ USERS = {
     "registers": (0.1, _recorded("register", TaskRegisters, SettingClients, SettingClients)),
     "metrics": (0.15, _recorded("metrics", Source, Listener)),
     "merged_calls": (0.1, _recorded("merged", SdkCallers)),
+    "timers": (0, timers),
 }
 """The chance of each, and the function that adds it to a world."""

@@ -241,10 +241,11 @@ class PublishMetricsRequest(_message.Message):
     SENDER_ID_FIELD_NUMBER: _builtins.int
     may_wait: _builtins.bool
     """Nobody is waiting for these metrics. A busy peer then holds them for up to 250 ms, so that many
-    devices share one write to the log; an overloaded peer for up to half of the call's time. That wait
+    devices share one write to the log; a peer that has fallen behind holds them longer. That wait
     is added to sent_at_ms. On StreamCalls, a peer that is short of CPU time also delays the response
     by up to 3 s, or until `hurry`. Leave it unset for errors and requests for help, which pass the
-    metrics of other students.
+    metrics of other students. An overloaded peer refuses such a call with RESOURCE_EXHAUSTED if it
+    would miss its deadline. It treats a small unary call without error, hesitation or help alike.
     """
     sender_id: _builtins.str
     """For a program that forwards the batches of others, as `gaia web` does: whose they are. The

@@ -1,0 +1,45 @@
+"""Decides whether more metrics arrive than the peer has CPU time for.
+
+Long waits alone don't show that: behind a slow disk the event loop is idle, and after an election
+they end at once. Nor does a busy loop alone, since callers that wait for each response fill it too.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+
+from gaia_grpc.services.metrics.pace import Pace
+
+MIN_LOAD = 0.8
+LONG_WAIT_S = 0.2
+BEGINS_AFTER_S = 1.0
+ENDS_AFTER_S = 3.0
+COMMIT_WEIGHT = 0.2
+
+
+class Overload:
+    """Lasts while the event loop is busy, and commands keep ending whose calls have waited long."""
+
+    def __init__(self, pace: Pace, now_s: Callable[[], float]) -> None:
+        self.commit_s = 0.0
+        """The usual time from proposing a command to its result."""
+        self._pace = pace
+        self._now_s = now_s
+        self._first_s = self._last_s = -math.inf
+        """The ends of the first and the last command in a series with long waits."""
+
+    @property
+    def is_active(self) -> bool:
+        if self._now_s() - self._last_s >= ENDS_AFTER_S:
+            return False
+        return self._last_s - self._first_s >= BEGINS_AFTER_S and self._pace.load >= MIN_LOAD
+
+    def note_command(self, queued_s: float, commit_s: float) -> None:
+        """Takes the time for which an applied command's calls waited for it, and its own time."""
+        self.commit_s += COMMIT_WEIGHT * (commit_s - self.commit_s)
+        if queued_s + commit_s >= LONG_WAIT_S and self._pace.load >= MIN_LOAD:
+            now_s = self._now_s()
+            if now_s - self._last_s >= ENDS_AFTER_S:
+                self._first_s = now_s
+            self._last_s = now_s
