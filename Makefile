@@ -50,7 +50,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 export GRPC_VERBOSITY ?= NONE
 
 .PHONY: help setup setup-run setup-quick setup-scenarios js-tools js proto proto-check proto-image \
-        reference demo up pytest test check format suite gates race coverage long bench sim chaos \
+        reference demo example up pytest test check format suite gates race coverage long bench sim chaos \
         soak fuzz mutants fit fit-grader evaluate evaluation-tools report screenshots llama clean
 
 help: ## show this list
@@ -113,6 +113,9 @@ js: js-tools ## build the JavaScript SDK that `gaia web` serves from js/src/
 
 demo: $(SETUP_TO_RUN) ## see it work: a simulated class on three real peers (ARGS=...)
 	@$(PY) -m gaia_grpc demo $(ARGS)
+
+example: setup ## start the FastAPI example of typed tasks, with a cluster and a worker (ARGS=PORT)
+	@$(PY) examples/essays/start.py $(ARGS)
 
 up: $(SETUP_TO_RUN) ## start a cluster on this machine; Ctrl-C stops it (ARGS=...)
 	@$(PY) -m gaia_grpc up $(ARGS)

@@ -5,11 +5,12 @@ from __future__ import annotations
 import asyncio
 import tempfile
 import time
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from gaia.answer.v1 import answer_pb2
 
+from gaia_grpc.app import App
 from gaia_grpc.benchmarks.bed import Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile, repeat_until
 from gaia_grpc.classroom.papers import TOPICS, write_papers
@@ -29,6 +30,11 @@ ANSWERS_PER_S = 10
 ANSWERS = 300
 MARKS = 60
 """A grader gets no more of the teacher's marks."""
+
+
+@dataclass
+class _Essay:
+    text: str
 
 
 @dataclass(slots=True)
@@ -90,11 +96,7 @@ async def _measure_workers(bed: Bed, count: int) -> list[Figure]:
             guide=1_000.0,
             higher_is_better=True,
             samples=len(run.cycles),
-            operations=cost.operations,
-            peer_cpu_us=cost.peer_cpu_us,
-            client_cpu_us=cost.client_cpu_us,
-            log_bytes=cost.log_bytes,
-            peak_peer_mb=cost.peak_peer_mb,
+            **asdict(cost),
         ),
         Figure.of_durations(
             f"claim, p99, {named}",
@@ -128,16 +130,28 @@ async def _work(bed: Bed, run: _Run, session_id: str, task_type: str) -> None:
 
 async def real_worker(bed: Bed) -> list[Figure]:
     """Measures the SDK's `Worker`, with its session and heartbeats, on a full queue."""
-    task_type = bed.name("backlog")
-    count = bed.scaled(BACKLOG)
+    return [await _drain(bed, is_typed=False), await _drain(bed, is_typed=True)]
+
+
+async def _drain(bed: Bed, *, is_typed: bool) -> Figure:
+    task_type, count, app = bed.name("backlog"), bed.scaled(BACKLOG), App()
+
+    @app.task(task_type)
+    async def echo(essay: _Essay) -> _Essay:
+        return essay
+
+    async def answer(job: Job) -> bytes:
+        return job.payload
+
+    spec = echo.spec(_Essay(PAYLOAD.decode()))
     for first in range(0, count, 500):
-        await bed.client.tasks.enqueue_batch([task_type] * min(500, count - first))
+        await bed.client.tasks.enqueue_batch([spec] * min(500, count - first))
     worker = Worker(bed.client, name=bed.name("worker"), concurrency=SLOTS)
     took_s = 0.0
-
-    @worker.task(task_type)
-    async def answer(job: Job) -> bytes:
-        return b"done"
+    if is_typed:
+        await app.register(worker)
+    else:
+        worker.task(task_type)(answer)
 
     async def work() -> int:
         nonlocal took_s
@@ -151,22 +165,16 @@ async def real_worker(bed: Bed) -> list[Figure]:
         return worker.counters.completed
 
     cost = await bed.cost(work)
-    return [
-        Figure(
-            "tasks a second through a `Worker`",
-            worker.counters.completed / took_s,
-            "/s",
-            f"3 peers, fsync; {SLOTS} slots, a handler that returns at once, tasks added before",
-            guide=1_000.0,
-            higher_is_better=True,
-            samples=worker.counters.completed,
-            operations=cost.operations,
-            peer_cpu_us=cost.peer_cpu_us,
-            client_cpu_us=cost.client_cpu_us,
-            log_bytes=cost.log_bytes,
-            peak_peer_mb=cost.peak_peer_mb,
-        )
-    ]
+    return Figure(
+        f"{'typed ' * is_typed}tasks a second through a `Worker`",
+        worker.counters.completed / took_s,
+        "/s",
+        f"3 peers, fsync; {SLOTS} slots, a handler that returns at once, tasks added before",
+        guide=1_000.0,
+        higher_is_better=True,
+        samples=worker.counters.completed,
+        **asdict(cost),
+    )
 
 
 async def grading(bed: Bed) -> list[Figure]:

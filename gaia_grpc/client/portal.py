@@ -16,6 +16,7 @@ from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar
 
 from gaia_grpc.client.process.home import is_forked, require_process
 from gaia_grpc.client.process.systems import result_of
+from gaia_grpc.common import event_loop
 from gaia_grpc.errors import FailedPreconditionError, GaiaError, UnavailableError
 
 P = ParamSpec("P")
@@ -135,7 +136,7 @@ class Portal:
 def _handle_loop_error(loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
     """Ignores `BlockingIOError`: if two loops use gRPC, one may take the wake-up of the other."""
     if not isinstance(context.get("exception"), BlockingIOError):
-        loop.default_exception_handler(context)
+        event_loop.report_error(loop, context)
 
 
 class Facade(Generic[Inner]):

@@ -30,11 +30,11 @@ def new_event_loop() -> asyncio.AbstractEventLoop:
         loop = asyncio.new_event_loop()
     else:
         loop = uvloop.new_event_loop()
-    loop.set_exception_handler(_report_error)
+    loop.set_exception_handler(report_error)
     return loop
 
 
-def _report_error(loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
+def report_error(loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
     """A command may run several loops in turn. Nobody waits for the calls of a closed one."""
     is_late = str(context.get("exception")) == "Event loop is closed"
     if not (is_late and HANDLER in context.get("message", "")):

@@ -182,8 +182,9 @@ async def call(essay: Essay) -> str:
 
 
 @pytest.mark.slow
-def test_mypy_finds_each_mistake(tmp_path):
-    command = [sys.executable, "-m", "mypy", f"--cache-dir={tmp_path}", "--config-file="]
+def test_mypy_finds_each_mistake():
+    pytest.importorskip("mypy")
+    command = [sys.executable, "-m", "mypy", "--cache-dir=.cache/mypy-mistakes", "--config-file="]
     command += ["--follow-imports=silent", "-c", MISTAKES]
     done = subprocess.run(command, capture_output=True, text=True, cwd=Path(__file__).parents[2])
     wrong = {str(at) for at, line in enumerate(MISTAKES.split("\n"), 1) if "# wrong" in line}

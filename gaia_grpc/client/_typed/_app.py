@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import replace
 from typing import Any, Protocol, overload
@@ -62,6 +63,7 @@ class App:
 
     async def register(self, worker: Worker) -> None:
         """Makes the worker serve the app's tasks, and puts its schedules."""
+        self._caller.shared = worker._client, asyncio.get_running_loop()
         for name, (task, timeout) in self._tasks.items():
             worker.task(name, timeout=timeout)(task._handler)
             worker._handlers[name] = replace(worker._handlers[name], is_free=task._is_flow)

@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
 from gaia_grpc.client.client import Client
-from gaia_grpc.client.jobs import _running_loop, current
+from gaia_grpc.client.jobs import _running_loop
 from gaia_grpc.client.portal import Portal
 from gaia_grpc.client.process.home import is_forked, require_process
 from gaia_grpc.client.process.systems import result_of
@@ -21,13 +21,14 @@ class Caller:
     def __init__(self, connect: Callable[[], Client]) -> None:
         self._connect = connect
         self._own: tuple[Client, Portal] | None = None
+        self.shared: tuple[Client, asyncio.AbstractEventLoop] | None = None
+        """Those of the worker that serves the app."""
         self._lock = threading.Lock()
 
     def _home(self) -> tuple[Client, asyncio.AbstractEventLoop]:
-        """A handler uses the client of its worker."""
         require_process()
-        if (job := current.get(None)) is not None and job._claim._client is not None:
-            return job._claim._client, job._claim.loop
+        if self.shared and not (self.shared[0].connection._closed or self.shared[1].is_closed()):
+            return self.shared
         with self._lock:
             client, portal = self._own = self._own or (self._connect(), Portal())
         return client, portal.loop

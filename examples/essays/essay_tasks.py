@@ -1,0 +1,64 @@
+"""The tasks. The web app imports them to enqueue, and `gaia worker essay_tasks:app` runs them."""
+
+import asyncio
+
+from pydantic import BaseModel
+
+from gaia_grpc.app import App, step
+from gaia_grpc.client import Fail, current_job
+
+app = App()
+
+
+class Essay(BaseModel):
+    student: str
+    text: str
+
+
+class Mark(BaseModel):
+    points: int
+    feedback: str
+
+
+class Summary(BaseModel):
+    points: dict[str, int]
+    unmarked: list[str]
+
+
+async def ask_model(question: str, text: str) -> str:
+    """Stands in for a paid language model."""
+    await asyncio.sleep(0.1)
+    current_job().use(cost=0.002)
+    if question == "points":
+        return str(min(len(text.split()), 10))
+    return "You give a reason. Well done!" if "because" in text else "Say why that is so."
+
+
+async def stream_feedback(notes: str) -> None:
+    """Stands in for a model that sends its response word by word."""
+    for word in notes.split(" "):
+        await asyncio.sleep(0.03)
+        current_job().write(f"{word} ")
+    current_job().write("\n")
+
+
+@app.task("grade-essay")
+async def grade(essay: Essay) -> Mark:
+    if not essay.text.strip():
+        raise Fail("the essay is empty")
+    points = await step("points", ask_model, "points", essay.text)
+    feedback = await step("feedback", ask_model, "feedback", essay.text)
+    return Mark(points=int(points), feedback=feedback)
+
+
+@app.flow("grade-class")
+async def grade_class(essays: list[Essay]) -> Summary:
+    marks = await grade.map("marks", essays)
+    summary = Summary(points={}, unmarked=[])
+    for index, (essay, mark) in enumerate(zip(essays, marks, strict=True)):
+        if isinstance(mark, Mark):
+            summary.points[essay.student] = mark.points
+            await step(f"feedback-{index}", stream_feedback, f"{essay.student}: {mark.feedback}")
+        else:
+            summary.unmarked.append(essay.student)
+    return summary

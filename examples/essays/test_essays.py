@@ -1,0 +1,32 @@
+"""Unit tests, without a cluster: `pytest examples/essays`."""
+
+import asyncio
+
+import essay_tasks
+import pytest
+from essay_tasks import Essay, Summary, grade, grade_class
+
+ESSAY = Essay(student="s1", text="Ice floats because it is light.")
+
+
+def test_an_empty_essay_does_not_fail_its_class():
+    store = {}
+    summary = asyncio.run(grade_class.local([ESSAY, Essay(student="s2", text="")], store))
+    assert summary == Summary(points={"s1": 6}, unmarked=["s2"])
+    assert store["output"].startswith("s1: You give a reason.")
+
+
+def test_a_retry_does_not_pay_for_a_finished_step(monkeypatch):
+    questions, store = [], {}
+
+    async def busy_model(question: str, text: str) -> str:
+        questions.append(question)
+        if len(questions) == 2:
+            raise TimeoutError
+        return "7"
+
+    monkeypatch.setattr(essay_tasks, "ask_model", busy_model)
+    with pytest.raises(TimeoutError):
+        asyncio.run(grade.local(ESSAY, store))
+    assert asyncio.run(grade.local(ESSAY, store)).points == 7
+    assert questions == ["points", "feedback", "feedback"]
