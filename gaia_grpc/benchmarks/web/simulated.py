@@ -68,8 +68,6 @@ class Browser(asyncio.Protocol):
         self.transport = cast(asyncio.Transport, transport)
 
     def connection_lost(self, error: Exception | None) -> None:
-        if self._timer is not None:
-            self._timer.cancel()
         if self._answer is not None and not self._answer.done():
             self._answer.set_exception(GaiaError("the web process closed a connection"))
 
@@ -123,8 +121,9 @@ class Browser(asyncio.Protocol):
             await self._sending
 
     def close(self) -> None:
-        if self._sending is not None:
-            self._sending.cancel()
+        for each in (self._timer, self._sending):
+            if each is not None:
+                each.cancel()
         self.transport.close()
 
     def _seal(self) -> None:
