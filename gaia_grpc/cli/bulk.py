@@ -74,25 +74,26 @@ def run_bulk(
     cluster: str,
     verb: str,
     tasks: task_pb2.TaskFilter,
-    *,
     dry_run: bool,
     yes: bool,
     json_output: bool,
+    *,
     reason: str = "",
+    from_start: bool = False,
 ) -> task_pb2.BulkUpdateTasksResponse:
     """Acts only on the tasks that existed when they were counted. Returns the sums."""
     if not tasks.ListFields():
         raise ConfigError("name a task, or give a filter such as --type or --older-than")
     action = task_pb2.BulkAction.Value(f"BULK_ACTION_{verb.upper()}")
     request = task_pb2.BulkUpdateTasksRequest(
-        action=action, filter=tasks, reason=reason, dry_run=True
+        action=action, filter=tasks, reason=reason, from_start=from_start, dry_run=True
     )
     done = ask(cluster, lambda peer: peer.tasks.BulkUpdateTasks, request, COUNT_TIMEOUT_S)
     if verb == "delete" and not (dry_run or done.count):
         erase_expired_tasks(cluster)
     if tasks.task_id and not done.count:
         raise ConfigError(f"{tasks.task_id} is unfinished or unknown, or the options exclude it")
-    matching = _effect(done, "fail")
+    matching = _effect(done, verb, "end")
     if not dry_run and done.count:
         if not yes and not sys.stdin.isatty():
             raise ConfigError(f"this would {verb} {matching}: add --yes")
@@ -106,7 +107,7 @@ def run_bulk(
         print(f"would {verb} {matching}")
         _show_examples(done)
     else:
-        print(f"{DONE[verb]} {_effect(done, 'failed')}")
+        print(f"{DONE[verb]} {_effect(done, verb, 'ended')}")
         if done.cancel_id:
             print(_undo_advice(cluster, done.cancel_id, done.count + done.dependents))
     if not done.count and verb == "delete":
@@ -119,9 +120,11 @@ def run_bulk(
     return done
 
 
-def _effect(done: task_pb2.BulkUpdateTasksResponse, fail: str) -> str:
-    others = f" and {fail} {counted(done.dependents, 'dependent task')}" if done.dependents else ""
-    return counted(done.count, "task") + others
+def _effect(done: task_pb2.BulkUpdateTasksResponse, verb: str, end: str) -> str:
+    others = counted(done.dependents, "child task")
+    if verb == "cancel":
+        others = f"{end} {counted(done.dependents, 'dependent or child task')}"
+    return counted(done.count, "task") + (f" and {others}" if done.dependents else "")
 
 
 def _show_examples(done: task_pb2.BulkUpdateTasksResponse) -> None:

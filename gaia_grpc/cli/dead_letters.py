@@ -83,6 +83,9 @@ DependentsOption = Annotated[
         help="Also requeue the tasks that failed because they depend on these.",
     ),
 ]
+FromStartOption = Annotated[
+    bool, typer.Option("--from-start", help="Discard checkpoints, finished steps and children.")
+]
 CancelIdOption = Annotated[
     int | None,
     typer.Option(
@@ -110,6 +113,7 @@ def requeue_tasks(
     task_type: bulk.TypeOption = None,
     error_type: bulk.ErrorTypeOption = None,
     with_dependents: DependentsOption = False,
+    from_start: FromStartOption = False,
     state: bulk.StateOption = None,
     older_than: bulk.OlderOption = None,
     newer_than: bulk.NewerOption = None,
@@ -135,7 +139,7 @@ def requeue_tasks(
     )
     if not (task_ids or failed or with_dependents):
         done = bulk.run_bulk(
-            cluster, "requeue", tasks, dry_run=dry_run, yes=yes, json_output=json_output
+            cluster, "requeue", tasks, dry_run, yes, json_output, from_start=from_start
         )
         _check_expected(done.count + done.skipped, expect)
         return
@@ -151,17 +155,14 @@ def requeue_tasks(
         raise ConfigError("for these options, write --state failed instead of --failed")
     if named := task_ids or []:
         note_shared("the ids of tasks")
+    request = task_pb2.RequeueTaskRequest(include_dependents=with_dependents, from_start=from_start)
     if len(named) == 1:
-        request = task_pb2.RequeueTaskRequest(task_id=named[0], include_dependents=with_dependents)
+        request.task_id = named[0]
         answer = ask(cluster, lambda peer: peer.tasks.RequeueTask, request)
         show_task(answer.task, json_output)
         if answer.requeued_dependents and not json_output:
             print(f"\nand {counted(answer.requeued_dependents, 'task')} that failed because it did")
-        return
-    refused = run_async(
-        _requeue(cluster, named, tasks.task_type, tasks.error_type, with_dependents, json_output)
-    )
-    if refused:
+    elif run_async(_requeue(cluster, named, tasks, request, json_output)):
         raise typer.Exit(1)
 
 
@@ -197,9 +198,8 @@ async def _list_dead_letters(
 async def _requeue(
     cluster: str,
     named: Sequence[str],
-    task_type: str,
-    error_type: str,
-    with_dependents: bool,
+    tasks: task_pb2.TaskFilter,
+    request: task_pb2.RequeueTaskRequest,
     json_output: bool,
 ) -> int:
     """Requeues the named tasks, or all dead letters that fit; returns how many were refused.
@@ -210,12 +210,14 @@ async def _requeue(
     refused: dict[str, str] = {}
     dependents = 0
     async with connect(cluster) as client:
-        task_ids = named or [
-            each.task_id for each in await _list_dead_letters(client, task_type, error_type)
-        ]
+        dead = [] if named else await _list_dead_letters(client, tasks.task_type, tasks.error_type)
+        # A flow that starts again discards its children, so they must not run.
+        restarted = {each.task_id for each in dead if request.from_start}
+        task_ids = named or [each.task_id for each in dead if each.parent_task_id not in restarted]
         for task_id in task_ids:
+            request.task_id, request.request_id = task_id, ""
             try:
-                answer = await client.tasks.requeue(task_id, include_dependents=with_dependents)
+                answer = await client.call(lambda peer: peer.tasks.RequeueTask, request)
             except DomainError as error:
                 refused[task_id] = error.message
                 continue

@@ -16,8 +16,8 @@ from gaia_grpc.errors import ConfigError
 FILTERS = frozenset(
     {
         "--account", "--affinity", "--alert", "--at", "--cancel-id", "--classroom",
-        "--created-by", "--error-type", "--expect",
-        "--fair-key", "--health", "--holder", "--newer-than", "--older-than", "--pick",
+        "--created-by", "--error-type", "--expect", "--fair-key", "--health",
+        "--holder", "--newer-than", "--older-than", "--parent", "--pick",
         "--principal", "--provider", "--question", "--school", "--since", "--specialty", "--state",
         "--student", "--target", "--task", "--teacher", "--tier", "--timeline", "--type",
     }

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 from gaia.common.v1.common_pb2 import Usage
 from gaia.task.v1 import task_pb2
 
@@ -13,8 +15,10 @@ from gaia_grpc.cli.output import (
     money_text,
     print_json,
     print_table,
+    printable,
     time_text,
 )
+from gaia_grpc.common.task_parts import read_steps
 from gaia_grpc.errors import ConfigError
 
 STATES = "pending, scheduled, blocked, claimed, completed, failed or cancelled"
@@ -44,6 +48,8 @@ def show_task(task: task_pb2.Task, json_output: bool) -> None:
         ),
         "",
     )
+    if task.traceback:
+        print("", *map(printable, task.traceback.splitlines()), sep="\n")
     if task.history:
         print()
         print_table(
@@ -96,9 +102,7 @@ def usage_text(usage: Usage) -> str:
 
 def _optional_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
     """Returns rows for fields that only few tasks have."""
-    rows: list[tuple[str, object]] = []
-    if task.school_id:
-        rows.append(("school", task.school_id))
+    rows: list[tuple[str, object]] = [("school", task.school_id), ("parent", task.parent_task_id)]
     if task.HasField("pause"):
         rows.append(("pause", pause_text(task.pause)))
     if task.HasField("deadline_time"):
@@ -106,19 +110,22 @@ def _optional_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
     if task.depends_on:
         open_ones = f" ({task.pending_dependencies} of {len(task.depends_on)} not completed)"
         rows.append(("depends on", " ".join(task.depends_on) + open_ones))
-    if task.idempotency_key:
-        rows.append(("idempotency key", task.idempotency_key))
-    if task.fair_key:
-        rows.append(("fair key", task.fair_key))
+    if task.child_count:
+        counts = f"{task.child_count:,} ({task.open_child_count:,} unfinished)"
+        rows.append(("children", f"{counts}: gaia tasks list --parent {task.task_id}"))
+    rows += [("idempotency key", task.idempotency_key), ("fair key", task.fair_key)]
+    rows += [("header", f"{each.key}: {each.value}") for each in task.headers]
     if task.account:
         rows.append(("account", task.account + (" (over budget)" if task.over_budget else "")))
     if task.HasField("usage"):
         rows.append(("usage", usage_text(task.usage)))
     if task.progress:
         rows.append(("progress", f"{task.progress:.0%}"))
-    if task.checkpoint:
-        rows.append(("checkpoint", bytes_text(task.checkpoint)))
-    return rows
+    for step in (steps := read_steps(task.checkpoint)):
+        value = printable(json.dumps(step["value"], ensure_ascii=False))
+        rows.append(("finished step", f"{step['step']}: {bytes_text(value.encode())}"))
+    rows.append(("checkpoint", "" if steps else bytes_text(task.checkpoint)))
+    return [(name, value) for name, value in rows if value]
 
 
 def _error_text(error_type: str, error: str) -> str:

@@ -57,38 +57,26 @@ TaskArgument = Annotated[str, typer.Argument(metavar="TASK_ID")]
 
 @app.command("list")
 def list_tasks(
-    state: Annotated[
-        str,
-        typer.Option(
-            "--state",
-            help=f"Only {STATES} ones.",
-        ),
-    ] = "",
+    state: Annotated[str, typer.Option("--state", help=f"Only {STATES} ones.")] = "",
     task_type: Annotated[str, typer.Option("--type", help="Only with this type.")] = "",
+    parent: Annotated[str, typer.Option(metavar="TASK_ID", help="Only this task's children.")] = "",
     limit: LimitOption = 100,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
     """List tasks by id."""
-    request = task_pb2.ListTasksRequest(task_type=task_type, state=parse_state(state))
+    request = task_pb2.ListTasksRequest(
+        task_type=task_type, state=parse_state(state), parent_task_id=parent
+    )
     found = ask_all(cluster, lambda peer: peer.tasks.ListTasks, request, "tasks", limit)
     if json_output:
         print_json(found)
         return
     note_shared("this list")
     school = ("SCHOOL",) if any(task.school_id for task in found.tasks) else ()
+    columns = ("TASK", "TYPE", "STATE", "PRIORITY", "AFFINITY", "RETRIES", "TOKEN", "CLAIMED BY")
     print_table(
-        (
-            "TASK",
-            "TYPE",
-            "STATE",
-            "PRIORITY",
-            "AFFINITY",
-            "RETRIES",
-            "TOKEN",
-            "CLAIMED BY",
-            *school,
-        ),
+        (*columns, *school),
         (
             (
                 task.task_id,
@@ -180,7 +168,7 @@ def get_task(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Show one task with its history."""
+    """Show one task with its finished steps, traceback and history."""
     request = task_pb2.GetTaskRequest(task_id=task_id)
     task = ask(cluster, lambda peer: peer.tasks.GetTask, request).task
     show_task(task, json_output)
@@ -256,15 +244,7 @@ def cancel_task(
         task_type, state, error_type, older_than, newer_than, account, fair_key
     )
     if task_id is None:
-        bulk.run_bulk(
-            cluster,
-            "cancel",
-            tasks,
-            dry_run=dry_run,
-            yes=yes,
-            json_output=json_output,
-            reason=reason,
-        )
+        bulk.run_bulk(cluster, "cancel", tasks, dry_run, yes, json_output, reason=reason)
         return
     if tasks.ListFields() or dry_run:
         raise ConfigError("a filter and --dry-run do not go with a task's id")

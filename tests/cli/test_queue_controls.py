@@ -118,9 +118,9 @@ def test_a_bulk_cancel_prints_the_command_that_undoes_it(gaia, client):
     client.tasks.cancel(client.tasks.enqueue("draft"))
     client.tasks.enqueue_batch(["draft", new_task("notice", depends_on="#0")])
     cancel = ("tasks", "cancel", "--type", "draft")
-    assert "would cancel 1 task and fail 1 dependent task" in gaia(*cancel, "--dry-run")[1]
+    assert "would cancel 1 task and end 1 dependent or child task" in gaia(*cancel, "--dry-run")[1]
     done, undo = gaia(*cancel, "--yes")[1].splitlines()
-    assert done == "cancelled 1 task and failed 1 dependent task"
+    assert done == "cancelled 1 task and ended 1 dependent or child task"
     words = (*undo.removeprefix("to undo: gaia").split(), "--yes")
     assert gaia(*words)[:2] == (0, "requeued 2 tasks\n")
     code, _, note = gaia(*words)

@@ -1,0 +1,60 @@
+"""The commands for steps and flows, on real peers."""
+
+import asyncio
+
+import pytest
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client import connect_blocking, task_filter
+from tests.support.failed_flow import fail_flow
+from tests.support.patience import PATIENCE_S
+
+
+@pytest.fixture
+def tasks(cluster3):
+    with connect_blocking(cluster3.addresses, timeout=PATIENCE_S) as client:
+        yield client.tasks
+        client.tasks.cancel_all(task_filter(newer_than=3_600))
+        client.tasks.delete_all(task_filter(newer_than=3_600))
+
+
+@pytest.fixture
+def failed(cluster3, tasks):
+    async def run():
+        async with cluster3.client(timeout=PATIENCE_S) as client:
+            return await fail_flow(client, 3, "Eis\x9bü")
+
+    return asyncio.run(run())
+
+
+def test_a_flow_and_its_children_are_shown_and_deleted_together(gaia, failed):
+    flow, child = failed
+    assert f"3 (0 unfinished): gaia tasks list --parent {flow}" in gaia("tasks", "get", flow)[1]
+    _, row = gaia("tasks", "list", "--parent", flow, "--state", "failed")[1].splitlines()
+    assert row.startswith(child)
+    assert {" ".join(line.split()) for line in gaia("tasks", "get", child)[1].splitlines()} >= {
+        f"parent {flow}",
+        "header request-id: r-17",
+        'finished step draft: {"quote": "Eis ü"}',
+        'return draft["points"]',
+    }
+    assert "would delete 1 task and 3 child tasks" in gaia("tasks", "delete", flow, "--dry-run")[1]
+
+
+@pytest.mark.parametrize("words", ["{}", "--failed --type mark", "--type mark --yes"])
+@pytest.mark.parametrize("option", ["", "--from-start"])
+def test_only_a_requeue_from_the_start_discards_steps(gaia, tasks, failed, words, option):
+    assert gaia("tasks", "requeue", *f"{words} {option}".format(failed[1]).split())[0] == 0
+    task = tasks.get(failed[1]).task
+    assert (task.state, bool(task.checkpoint)) == (task_pb2.TASK_STATE_PENDING, not option)
+
+
+def test_discarded_children_are_not_requeued(gaia, tasks, failed):
+    assert gaia("tasks", "requeue", "--failed", "--from-start")[:2] == (0, "requeued 1 of 1 task\n")
+    assert tasks.get(failed[0]).task.child_count == 0
+
+
+def test_a_bulk_cancel_covers_the_children(gaia, failed):
+    assert gaia("tasks", "requeue", *failed)[1] == "requeued 2 of 2 tasks\n"
+    done, _ = gaia("tasks", "cancel", "--type", "mark-class", "--yes")[1].splitlines()
+    assert done == "cancelled 1 task and ended 1 dependent or child task"
