@@ -23,6 +23,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing._past import write_past
 from tests.support.doors import fetch
+from tests.support.failed_flow import fail_flow
 from tests.web.browser import open_browser, visit
 from tests.web.join.room import ON, open_room, pick
 from tests.web.sets.ice import NAMES, SETTINGS, begin_ice, go_on
@@ -83,10 +84,12 @@ async def take_all() -> None:
                     await clock.wait_for_timeout(RUNS_MS / 4)
                     await cluster.aio.heal()
                     await clock.wait_for_timeout(RUNS_MS / 4)
-                    async with stage_pause(client) as task_id:
+                    async with stage_pause(client):
                         await take(browser, web, PICTURES[-1])
-                        task = Picture("task", f"/cluster/tasks/{task_id}", height=720)
-                        await take(browser, web, task)
+                    _, task_id = await fail_flow(client, 3)
+                    await take(
+                        browser, web, Picture("task", f"/cluster/tasks/{task_id}", height=1260)
+                    )
                 running.cancel()
                 with suppress(asyncio.CancelledError):
                     await running
@@ -166,6 +169,9 @@ async def take(browser: object, web: WebProcess, picture: Picture) -> None:
         if picture.button:
             await page.get_by_role("button", name=picture.button).click()
         await page.wait_for_timeout(DRAWN_MS)
+        for block in await page.locator(".traceback pre").all():
+            text = (await block.text_content()).replace(f"{Path.cwd()}/", "")
+            await block.evaluate("(block, text) => { block.textContent = text; }", text)
         await page.screenshot(path=IMAGES / f"{picture.name}.png")
         print(f"{IMAGES}/{picture.name}.png")
 

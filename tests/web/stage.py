@@ -43,8 +43,8 @@ async def stage_quiz(client: Client, school: LiveClass) -> Quiz:
 
 
 @asynccontextmanager
-async def stage_pause(client: Client) -> AsyncIterator[str]:
-    """Lets a pretended model work until its provider is busy; yields a task that waits for it."""
+async def stage_pause(client: Client) -> AsyncIterator[None]:
+    """Lets a pretended model work until its provider is busy."""
     await client.limits.put(
         "example-model", requests_per_minute=600, input_tokens_per_minute=900_000
     )
@@ -61,5 +61,5 @@ async def stage_pause(client: Client) -> AsyncIterator[str]:
         for _ in range(14):
             await client.tasks.wait(await client.tasks.enqueue("feedback", b"", account="oak"))
         essay = b'{"essay": "My holidays. We went to the sea, and it rained all week."}'
-        task = await client.tasks.enqueue("feedback", essay, fair_key="5b", account="oak")
-        yield task.task_id
+        await client.tasks.enqueue("feedback", essay, fair_key="5b", account="oak")
+        yield

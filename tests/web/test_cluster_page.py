@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+
 import pytest
 
 pytest.importorskip("playwright.async_api")
@@ -9,7 +11,8 @@ pytest.importorskip("playwright.async_api")
 from gaia.task.v1 import task_pb2
 from playwright.async_api import expect
 
-from gaia_grpc.client import Client, Pause, Usage, Worker
+from gaia_grpc.client import Client, Pause, Usage, Worker, current_job, task_filter
+from tests.support.failed_flow import fail_flow
 from tests.web.browser import check_access, visit
 from tests.web.conftest import Site
 
@@ -80,8 +83,8 @@ async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
         search = page.get_by_role("search").locator("input")
         await search.fill(str(int(task_id.removeprefix("t-"))))
         await search.press("Enter")
-        await expect(page.locator("h1")).to_have_text(f"{task_id} Waiting")
-        await expect(page.locator(".payload pre")).to_have_text(wicked)
+        await expect(page.locator("h1")).to_have_text(f"{task_id} Pending")
+        await expect(page.locator("#payload pre")).to_have_text(wicked)
         await expect(page.locator(".waits")).to_contain_text("Why it waits")
 
         async def mark(job):
@@ -93,9 +96,9 @@ async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
         worker = Worker(client, name="marker")
         worker.task("essay")(mark)
         async with worker:
-            await expect(page.locator("h1")).to_have_text(f"{task_id} Done")
+            await expect(page.locator("h1")).to_have_text(f"{task_id} Completed")
         await page.reload()
-        await expect(page.locator(".result pre")).to_have_text("ff 00")
+        await expect(page.locator("#result pre")).to_have_text("ff 00")
         await expect(page.locator(".history")).to_contain_text("ValueError: no such page")
         await expect(page.locator(".properties")).to_contain_text(
             "Tokens in2,400Tokens out60Cost0.003"
@@ -109,6 +112,51 @@ async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
         await search.fill("t-999999")
         await search.press("Enter")
         await expect(page.locator("h1")).to_have_text("There is no task t-000000999999")
+
+
+async def test_a_failed_flow_leads_to_the_line_that_raised(site: Site) -> None:
+    flow, child = await fail_flow(site.client, 25, "<b>Ice</b> floats")
+    async with visit(site.browser, site.link(f"/cluster/tasks/{flow}")) as operator:
+        page = operator.page
+        await expect(page.locator("#children h2")).to_have_text("Children 25 of 25 finished")
+        await expect(page.locator("#children tbody tr")).to_have_count(20)
+        await expect(page.locator("#children pre")).to_contain_text(f"--parent {flow}")
+        await expect(page.locator(".properties")).to_contain_text("request-id: r-17")
+        await page.locator("#children a").first.click()
+        await expect(page.locator("h1")).to_have_text(f"{child} Failed")
+        await expect(page.locator(".traceback")).to_contain_text('return draft["points"]')
+        await expect(page.locator("#steps pre")).to_have_text(
+            'draft: {"quote": "<b>Ice</b> floats"}'
+        )
+        await expect(page.locator("#output pre")).to_have_text("You wrote: <b>Ice</b> floats")
+        await expect(page.locator("#parent")).to_contain_text(f"{flow}mark-classFailed")
+        await check_access(page)
+
+
+async def test_dependencies_and_output_are_shown_as_they_change(site: Site) -> None:
+    tasks, may_write = site.client.tasks, asyncio.Event()
+    first = (await tasks.enqueue("first")).task_id
+    second = (await tasks.enqueue("second", depends_on=[first])).task_id
+
+    async def write(task):
+        await may_write.wait()
+        current_job().write("so far")
+        await asyncio.Event().wait()
+
+    async with (
+        Worker(site.client, name="writer", handler=write, task_types=["first"], grace=0),
+        visit(site.browser, site.link(f"/cluster/tasks/{second}")) as operator,
+    ):
+        page = operator.page
+        await expect(page.locator("#dependencies")).to_contain_text(f"{first}firstRunning")
+        await page.get_by_role("link", name=first).click()
+        await expect(page.locator("h1")).to_have_text(f"{first} Running")
+        may_write.set()
+        await expect(page.locator("#output pre")).to_have_text("so far")
+        await page.go_back()
+        await tasks.cancel(first)
+        await tasks.delete_all(task_filter(task_id=first))
+        await expect(page.locator("#dependencies tbody")).to_have_text(f"{first}Removed")
 
 
 async def test_a_long_pause_and_a_spent_budget_are_to_look_at(site: Site) -> None:

@@ -20,6 +20,7 @@ from gaia_grpc.web.app import create_app
 from gaia_grpc.web.config import WebConfig
 from gaia_grpc.web.server import _listen
 from tests.services.test_access import BATCH
+from tests.support.failed_flow import fail_flow
 from tests.support.secure_peer import add, as_, serve_school
 from tests.support.served_peer import TIMEOUT_S, ServedPeer
 from tests.web.support import Socket, open_socket
@@ -107,6 +108,18 @@ async def test_only_those_who_may_read_a_payload_get_it(pages: Pages) -> None:
         assert found["contents"]["payload"] == {"bytes": 0, "text": "", "is_cut": False}
     async with pages.visit("teacher-kim-token") as kim:
         assert (await subscribed(kim, "task", task_id=task_id))["code"] == "PERMISSION_DENIED"
+
+
+async def test_a_reader_gets_no_traceback_step_output_or_header(pages: Pages) -> None:
+    async with Client.connect([pages.peer.address]) as client:
+        client.connection.metadata = as_("pat")["metadata"]
+        flow, child = await fail_flow(client, 1, "private")
+    for token, may_read in (("operator-pat-token", True), ("reader-rae-long-token", False)):
+        async with pages.visit(token) as socket:
+            found = await subscribed(socket, "task", task_id=child)
+        assert found["related"]["parent"][0]["taskId"] == flow
+        for text in ("Traceback", "draft: ", "You wrote", "r-17", "private"):
+            assert (text in str(found)) == may_read, text
 
 
 @pytest.mark.parametrize("token", ["worker-w9-long-token", "nobody-has-this-token", "short", ""])

@@ -2,14 +2,22 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import Any, ClassVar
 
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.common.durations import is_same_value
-from gaia_grpc.errors import InvalidArgumentError, NotFoundError
+from gaia_grpc.common.task_parts import read_steps
+from gaia_grpc.errors import (
+    InvalidArgumentError,
+    NotFoundError,
+    PermissionDeniedError,
+    UnimplementedError,
+)
 from gaia_grpc.web.feeds import Feed, Shape, repeat
 from gaia_grpc.web.json_form import plain
 
@@ -19,6 +27,10 @@ MOST_TASKS = 200
 MOST_SESSIONS = 20
 MOST_CHARACTERS = 20_000
 MOST_BYTES = 512
+MAX_CHILDREN = 20
+MAX_STEP_CHARACTERS = 200
+CHILD_ORDER = ("TASK_STATE_FAILED", "TASK_STATE_CLAIMED", "TASK_STATE_UNSPECIFIED")
+COLUMNS = ("taskId", "taskType", "state", "retryCount", "updateTime", "lastError")
 CONTENTS = ("payload", "result", "checkpoint")
 
 
@@ -31,8 +43,7 @@ class TasksFeed(Feed):
         """Raises `InvalidArgumentError` for a state that does not exist."""
         super().__init__()
         self._client = client
-        self._task_type = task_type
-        self._claimed_by = claimed_by
+        self._filter = {"task_type": task_type, "claimed_by": claimed_by}
         try:
             self._state = task_pb2.TaskState.Value(f"TASK_STATE_{(state or 'unspecified').upper()}")
         except ValueError as error:
@@ -42,39 +53,36 @@ class TasksFeed(Feed):
         await repeat(TASKS_INTERVAL_S, self._read)
 
     async def _read(self) -> None:
-        found = {}
-        async for task in self._client.tasks.list(
-            state=self._state,
-            task_type=self._task_type,
-            claimed_by=self._claimed_by,
-            page_size=MOST_TASKS,
-            consistency=LOCAL,
-        ):
-            found[task.task_id] = plain(task)
-            if len(found) == MOST_TASKS:
-                break
+        found = await _first_tasks(self._client, MOST_TASKS, state=self._state, **self._filter)
         self.replace("tasks", found)
         self.complete()
+
+
+async def _first_tasks(client: Client, count: int, **selection: Any) -> dict[str, Any]:
+    found = {}
+    async for task in client.tasks.list(page_size=count, consistency=LOCAL, **selection):
+        found[task.task_id] = plain(task)
+        if len(found) == count:
+            break
+    return found
 
 
 class TaskFeed(Feed):
     """One task, read with the visitor's rights. All sections are null if there is no such task.
 
-    `task` has its history; `contents` has payload, result and checkpoint in a form for people;
-    `why` says which sessions would get it.
+    `task` has its history; `contents` and `output` have its bytes in a form for people; `related`
+    has its parent, dependencies and first children; `why` says which sessions would get it.
     """
 
-    sections: ClassVar[Mapping[str, Shape]] = {
-        "task": Shape.ONE,
-        "contents": Shape.ONE,
-        "why": Shape.ONE,
-    }
+    sections = dict.fromkeys(("task", "contents", "output", "related", "why"), Shape.ONE)
 
     def __init__(self, client: Client, task_id: str) -> None:
         super().__init__()
         self._client = client
         self._task_id = task_id
         self._seen: task_pb2.Task | None = None
+        self._rows: dict[str, dict[str, Any]] = {}
+        self._may_read_output = True
 
     async def run(self) -> None:
         await repeat(TASKS_INTERVAL_S, self._read)
@@ -82,12 +90,16 @@ class TaskFeed(Feed):
     async def _read(self) -> None:
         try:
             why = await self._client.tasks.explain(self._task_id, page_size=MOST_SESSIONS)
+            self.put("related", {"": await self._related(why.task)})
+            is_running = why.task.state == task_pb2.TASK_STATE_CLAIMED
+            if self._may_read_output and (is_running or why.task != self._seen):
+                await self._read_output()
             # A task may have megabytes, so it is read again only after a change.
             if why.task != self._seen:
                 task = (await self._client.tasks.get(self._task_id)).task
                 contents = {name: readable(getattr(task, name)) for name in CONTENTS}
-                for name in CONTENTS:
-                    task.ClearField(name)  # type: ignore[arg-type]
+                contents["steps"] = readable(b"".join(map(_step_line, read_steps(task.checkpoint))))
+                task.payload = task.result = task.checkpoint = b""
                 self.put("task", {"": plain(task)})
                 self.put("contents", {"": contents})
                 self._seen = why.task
@@ -96,6 +108,42 @@ class TaskFeed(Feed):
             for section in self.sections:
                 self.replace(section, {})
         self.complete()
+
+    async def _read_output(self) -> None:
+        output = bytearray()
+        try:
+            async with self._client.tasks.output(self._task_id, follow=False) as chunks:
+                async for chunk in chunks:
+                    output[chunk.offset :] = chunk.data
+        except (PermissionDeniedError, UnimplementedError):
+            self._may_read_output = False
+        self.put("output", {"": readable(bytes(output))})
+
+    async def _related(self, task: task_pb2.Task) -> dict[str, Any]:
+        children: dict[str, Any] = {}
+        for state in map(task_pb2.TaskState.Value, CHILD_ORDER) if task.child_count else ():
+            children |= await _first_tasks(self._client, MAX_CHILDREN, parent=task, state=state)
+        return {
+            "parent": [await self._row(task.parent_task_id)] if task.parent_task_id else [],
+            "dependencies": [await self._row(each) for each in task.depends_on],
+            "children": list(children.values())[:MAX_CHILDREN],
+        }
+
+    async def _row(self, task_id: str) -> dict[str, Any]:
+        """A completed task is read only once, since its result may be large."""
+        if self._rows.get(task_id, {}).get("state") != "TASK_STATE_COMPLETED":
+            request = task_pb2.GetTaskRequest(task_id=task_id, without_payload=True)
+            task = task_pb2.Task(task_id=task_id)
+            with suppress(NotFoundError):
+                task = (await self._client.call(lambda peer: peer.tasks.GetTask, request)).task
+            self._rows[task_id] = {key: each for key, each in plain(task).items() if key in COLUMNS}
+        return self._rows[task_id]
+
+
+def _step_line(step: dict[str, Any]) -> bytes:
+    line = f"{step['step']}: {json.dumps(step['value'], ensure_ascii=False)}"
+    end = "…" if len(line) > MAX_STEP_CHARACTERS else ""
+    return f"{line[:MAX_STEP_CHARACTERS]}{end}\n".encode(errors="replace")
 
 
 def readable(content: bytes) -> dict[str, Any]:

@@ -25,7 +25,7 @@ export function Limits({ all }) {
     <h2 id="limits">${words.limits}</h2>
     <table>
       <thead><tr>
-        <th>${words.limit}</th><th>${words.state}</th><th class="n few">${words.inWork}</th><th class="n few">${words.requests}</th>
+        <th>${words.limit}</th><th>${words.state}</th><th class="n few">${words.states.claimed}</th><th class="n few">${words.requests}</th>
         <th class="n few">${words.tokensIn}</th><th class="n few">${words.tokensOut}</th><th class="n">${words.cost}</th>
       </tr></thead>
       <tbody>${firstOf(limits, isPaused, all).map((each) => html`<${Limit} key=${each.name} limit=${each} />`)}</tbody>

@@ -8,7 +8,6 @@ import { AppTable } from "./apps.js";
 import { ageOf, cluster, followList, sessions } from "./data.js";
 import { LimitTable } from "./limits.js";
 import { Sessions } from "./sessions.js";
-import { mayRequeue, stateOf } from "./task.js";
 
 const STATES = ["failed", "pending", "scheduled", "claimed", "blocked", "completed", "cancelled"];
 const MOST = 200; // the server sends no more tasks
@@ -34,24 +33,23 @@ function TaskTable({ socket, go, search }) {
       ${select("task_type", words.type, [["", words.allTypes], ...[...types].map((type) => [type, type])])}
       ${holders.size > 0 && select("claimed_by", words.session, [["", words.allTypes], ...[...holders].map((id) => [id, sessions.value?.get(id)?.name ?? id])])}
     </p>
-    ${tasks.value && !found.length
-      ? html`<p>${words.noneLikeThis}</p>`
-      : html`<table>
-          <thead><tr><th>${words.task}</th><th>${words.type}</th><th>${words.state}</th><th class="n few">${words.tries}</th><th class="n few">${words.changed}</th><th class="few">${words.lastError}</th><td></td></tr></thead>
-          <tbody>
-            ${found.map(
-              (each) => html`<tr key=${each.taskId}>
-                <th class="id"><a href=${taskAddress(each.taskId)}>${each.taskId}</a></th><td class="text">${each.taskType}</td>
-                <td>${words.states[stateOf(each)]}</td><td class="n few">${each.retryCount ?? 0}</td>
-                <td class="n few">${words.age(ageOf(each.updateTime))}</td><td class="text few">${each.lastError}</td>
-                <td class="n few">${mayRequeue(each) && html`<${Again} socket=${socket} taskId=${each.taskId} />`}</td>
-              </tr>`,
-            )}
-          </tbody>
-        </table>`}
+    ${tasks.value && !found.length ? html`<p>${words.noneLikeThis}</p>` : html`<${TaskRows} socket=${socket} tasks=${found} />`}
     ${found.length === MOST && html`<p class="soft">${words.firstOf(MOST)}</p>`}
   </section>`;
 }
+
+export const stateOf = (task) => (task.state ?? "removed").replace("TASK_STATE_", "").toLowerCase();
+export const mayRequeue = (task) => ["failed", "cancelled"].includes(stateOf(task));
+
+export const TaskRows = ({ socket, tasks }) => html`<table>
+  <thead><tr><th>${words.task}</th><th>${words.type}</th><th>${words.state}</th><th class="n few">${words.tries}</th><th class="n few">${words.changed}</th><th class="few">${words.lastError}</th><td></td></tr></thead>
+  <tbody>${tasks.map((each) => html`<tr key=${each.taskId}>
+    <th class="id"><a href=${taskAddress(each.taskId)}>${each.taskId}</a></th><td class="text">${each.taskType}</td>
+    <td class=${stateOf(each) === "failed" ? "bad" : null}>${words.states[stateOf(each)]}</td><td class="n few">${each.state && (each.retryCount ?? 0)}</td>
+    <td class="n few">${each.state && words.age(ageOf(each.updateTime))}</td><td class="text few">${each.lastError}</td>
+    <td class="n few">${mayRequeue(each) && html`<${Again} socket=${socket} taskId=${each.taskId} />`}</td>
+  </tr>`)}</tbody>
+</table>`;
 
 const Again = ({ socket, taskId }) => html`<button
   onClick=${() => socket.act({ do: "requeue", task_id: taskId }).catch(() => {})}

@@ -4,9 +4,7 @@ import { html } from "../html.js";
 import { cluster as words, common, dateOf, exactTimeOf } from "../words.js";
 import { taskAddress, tasksAddress } from "./addresses.js";
 import { ageOf, sessions, wallOf } from "./data.js";
-
-export const stateOf = (task) => task.state.replace("TASK_STATE_", "").toLowerCase();
-export const mayRequeue = (task) => ["failed", "cancelled"].includes(stateOf(task));
+import { mayRequeue, stateOf, TaskRows } from "./tables.js";
 
 const momentOf = (time) => `${ageOf(time) > 43200000 ? `${dateOf(wallOf(time))} ` : ""}${exactTimeOf(wallOf(time))}`;
 const nameOf = (sessionId) => sessions.value?.get(sessionId)?.name ?? sessionId;
@@ -16,7 +14,8 @@ export function Task({ socket, taskId }) {
   const [refusal, setRefusal] = useState("");
   useEffect(() => socket.subscribe({ topic: "task", task_id: taskId }, (message) => setFound((known) => ({ ...known, ...message }))), []);
   if (!found) return html`<p>${common.connecting}</p>`;
-  const { task, contents, why } = found;
+  const { task, related, why } = found;
+  const contents = { ...found.contents, output: found.output };
   if (found.type === "error" || !task) return html`<h1 class="text">${words.noSuchTask(taskId)}</h1><p>${found.message ?? words.noSuchTaskHelp}</p>`;
   const state = stateOf(task);
   const again = () => socket.act({ do: "requeue", task_id: taskId }).then(() => setRefusal(""), (error) => setRefusal(error.message));
@@ -29,9 +28,15 @@ export function Task({ socket, taskId }) {
     <div class="parts">
       ${["pending", "scheduled", "blocked"].includes(state) && html`<${Why} why=${why} isPending=${state === "pending"} />`}
       ${task.lastError && state !== "completed" && html`<section><h2>${words.lastError}</h2><pre tabindex="0">${errorOf(task.lastErrorType, task.lastError)}</pre></section>`}
+      ${task.traceback && state !== "completed" && html`<section class="traceback"><h2>${words.traceback}</h2><pre tabindex="0">${task.traceback}</pre></section>`}
       ${socket.welcome?.only_reads
         ? html`<p class="soft">${words.withheld}</p>`
-        : Object.entries(words.contents).map(([name, title]) => (name === "payload" || contents[name].bytes > 0) && html`<${Content} key=${name} name=${name} title=${title} content=${contents[name]} />`)}
+        : Object.entries(words.contents).map(([name, title]) => (name === "payload" || contents[name]?.bytes > 0) && html`<${Content} key=${name} name=${name} title=${title} content=${contents[name]} />`)}
+      ${Object.entries(words.related).map(([name, title]) => related[name].length > 0 && html`<section key=${name} id=${name}>
+        <h2>${title} ${name === "children" && html`<small class="soft">${words.childCounts(task)}</small>`}</h2>
+        <${TaskRows} socket=${socket} tasks=${related[name]} />
+        ${name === "children" && task.childCount > related.children.length && html`<p class="soft">${words.moreChildren}</p><pre>gaia tasks list --parent ${taskId}</pre>`}
+      </section>`)}
       <${History} events=${task.history ?? []} />
     </div>
     <${Facts} task=${task} />
@@ -55,8 +60,8 @@ function Why({ why: { explanation, explanations = [], totalSessions = 0, eligibl
   </section>`;
 }
 
-const Content = ({ name, title, content: { bytes, text, hex, is_cut: isCut } }) => html`<section class=${name}>
-  <h2>${title} <small class="soft">${words.bytes(bytes)}${hex && `, ${words.noText}`}${isCut && `, ${words.onlyBegin}`}</small></h2>
+const Content = ({ name, title, content: { bytes, text, hex, is_cut: isCut } }) => html`<section id=${name}>
+  <h2>${title} <small class="soft">${[name !== "steps" && words.bytes(bytes), hex && words.noText, isCut && words.onlyBegin].filter(Boolean).join(", ")}</small></h2>
   ${bytes > 0 && html`<pre tabindex="0">${text ?? hex}</pre>`}
 </section>`;
 
@@ -104,7 +109,7 @@ function Facts({ task }) {
     [words.tokensOut, usage && words.count(Number(usage.outputTokens ?? 0))],
     [words.cost, usage && words.money(usage.costMicros ?? 0)],
     [words.facts.key, task.idempotencyKey],
-    [words.facts.needs, task.dependsOn?.map((id) => html`<a key=${id} href=${taskAddress(id)}>${id}</a> `)],
+    [words.facts.headers, task.headers?.map(({ key, value }) => html`<p key=${key}>${key}: ${value}</p>`)],
   ];
   return html`<dl class="properties">${facts.map(([name, value]) => value ? html`<div key=${name}><dt>${name}</dt><dd class="text">${value}</dd></div>` : null)}</dl>`;
 }

@@ -23,9 +23,9 @@ export function Tasks({ socket, types }) {
       ? html`<p>${words.noTasks}</p>`
       : html`<table>
           <thead><tr>
-            <th>${words.type}</th><th class="n">${words.waiting}</th><th class="n">${words.longest}</th>
-            <th class="n">${words.inWork}</th><th class="n few">${words.later}</th>
-            <th class="n few">${words.done}</th><th class="n">${words.failed}</th><td></td>
+            <th>${words.type}</th><th class="n">${words.states.pending}</th><th class="n">${words.longest}</th>
+            <th class="n">${words.states.claimed}</th><th class="n few">${words.states.scheduled}</th><th class="n few">${words.states.blocked}</th>
+            <th class="n few">${words.states.completed}</th><th class="n">${words.failed}</th><td></td>
           </tr></thead>
           <tbody>${rows.map((type) => html`<${Type} key=${type.taskType} socket=${socket} type=${type} />`)}</tbody>
         </table>`}
@@ -45,6 +45,7 @@ function Type({ socket, type }) {
       <td class="n">${count(type.pending) ? words.age(ageOf(type.nextAvailableTime)) : "–"}</td>
       <td class="n">${words.count(count(type.claimed))}</td>
       <td class="n few">${words.count(count(type.scheduled))}</td>
+      <td class="n few">${words.count(count(type.blocked))}</td>
       <td class="n few">${words.count(count(type.completed))}</td>
       <td class="n">${failed ? html`<span class="bad">${words.count(failed)}</span>` : 0}</td>
       <td class="n">
@@ -67,7 +68,7 @@ function Why({ socket, taskType }) {
       outcome.value = refused.message;
     }
   };
-  return html`<tr class="why"><td colspan="8">
+  return html`<tr class="why"><td colspan="9">
     <ul>
       ${(failures.value ?? []).map(
         ({ error, count }) => html`<li key=${error}>
