@@ -194,13 +194,9 @@ class Attempt:
         parts = (self._thread, self._work)
         return next((part for part in parts if part is not None and not part.done()), None)
 
-    async def leave(self, running: asyncio.Task[None]) -> None:
-        """Cancels `run` for a handler that does not end. Its usage is sent, but not its result."""
-        has_usage = self.in_handler and self.claim.usage is not None
+    def leave(self) -> None:
+        """Gives up the claim of a handler that does not end. Its result is not sent."""
         self.claim.abandon("the worker stopped")
-        running.cancel()
-        if has_usage:
-            await self._release()
 
     def interrupt(self) -> None:
         """Cancels the handler because the worker stops; the task goes back to the queue."""

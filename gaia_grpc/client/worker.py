@@ -365,11 +365,17 @@ class Worker:
         ending = {task for task, attempt in self._running.items() if not attempt.is_stuck_in_thread}
         if ending:
             await asyncio.wait(ending, timeout=CANCEL_S)
-        # Threads, and handlers that ignore the cancellation: their tasks go back too.
-        leaving = {asyncio.create_task(each.leave(task)) for task, each in self._running.items()}
-        if leaving:
-            await asyncio.wait({*self._running, *leaving}, timeout=CANCEL_S)
-            await cancel(leaving)
+        releases = []
+        for left, attempt in self._running.items():
+            # Threads, and handlers that ignore the cancellation: their tasks go back too. The end
+            # of the session would do that without their usage.
+            if attempt.in_handler and attempt.claim.usage is not None:
+                releases.append(asyncio.create_task(attempt._release()))
+            attempt.leave()
+            left.cancel()
+        if self._running:
+            await asyncio.wait({*self._running, *releases}, timeout=CANCEL_S)
+            await cancel(releases)
 
     # --- claims
 

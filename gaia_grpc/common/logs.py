@@ -17,6 +17,7 @@ from typing import TextIO
 
 import structlog
 from structlog.stdlib import ExtraAdder, ProcessorFormatter, add_logger_name
+from structlog.typing import Processor
 
 _LEVELS: Mapping[str, int] = {
     "debug": logging.DEBUG,
@@ -36,7 +37,7 @@ def configure_logs(
     """Sets up structlog and the standard library. Without `force`, an application's setup stays."""
     lines = _LineLogger(stream if stream is not None else sys.stderr)
     render = {"json": render_json, "console": render_console}.get(log_format, render_text)
-    processors: list[structlog.typing.Processor] = [
+    processors: list[Processor] = [
         structlog.contextvars.merge_contextvars,
         structlog.processors.add_log_level,
         structlog.processors.TimeStamper(fmt="iso", utc=True),
@@ -49,7 +50,7 @@ def configure_logs(
             logger_factory=lambda *_: lines,
             cache_logger_on_first_use=False,
         )
-    chain = [add_logger_name, *([] if force else [ExtraAdder()]), *processors]
+    chain: list[Processor] = [add_logger_name, *([] if force else [ExtraAdder()]), *processors]
     lines.setFormatter(ProcessorFormatter(render, foreign_pre_chain=chain))
     if force:
         lines.setLevel(_LEVELS[level])  # a library's debug records may quote a student's text

@@ -27,7 +27,6 @@ def model(
     base_url: str | None,
     key_file: Path | None,
     proxy: str | None,
-    *,
     call_timeout: str | None = None,
     max_tokens: int | None = None,
     reasoning: str | None = None,

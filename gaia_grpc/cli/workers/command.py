@@ -148,14 +148,7 @@ def worker(
     chosen = None
     if model is not None:
         chosen = choices.model(
-            model,
-            price,
-            base_url,
-            key_file,
-            proxy,
-            call_timeout=call_timeout,
-            max_tokens=max_tokens,
-            reasoning=reasoning,
+            model, price, base_url, key_file, proxy, call_timeout, max_tokens, reasoning
         )
     if target == EVALUATE:
         from gaia_grpc.cli.workers.evaluate import evaluate, read_marks
