@@ -82,6 +82,7 @@ class Caller:
         batch = {**student, "metrics": [{"metric_type": "error", "value": 1}]}
         numbered = {"source_id": new, "source_epoch": 1, "sequence": 1}
         known |= claim | {"completions": [claim], "data": b"output"}
+        known["tasks"] = [{"task_type": "child", "idempotency_key": "first"}]
         known |= {"register_again": True, "claim_tokens": [task.claim_token]}
         known["batches"] = [batch | numbered, batch | {"event_id": new}]
         if grading:

@@ -111,6 +111,11 @@ class Requests:
                 part = getattr(message, field.name)
                 if is_list or isinstance(part, Message):
                     self._fill(part.add() if is_list else part, about, stray)
+        if message.DESCRIPTOR.name == "EnqueueChildTasksRequest":
+            del message.tasks[:]
+            message.tasks.add(task_type="part", idempotency_key=draw.choice("ab"))
+        if message.DESCRIPTOR.name == "Schedule" and message.HasField("task"):
+            message.task.ClearField("headers")
         if message.DESCRIPTOR.name == "MetricBatch":
             for name in draw.choice(IDENTITIES):
                 message.ClearField(name)

@@ -230,15 +230,16 @@ class World:
         self.joined += (await self.do("ListLinks", classroom_id=room)).links
 
     async def _work(self, token):
-        """Gives a worker a session, a lock, a schedule, and five tasks in three states."""
+        """Gives a worker a session, a lock, a schedule, and tasks in four states, one a child."""
         secret, name = self.seen_by(WORKER, "essay").encode(), f"{token}-{next(self._numbers)}"
         session = await self.do("RegisterSession", token, name=name, max_concurrent_tasks=50)
         session_id = session.session.session_id
         await self.do("AcquireLock", token, name=name, holder=token, lease={"seconds": 60})
         schedule = {"name": name, "task": {"task_type": name, "payload": secret}, "cron": "@yearly"}
         await self.do("PutSchedule", token, schedule=schedule)
-        for number in range(5):
-            await self.do("EnqueueTask", token, task_type=name, payload=secret)
+        content = {"payload": secret, "headers": [{"key": "trace", "value": secret}]}
+        for number in range(6):
+            await self.do("EnqueueTask", token, task_type=name, **content)
             claimed = await self.do("ClaimTasks", token, session_id=session_id, task_types=[name])
             [task] = claimed.tasks
             claim = {"task_id": task.task_id, "claim_token": task.claim_token}
@@ -248,8 +249,14 @@ class World:
                 await self.do("CompleteTask", token, session_id=session_id, result=secret, **claim)
             if number == 1:
                 await self.do("CancelTask", token, task_id=task.task_id)
-            if token == "w2":
-                self.theirs |= {task.task_id, session_id, name}
+            if number == 2:
+                claim["session_id"] = session_id
+                child = {"task_type": name, "idempotency_key": "part", **content}
+                await self.do("EnqueueChildTasks", token, tasks=[child], **claim)
+                await self.do("FailTask", token, permanent=True, traceback=secret, **claim)
+        if token == "w2":
+            tasks = (await self.do("ListTasks", task_type=name)).tasks
+            self.theirs |= {session_id, name, *(each.task_id for each in tasks)}
 
     async def refill(self, own):
         """Gives the caller new claims if its calls have used them up; returns whether it did."""
