@@ -52,7 +52,7 @@ BUG_CLASSES: dict[str, str] = {
 
 LISTS = (
     "core", "disk", "peers", "above", "work", "model_work", "calls", "answers", "liveness",
-    "network", "students", "access", "system", "controls",
+    "network", "students", "access", "system", "controls", "flows",
 )  # fmt: skip
 """Modules of this folder that define `MUTANTS`."""
 

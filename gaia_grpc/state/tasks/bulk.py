@@ -188,10 +188,8 @@ class BulkActions:
         if body.filter.state and body.filter.state not in states:
             names = ", ".join(map(state_name, states))
             raise refusal.invalid("filter.state", f"this action applies only to the states {names}")
-        older, newer = (
-            body.filter.older_than.ToMilliseconds(),
-            body.filter.newer_than.ToMilliseconds(),
-        )
+        older = body.filter.older_than.ToMilliseconds()
+        newer = body.filter.newer_than.ToMilliseconds()
         if body.filter.HasField("newer_than") and newer <= older:
             raise refusal.invalid("filter.newer_than", "newer_than must be longer than older_than")
         if token:
@@ -240,11 +238,11 @@ class BulkActions:
         def matches(task: Task) -> bool:
             if task.state not in states or task_type not in ("", task.task_type):
                 return False
-            share, extra = task.share or _NO_SHARE, self._store.extras.get(task.number)
+            share = task.share or _NO_SHARE
             return (
                 oldest_ms <= task.create_ms <= newest_ms
                 and (task.state in OPEN_STATES or task.update_ms <= began_ms)
-                and error_type in ("", extra.error_type if extra else "")
+                and error_type in ("", self._store.extras.error_type(task.number))
                 and fair_key in ("", share.fair_key)
                 and account in ("", share.account)
                 # An undo also covers the dependents in other schools that failed with the cancel.
@@ -254,16 +252,18 @@ class BulkActions:
 
         def matches_by_itself(task: Task) -> bool:
             """A child goes with its parent, which would otherwise resume with the child's error."""
-            if (parent := self._store.numbered(task.parent)) is None:
-                return matches(task)
-            if body.action == REQUEUE and task.number <= parent.children_after:
-                return False
+            if not (is_match := matches(task)) or not task.parent:
+                return is_match
             ancestors = self._store.children.ancestors(task)
+            if body.action == REQUEUE:  # unless it was discarded, or is about to be
+                return not any(
+                    task.number <= each.children_after or (body.from_start and matches(each))
+                    for each in ancestors
+                )
             linked = takewhile(lambda each: each.state in STATES[body.action], ancestors)
-            return matches(task) and not any(map(matches, linked))
+            return not any(map(matches, linked))
 
-        is_plain = wanted.task_id or (body.action == REQUEUE and not body.from_start)
-        return matches if is_plain else matches_by_itself
+        return matches if wanted.task_id else matches_by_itself
 
 
 def _selection(body: task_pb2.BulkUpdateTasksRequest) -> task_pb2.BulkUpdateTasksRequest:

@@ -1,7 +1,7 @@
 """The children of each task. This index follows from the tasks, so it is in no snapshot.
 
-A parent needs its children until it is completed or dropped. A child has no dependencies, so tasks
-never need each other in a cycle.
+A parent needs its children until it is completed, dropped or requeued from the start. A child has
+no dependencies, so tasks never need each other in a cycle.
 """
 
 from __future__ import annotations
@@ -23,20 +23,15 @@ class Children:
         self._removable = removable
         self.by_parent: dict[int, list[int]] = {}
         """Ascending, and never empty. It includes those that a requeue from the start discarded."""
-        self._open: dict[int, set[int]] = {}
+        self.open: dict[int, set[int]] = {}
 
-    def current(self, parent: Task, after: int = 0) -> Iterator[Task]:
-        """Yields the children that were not discarded, ascending."""
+    def current(self, parent: Task, after: int = 0) -> list[int]:
+        """Returns the numbers of the children that were not discarded, ascending."""
         numbers = self.by_parent.get(parent.number, [])
-        start = bisect_right(numbers, max(after, parent.children_after))
-        return (self._tasks[numbers[at]] for at in range(start, len(numbers)))
-
-    def count(self, parent: Task) -> int:
-        numbers = self.by_parent.get(parent.number, [])
-        return len(numbers) - bisect_right(numbers, parent.children_after)
+        return numbers[bisect_right(numbers, max(after, parent.children_after)) :]
 
     def open_of(self, number: int) -> set[int]:
-        return self._open.get(number, set())
+        return self.open.get(number, set())
 
     def ancestors(self, task: Task) -> Iterator[Task]:
         while (parent := self._tasks.get(task.parent)) is not None:
@@ -51,11 +46,11 @@ class Children:
 
     def update(self, child: Task) -> None:
         if child.state in OPEN_STATES:
-            self._open.setdefault(child.parent, set()).add(child.number)
-        elif numbers := self._open.get(child.parent):
+            self.open.setdefault(child.parent, set()).add(child.number)
+        elif numbers := self.open.get(child.parent):
             numbers.discard(child.number)
             if not numbers:
-                del self._open[child.parent]
+                del self.open[child.parent]
 
     def remove(self, child: Task) -> None:
         numbers = self.by_parent[child.parent]
@@ -67,4 +62,4 @@ class Children:
 
     def _is_needed(self, child: Task) -> bool:
         parent = self._tasks.get(child.parent)
-        return parent is not None and parent.state != COMPLETED
+        return bool(parent and parent.state != COMPLETED and child.number > parent.children_after)

@@ -5,8 +5,8 @@ follow, and so on, up to `DEPENDENTS_PER_ENTRY` dependents. The rest follows in 
 AdvanceTime, a millisecond later. The dependents of one task are never split, so an entry handles
 fewer than that limit and task.max_dependents together.
 
-The same queue cancels the children of a task that failed or was cancelled, and unblocks a parent
-whose children have all finished.
+The same queue cancels the children of a task that failed, was cancelled or has discarded them. It
+also unblocks a parent whose children have all finished.
 """
 
 from __future__ import annotations
@@ -85,16 +85,19 @@ class TaskDependencies:
             return False
         return not self._store.children.open_of(task.number)
 
-    def _cancel_children(self, number: int) -> None:
+    def _cancel_children(self, number: int, parent: Task | None, *, completed: bool) -> None:
         """Begins with the newest, so that a worker that becomes free gets none of the others."""
         store = self._store
-        newest = sorted(store.children.open_of(number), reverse=True)[:CHILDREN_PER_ENTRY]
-        for child in filter(None, map(store.numbered, newest)):
+        numbers = sorted(store.children.open_of(number), reverse=True)
+        if completed or (parent is not None and parent.state in OPEN_STATES):
+            numbers = [each for each in numbers if parent and each <= parent.children_after]
+        for child in filter(None, map(store.numbered, numbers[:CHILDREN_PER_ENTRY])):
             self._spent += DEPENDENTS_PER_ENTRY // CHILDREN_PER_ENTRY
             store.extras.set_error_type(child.number, PARENT_ENDED)
+            store.note_cancel(child, parent.cancel_id if parent else 0)
             self.cancel(child, f"its parent {task_id_of(number)} has failed or was cancelled")
-        if store.children.open_of(number):
-            self._queue(number, completed=False)
+        if len(numbers) > CHILDREN_PER_ENTRY:
+            self._queue(number, completed=completed)
 
     def settle(self) -> None:
         """Updates the dependents of finished tasks, as many as one entry may."""
@@ -129,6 +132,9 @@ class TaskDependencies:
             self._store.schedule(task, task.available_ms - self._context.now_ms)
         else:
             self._assignment.enter(task)
+        if from_start and self._store.children.open_of(task.number):
+            self._queue(task.number, completed=False)
+            self.settle()
 
     def failed_dependency(self, task: Task, requeued: Container[int] = ()) -> int:
         """Returns the number of a dependency that is not COMPLETED, open or `requeued`; else 0."""
@@ -192,12 +198,13 @@ class TaskDependencies:
     def _update_dependents(self, number: int, *, completed: bool) -> None:
         cause = self._store.numbered(number)
         if cause is not None:
+            completed = cause.state == COMPLETED
+        self._cancel_children(number, cause, completed=completed)
+        if cause is not None and cause.state in OPEN_STATES:
             if self._may_resume(cause):
                 self._store.record(cause, task_pb2.TASK_EVENT_KIND_UNBLOCKED)
                 self._assignment.enter(cause)
-            if cause.state in OPEN_STATES:
-                return  # requeued meanwhile: its dependents still wait
-            completed = cause.state == COMPLETED
+            return  # its dependents still wait
         quotes = self._context.feature_level < TASK_ERASURE_LEVEL
         reason = "" if completed else dependency_error(number, cause, quotes=quotes)
         dependents = self._store.extras.dependents_of(number)
@@ -211,8 +218,6 @@ class TaskDependencies:
             elif task.state == BLOCKED:
                 self._store.note_cancel(task, cause.cancel_id if cause else 0)
                 self._fail(task, number, reason)
-        if not completed:
-            self._cancel_children(number)
 
     def _satisfy(self, task: Task, number: int) -> None:
         self._store.satisfy(task, number)

@@ -136,7 +136,13 @@ class TaskMemory:
         if not self._protects:
             return counts.open_bytes
         requeueable = counts.size_bytes[FAILED] + counts.size_bytes[CANCELLED]
-        return counts.needed.total + min(requeueable, self._bound // REQUEUEABLE_SHARE)
+        if requeueable > (share := self._bound // REQUEUEABLE_SHARE) and self._can_drop_failures():
+            requeueable = share
+        return counts.needed.total + requeueable
+
+    def _can_drop_failures(self) -> bool:
+        """Returns False if unfinished parents need all dead letters and cancelled tasks."""
+        return self._removable.oldest((FAILED, CANCELLED), include_needed=False) is not None
 
     def _capacity(self) -> int:
         """Returns the bound, plus as much of the reserve as large types have taken.
@@ -203,7 +209,9 @@ class TaskMemory:
         if not has_room:
             raise self._full("it is full, and finished tasks make room within seconds")
 
-    def admit_children(self, count: int, by_type: Mapping[str, int], *, has_begun: bool) -> None:
+    def admit_children(
+        self, by_type: Mapping[str, int], *, is_counted: bool, has_begun: bool
+    ) -> None:
         """Raises `Refused` if children have no room. Their parent should then free its worker.
 
         They get more room than new tasks, or a queue that is full of parents could not drain.
@@ -211,7 +219,7 @@ class TaskMemory:
         """
         share = 2 * OVERDRAFT_SHARE * (1 if has_begun else 2)
         max_open = self._context.settings.integer("task.max_pending")
-        if count and self._counts.open > max_open + max_open // share:
+        if is_counted and self._counts.open > max_open + max_open // share:
             message = f"the queue holds over {max_open} unfinished tasks (task.max_pending)"
             raise refusal.full("QUEUE_FULL", message, retry=False)
         if by_type and not self._make_fit(by_type, self._bound + self._bound // share):
@@ -244,6 +252,10 @@ class TaskMemory:
         max_finished = self._context.settings.integer("task.max_finished")
         # Needed results don't count, or they could leave no place for any other result.
         exempt = self._removable.needed_results if self._protects else 0
+        if counts.finished > max_finished and self._protects:
+            failures = counts[FAILED] + counts[CANCELLED]
+            if failures > max_finished // REQUEUEABLE_SHARE and not self._can_drop_failures():
+                exempt += failures
         for _ in range(min(counts.finished - exempt - max_finished, DROPS_PER_FINISH)):
             self._drop_next(counts, max_finished, grace=False)
         if counts.total_bytes <= bound:

@@ -13,13 +13,13 @@ from gaia_grpc.state.base.timestamps import timestamp
 from gaia_grpc.state.sessions.table import SessionTable
 from gaia_grpc.state.tasks.record import (
     BLOCKED,
-    CANCELLED,
     CLAIMED,
-    COMPLETED,
-    FAILED,
+    FINISHED_STATES,
+    OPEN_STATES,
     PENDING,
     SCHEDULED,
     Task,
+    state_name,
     task_number_of,
 )
 from gaia_grpc.state.tasks.store import TaskStore
@@ -33,6 +33,8 @@ MAX_RESULT_BYTES = 1 << 20
 
 MOST_TYPES = 1_000
 """Types in one answer."""
+
+COUNT_FIELDS = {state_name(state).lower(): state for state in (*OPEN_STATES, *FINISHED_STATES)}
 
 
 class TaskQueries:
@@ -82,17 +84,10 @@ class TaskQueries:
         """Returns the counts, which are updated with each change of a task."""
         store = self._store
         answer = task_pb2.GetQueueStatsResponse(
-            pending=store.counts[PENDING],
-            scheduled=store.counts[SCHEDULED],
-            claimed=store.counts[CLAIMED],
-            completed=store.counts[COMPLETED],
-            failed=store.counts[FAILED],
-            cancelled=store.counts[CANCELLED],
-            waiting_claims=self._waits.count,
-            blocked=store.counts[BLOCKED],
-            usage_total=store.metering.total.message(),
+            waiting_claims=self._waits.count, usage_total=store.metering.total.message()
         )
-        for name, total in store.totals.by_field().items():
+        counts = {name: store.counts[state] for name, state in COUNT_FIELDS.items()}
+        for name, total in (counts | store.totals.by_field()).items():
             setattr(answer, name, total)
         if body.by_type:
             answer.evictions.extend(store.memory.evictions.messages(now_ms))
@@ -105,17 +100,9 @@ class TaskQueries:
             message.pause.CopyFrom(pause)
 
     def _type_stats(self, task_type: str) -> task_pb2.TaskTypeStats:
-        counts = self._store.counts
-        found = task_pb2.TaskTypeStats(
-            task_type=task_type,
-            pending=counts.of_type(task_type, PENDING),
-            scheduled=counts.of_type(task_type, SCHEDULED),
-            claimed=counts.of_type(task_type, CLAIMED),
-            completed=counts.of_type(task_type, COMPLETED),
-            failed=counts.of_type(task_type, FAILED),
-            cancelled=counts.of_type(task_type, CANCELLED),
-            blocked=counts.of_type(task_type, BLOCKED),
-        )
+        found = task_pb2.TaskTypeStats(task_type=task_type)
+        for name, state in COUNT_FIELDS.items():
+            setattr(found, name, self._store.counts.of_type(task_type, state))
         index, suspects = self._store.index, self._store.suspects
         next_task = index.next_of_type(task_type) or suspects.next_of_type(task_type)
         if next_task is not None:
@@ -124,19 +111,17 @@ class TaskQueries:
 
     def _candidates(self, body: task_pb2.ListTasksRequest, after: int) -> Iterable[Task]:
         if body.parent_task_id:
-            return self._store.children.current(self._store.existing(body.parent_task_id), after)
-        if not body.claimed_by:
+            numbers = self._store.children.current(self._store.existing(body.parent_task_id), after)
+        elif body.claimed_by:
+            session = self._sessions.find(body.claimed_by)
+            numbers = sorted(each for each in session.claims if each > after) if session else []
+        else:
             return self._store.after(after)
-        session = self._sessions.find(body.claimed_by)
-        held = sorted(session.claims) if session is not None else []
-        tasks = (self._store.numbered(number) for number in held if number > after)
-        return (task for task in tasks if task is not None)
+        return filter(None, map(self._store.numbered, numbers))
 
 
 def _selected(task: Task, body: task_pb2.ListTasksRequest) -> bool:
     if body.claimed_by and (task.state != CLAIMED or task.session_id != body.claimed_by):
         return False
-    return body.state in (task_pb2.TASK_STATE_UNSPECIFIED, task.state) and body.task_type in (
-        "",
-        task.task_type,
-    )
+    has_state = body.state in (task_pb2.TASK_STATE_UNSPECIFIED, task.state)
+    return has_state and body.task_type in ("", task.task_type)

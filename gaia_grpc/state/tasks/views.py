@@ -48,7 +48,7 @@ class TaskViews:
         if (extra := self._extras.get(task.number)) is not None:
             extra.show(message, paused_ms)
         if task.number in self._children.by_parent:
-            message.child_count = self._children.count(task)
+            message.child_count = len(self._children.current(task))
             message.open_child_count = len(self._children.open_of(task.number))
 
     def show_granted(self, task: Task, message: task_pb2.Task) -> None:

@@ -13,7 +13,7 @@ REQUEUEABLE = (FAILED, CANCELLED)
 RETENTION_MS = {COMPLETED: DAY_MS, CANCELLED: DAY_MS, FAILED: 14 * DAY_MS}
 EVENTS_BYTES = 5_000
 """What a task may gain in the entry that removes it."""
-Seen = namedtuple("Seen", "state type size payload update_ms token key inputs")
+Seen = namedtuple("Seen", "state type size payload update_ms token key inputs parent")
 
 
 class BrokenPromiseError(AssertionError):
@@ -80,7 +80,8 @@ class CheckedLog(Log):
             at.task_id: Seen(
                 *(at.state, at.task_type, at.size_bytes, len(at.payload), at.update_ms),
                 *(at.claim_token, at.key[1] if at.key else ""),
-                store.extras.dependencies_of(at.number),
+                (*store.extras.dependencies_of(at.number), *store.children.current(at)),
+                at.parent and f"t-{at.parent:012d}",
             )
             for at in store.after(0)
         }

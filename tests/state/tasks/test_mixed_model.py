@@ -9,14 +9,15 @@ import pytest
 
 from gaia_grpc.state.tasks.evictions import KINDS
 from tests.state.tasks.checked_log import BrokenPromiseError
+from tests.state.tasks.flow_history import FlowHistory
 from tests.state.tasks.mixed_history import MixedHistory
 
 pytestmark = [pytest.mark.slow, pytest.mark.uncounted]
 STEPS = 200
 
 
-def play(seed, **options):
-    history = MixedHistory(seed, **options)
+def play(seed, kind=MixedHistory, **options):
+    history = kind(seed, **options)
     history.run(STEPS)
     history.drain()
     return history.log.happened
@@ -27,10 +28,15 @@ def test_all_promises_hold_in_histories_that_reach_each_kind_of_eviction():
     assert set(happened) == {*KINDS, "dependents", "undone", "missed"}
 
 
+def test_all_promises_hold_in_histories_with_flows():
+    happened = sum((play(seed, FlowHistory) for seed in range(2)), Counter())
+    assert set(happened) >= {"blocked", "nested", "payload", "completed"}
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(6, 30))
 def test_all_promises_hold_in_many_histories(seed):
-    assert play(seed)
+    assert play(seed, MixedHistory if seed % 3 else FlowHistory)
 
 
 @pytest.mark.parametrize("seed", range(2))

@@ -1,0 +1,54 @@
+"""Steps, flows and children."""
+
+from tests.mutants.catalogue import Mutant
+
+
+def _mutant(name, module, old, new, test):
+    path, test = f"gaia_grpc/state/tasks/{module}.py", f"tests/state/tasks/{test}"
+    return Mutant("flows", name, path, old, new, (test,))
+
+
+MUTANTS = (
+    _mutant(
+        "a parent resumes after its first child",
+        "dependencies",
+        "return not self._store.children.open_of(task.number)",
+        "return True",
+        "test_children.py::test_a_parent_resumes_when_its_last_child_has_finished_in_any_way",
+    ),
+    _mutant(
+        "only the first batch of children is cancelled",
+        "dependencies",
+        "if len(numbers) > CHILDREN_PER_ENTRY:",
+        "if False:",
+        "test_children.py::test_a_requeue_may_come_before_all_children_are_cancelled",
+    ),
+    _mutant(
+        "a lost session retries a child that has ended with its parent",
+        "endings",
+        "task.state != CLAIMED:  # it has",
+        "False:  # it has",
+        "test_children.py::test_a_lost_session_may_hold_a_parent_and_its_child",
+    ),
+    _mutant(
+        "waiting flows fill the queue with their events",
+        "store",
+        "while events and (",
+        "while False and (",
+        "test_full_of_flows.py::test_flows_that_fill_the_bytes_all_end",
+    ),
+    _mutant(
+        "a snapshot forgets the usage of finished steps",
+        "codec",
+        "reported=share.reported.message(),",
+        "reported=None,",
+        "test_steps.py::test_reported_usage_is_booked_once_however_the_attempt_ends",
+    ),
+    _mutant(
+        "a reader lists results",
+        "queries",
+        "body.with_results and not self._context.slim",
+        "body.with_results",
+        "test_steps.py::test_a_reader_gets_no_headers_traceback_or_result",
+    ),
+)
