@@ -11,6 +11,7 @@ from tests.chaos.queue_controls import ControlUsers, retried
 from tests.chaos.sdk_callers import SdkCallers
 from tests.chaos.streams import Listener, Source
 from tests.chaos.workload import Consumer, Producer, SettingClients, TaskRegisters
+from tests.sim.system.flow_users import Flows
 from tests.sim.system.kernel import KERNEL
 from tests.sim.system.lock_users import SdkLocks, StubLocks
 from tests.sim.system.task_users import StubTasks, two_schools
@@ -112,6 +113,7 @@ USERS = {
     "registers": (0.1, _recorded("register", TaskRegisters, SettingClients, SettingClients)),
     "metrics": (0.15, _recorded("metrics", Source, Listener)),
     "merged_calls": (0.1, _recorded("merged", SdkCallers)),
+    "flows": (0.2, Flows),
     "timers": (0, timers),
 }
 """The chance of each, and the function that adds it to a world."""

@@ -1,0 +1,110 @@
+"""A caller and two workers of typed tasks, with steps and nested flows."""
+
+import asyncio
+from collections import Counter
+from functools import partial
+from itertools import count
+
+from gaia_grpc.app import App, step
+from gaia_grpc.client import JSON, Fail, Retry, Worker, current_job
+from tests.chaos.queue_controls import retried
+from tests.sim.system.task_users import PREFIX
+from tests.sim.system.world import SCHOOLS, until
+
+PROGRESS = "flow makes progress"
+OPTIONS = {"max_retries": 100}
+UNREADABLE = "?"
+"""The task of an essay that ends with it fails."""
+
+
+class Flows:
+    def __init__(self, world):
+        self._world, self._draw = world, world.random("flows")
+        self._app = app = App()
+        self._essay = app.task(PREFIX + "essay")(self._grade_essay)
+        self._class = app.flow(PREFIX + "class")(self._grade_class)
+        self._school = app.flow(PREFIX + "school")(self._grade_school)
+        self._last_run, self._first_finish = Counter(), {}
+        """Claim tokens by step. An attempt that has lost its claim may run any step."""
+        self._events = set()
+        self._caller = world.add_user("flow-app", self._call())
+        for name in ("flows-1", "flows-2"):
+            world.add_user(name, self._work(name))
+
+    async def _call(self):
+        world, draw = self._world, self._draw
+        async with world.connect(draw, school=SCHOOLS[0]) as client:
+            for number in count():
+                await world.think(draw, 6)
+                if world.is_stopping:
+                    return
+                essays = [f"e{number}-{at}{draw.choice('...' + UNREADABLE)}" for at in range(3)]
+                spec = self._school.spec(essays, idempotency_key=f"flow-{number}", **OPTIONS)
+                world.announce()
+                with world.progress.of(PROGRESS, "flow"):
+                    [task] = (await retried(partial(client.tasks.enqueue_batch, [spec]))).tasks
+                    marks = await retried(partial(client.tasks.result, task, codec=JSON))
+                expected = [at if at.endswith(UNREADABLE) else at.upper() for at in essays]
+                world.expect(marks == expected, f"{essays} have the results {marks}")
+                world.timeline.counts["finished flows"] += 1
+
+    async def _work(self, name):
+        """A deployment replaces the worker now and then."""
+        world = self._world
+        async with world.connect(self._draw) as client:
+            while not self._caller.done():
+                worker = Worker(client, name=name, concurrency=1, name_wait=60)
+                await self._app.register(worker)
+                await retried(worker.start)
+                await until(lambda: self._caller.done() or self._draw.random() < 0.02, 1)
+                await worker.stop()
+
+    async def _grade_school(self, essays: list[str]) -> list[str]:
+        self._note_run()
+        await self._step("plan", essays[0])
+        [first], last = await asyncio.gather(
+            self._class.map("classes", [essays[:2]], **OPTIONS), self._grade_class(essays[2:])
+        )
+        return first + last
+
+    async def _grade_class(self, essays: list[str]) -> list[str]:
+        self._note_run()
+        marks = await self._essay.map("marks", essays, **OPTIONS)
+        return [each if isinstance(each, str) else each.last_error for each in marks]
+
+    async def _grade_essay(self, essay: str) -> str:
+        self._note_run()
+        mark, _ = await asyncio.gather(self._step("draft", essay), self._step("review", essay))
+        if self._draw.random() < 0.3:
+            raise Retry("the model is busy", after=0)
+        if essay.endswith(UNREADABLE):
+            raise Fail(essay)
+        return mark
+
+    async def _step(self, name, text):
+        key, token = f"{name} of {text}", current_job().claim_token
+
+        async def ask_model() -> str:
+            self._last_run[key] = max(self._last_run[key], token)
+            await asyncio.sleep(self._draw.uniform(0, 2))
+            return text.upper()
+
+        value = await step(name, ask_model)
+        first = self._first_finish[key] = min(self._first_finish.get(key, token), token)
+        self._world.expect(self._last_run[key] <= first, f"the finished step {key} ran again")
+        self._world.timeline.counts["reused steps"] += token > first
+        self._note_progress(key)
+        return value
+
+    def _note_run(self):
+        task = current_job().task
+        self._world.known.add((task.task_id, task.claim_token))
+        self._note_progress((task.task_id, task.retry_count, task.child_count))
+
+    def _note_progress(self, event):
+        """The limit is for each new event, so a flow that only repeats itself exceeds it."""
+        progress = self._world.progress
+        if event not in self._events and progress.subjects(PROGRESS):
+            self._events.add(event)
+            progress.end(PROGRESS, "flow")
+            progress.begin(PROGRESS, "flow")
