@@ -35,11 +35,12 @@ class Flows:
         world, draw = self._world, self._draw
         async with world.connect(draw, school=SCHOOLS[0]) as client:
             for number in count():
-                await world.think(draw, 6)
+                await world.think(draw, 3)
                 if world.is_stopping:
                     return
                 essays = [f"e{number}-{at}{draw.choice('...' + UNREADABLE)}" for at in range(3)]
                 spec = self._school.spec(essays, idempotency_key=f"flow-{number}", **OPTIONS)
+                spec.delay.seconds = 2  # so that the queue may fill up before it starts children
                 world.announce()
                 with world.progress.of(PROGRESS, "flow"):
                     [task] = (await retried(partial(client.tasks.enqueue_batch, [spec]))).tasks
@@ -62,8 +63,8 @@ class Flows:
     async def _grade_school(self, essays: list[str]) -> list[str]:
         self._note_run()
         await self._step("plan", essays[0])
-        [first], last = await asyncio.gather(
-            self._class.map("classes", [essays[:2]], **OPTIONS), self._grade_class(essays[2:])
+        first, [last] = await asyncio.gather(
+            self._grade_class(essays[:2]), self._class.map("classes", [essays[2:]], **OPTIONS)
         )
         return first + last
 

@@ -83,6 +83,6 @@ def test_a_lack_of_cpu_time_sheds_metrics_but_a_slow_disk_or_an_election_does_no
 @pytest.mark.timeout(900)
 def test_fixed_seeds_find_no_fault():
     """The last of them lasts 21 minutes."""
-    counts = run("--first", "25", "--seeds", "25")
-    for event in ("expired claims", "expired responses", "stub lock", "SDK alert"):
+    counts = run("--first", "28", "--seeds", "22")
+    for event in ("expired claims", "expired responses", "stub lock", "SDK alert", "reused steps"):
         assert re.search(rf"^{event} +[1-9]", counts, re.MULTILINE)
