@@ -56,5 +56,6 @@ def test_discarded_children_are_not_requeued(gaia, tasks, failed):
 
 def test_a_bulk_cancel_covers_the_children(gaia, failed):
     assert gaia("tasks", "requeue", *failed)[1] == "requeued 2 of 2 tasks\n"
-    done, _ = gaia("tasks", "cancel", "--type", "mark-class", "--yes")[1].splitlines()
+    done, undo = gaia("tasks", "cancel", "--type", "mark-class", "--yes")[1].splitlines()
     assert done == "cancelled 1 task and ended 1 dependent or child task"
+    assert gaia(*undo.split()[3:], "--yes")[:2] == (0, "requeued 2 tasks\n")

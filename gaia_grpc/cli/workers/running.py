@@ -17,7 +17,6 @@ from pathlib import Path
 from gaia.session.v1 import session_pb2
 from google.protobuf.duration_pb2 import Duration
 
-from gaia_grpc.app import App
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.output import print_note, printable
 from gaia_grpc.client import Client, Usage, Worker
@@ -193,6 +192,8 @@ def _find_setup(target: str) -> Callable[..., object]:
         raise _in_package(target, folder / f"{name}.py", why) from error
     place = getattr(loaded, "__file__", None) or module
     if app_name:
+        from gaia_grpc.app import App  # graders need not load pydantic
+
         if not isinstance(app := getattr(loaded, app_name, None), App):
             raise ConfigError(f"{place} has no gaia_grpc.app.App named {app_name}")
         return app.register

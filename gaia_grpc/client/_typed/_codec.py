@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import hashlib
 import inspect
 import re
-import zlib
 from collections.abc import Callable
 from functools import lru_cache, partial, reduce
 from operator import or_
@@ -48,10 +48,10 @@ class TypedCodec:
             problems = "; ".join(map(_describe, error.errors()[:MAX_NAMED_FIELDS]))
             raise UndecodableError(f"the JSON does not fit {self._name}: {problems}") from None
 
-    def fingerprint(self, value: Any) -> str:
+    def fingerprint(self, value: Any, salt: bytes) -> str:
         """Stays the same if a field with a default is added, or a set has another order."""
         items = sorted(re.split(rb"[,\[\]]", self.encode(value, exclude_defaults=True)))
-        return f"{zlib.crc32(b','.join(items)):08x}"
+        return hashlib.sha256(salt + b",".join(items)).hexdigest()[:4]
 
 
 def _describe(error: Any) -> str:

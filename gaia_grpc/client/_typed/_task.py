@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import hashlib
 import inspect
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
 from typing import Any, Generic, TypedDict, TypeVar, Unpack, cast
@@ -151,10 +152,12 @@ class Task(Generic[A, R]):
     ) -> list[task_pb2.NewTask]:
         job, specs = current_job(), list[task_pb2.NewTask]()
         options = {"priority": job.task.priority, "headers": job.headers, **options}
+        # Readers see the key but no payload, and must not guess an argument from it.
+        salt = hashlib.sha256(job.payload).digest()
         for index, each in enumerate(arguments):
             if index == MAX_CHILDREN:
                 raise Fail(f"map {name!r}: a flow may have {MAX_CHILDREN:,} children")
-            key = f"{name}/{index}/{self._argument.fingerprint(each)}"
+            key = f"{name}/{index}/{self._argument.fingerprint(each, salt)}"
             specs.append(add_trace_context(self.spec(each, idempotency_key=key, **options)))
             if len(specs) % MAX_BATCH_TASKS == 0:
                 await asyncio.sleep(0)  # the worker's other tasks continue

@@ -50,7 +50,8 @@ class TaskServiceStub:
     EnqueueChildTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.EnqueueChildTasksRequest, _task_pb2.EnqueueChildTasksResponse]
     """EnqueueChildTasks adds children of a claimed task: all of them or none. A task has at most
     10,000. They inherit its owner, school, account and fair key, are cancelled if it fails or is
-    cancelled, and are retained until it is completed. ReleaseTask waits for them.
+    cancelled, and are retained until it is completed or requeued from the start. ReleaseTask
+    waits for them.
     """
     ClaimTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
@@ -175,7 +176,8 @@ class TaskServiceAsyncStub(TaskServiceStub):
     EnqueueChildTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.EnqueueChildTasksRequest, _task_pb2.EnqueueChildTasksResponse]  # type: ignore[assignment]
     """EnqueueChildTasks adds children of a claimed task: all of them or none. A task has at most
     10,000. They inherit its owner, school, account and fair key, are cancelled if it fails or is
-    cancelled, and are retained until it is completed. ReleaseTask waits for them.
+    cancelled, and are retained until it is completed or requeued from the start. ReleaseTask
+    waits for them.
     """
     ClaimTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]  # type: ignore[assignment]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
@@ -312,7 +314,8 @@ class TaskServiceServicer:
     ) -> _typing.Union[_task_pb2.EnqueueChildTasksResponse, _abc.Awaitable[_task_pb2.EnqueueChildTasksResponse]]:
         """EnqueueChildTasks adds children of a claimed task: all of them or none. A task has at most
         10,000. They inherit its owner, school, account and fair key, are cancelled if it fails or is
-        cancelled, and are retained until it is completed. ReleaseTask waits for them.
+        cancelled, and are retained until it is completed or requeued from the start. ReleaseTask
+        waits for them.
         """
 
     def ClaimTasks(
