@@ -6,9 +6,13 @@ import asyncio
 from collections import OrderedDict
 from collections.abc import Iterable
 
+from gaia_grpc.state.base.topics import ACCESS, DUE_SCHEDULES
+
 MAX_TOPICS = 50_000
 STATUS_TOPIC = "node/status"
 """Topic of the peer itself: its role, leader, members, and whether it accepts writes."""
+BACKGROUND_TOPICS = frozenset({STATUS_TOPIC, ACCESS, DUE_SCHEDULES})
+"""A peer itself waits for these all the time."""
 
 
 class TopicBoard:
@@ -67,6 +71,11 @@ class TopicBoard:
             if not waiters and self._waiters.get(topic) is waiters:
                 del self._waiters[topic]
         return self.version(topic)
+
+    @property
+    def has_watchers(self) -> bool:
+        """Whether a client waits for any change."""
+        return not self._waiters.keys() <= BACKGROUND_TOPICS
 
     @property
     def waiting(self) -> int:

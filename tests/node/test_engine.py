@@ -18,6 +18,7 @@ from gaia_grpc.errors import (
 )
 from gaia_grpc.node.driver import NodeDriver
 from gaia_grpc.raft.types import NodeId, WriteBatch
+from gaia_grpc.state.base.topics import ACCESS, TASKS
 from tests.node.test_parts import HandClock
 from tests.support.local_cluster import (
     FAST,
@@ -317,3 +318,27 @@ async def test_a_resting_follower_needs_no_tick_to_apply_the_last_entry(tmp_path
             assert await read_setting(follower, "task.max_retries") == value
         await driver.propose(enqueue(0), timeout_s=PATIENCE_S)
         await cluster.agree()
+
+
+@pytest.mark.parametrize("cause", ["watcher", "time"])
+async def test_a_busy_follower_applies_for_a_watcher_or_in_time(tmp_path, monkeypatch, cause):
+    async with running(LocalCluster(tmp_path)) as cluster:
+        leader = await cluster.leader()
+        driver = cluster.drivers[leader]
+        follower = next(each for name, each in cluster.drivers.items() if name != leader)
+        engine = engine_of(follower)
+        await cluster.agree()
+        monkeypatch.setattr(engine, "_rests", lambda: True)  # as if entries kept coming
+        monkeypatch.setattr("gaia_grpc.node.loop.engine.MAX_APPLY_DELAY_S", float("inf"))
+        version = follower.topic_version(TASKS)
+        applied = await driver.propose(enqueue(0), timeout_s=PATIENCE_S)
+        await until(lambda: engine.core.commit_index >= applied.index)
+        ticks = engine.stats.ticks
+        await follower.wait_topic(ACCESS, follower.topic_version(ACCESS), timeout_s=0.03)
+        await until(lambda: engine.stats.ticks >= ticks + 2)
+        assert follower.topic_version(TASKS) == version
+        if cause == "watcher":
+            await follower.wait_topic(TASKS, version, timeout_s=PATIENCE_S)
+        else:
+            monkeypatch.setattr("gaia_grpc.node.loop.engine.MAX_APPLY_DELAY_S", 0.05)
+        await until(lambda: follower.topic_version(TASKS) != version)

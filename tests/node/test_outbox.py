@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import asyncio
 
+import pytest
+
 from gaia_grpc.node.loop.outbox import Outbox
 from gaia_grpc.raft.messages import AppendRequest, Envelope, VoteRequest
 from gaia_grpc.raft.types import Entry, EntryKind, Index, NodeId, Term
+from tests.node.test_turns import advance
 from tests.support.patience import PATIENCE_S
+from tests.support.virtual_time import in_virtual_time
 
 N1, N2, N3 = NodeId("n1"), NodeId("n2"), NodeId("n3")
 
@@ -112,3 +116,31 @@ async def test_closed_outbox_sends_nothing_more() -> None:
     outbox.close()
     await asyncio.sleep(0.02)
     assert len(sent) == 1
+
+
+@in_virtual_time
+async def test_a_writer_that_keeps_calling_causes_no_notice() -> None:
+    sent = Sent()
+    outbox = Outbox(sent.take)
+    for index in range(1, 11):
+        for peer in (N2, N3):
+            outbox.send(append(peer, index, commit=index, entries=1))
+        for peer in (N2, N3):
+            outbox.send(append(peer, index + 1, commit=index + 1))
+        await advance(4)
+    assert len(sent) == 20
+    await advance(3)
+    assert sent[20:] == [append(peer, 11, commit=11) for peer in (N2, N3)]
+
+
+@pytest.mark.parametrize(("apply_s", "delay_ms"), [(0.0, 6), (0.004, 18), (60.0, 30)])
+@in_virtual_time
+async def test_notice_waits_longer_after_a_long_apply(apply_s, delay_ms) -> None:
+    sent = Sent()
+    outbox = Outbox(sent.take, last_apply_s=lambda: apply_s)
+    outbox.send(append(N2, 1, commit=1, entries=1))
+    outbox.send(append(N2, 2, commit=2))
+    await advance(delay_ms - 1)
+    assert len(sent) == 1
+    await advance(2)
+    assert len(sent) == 2

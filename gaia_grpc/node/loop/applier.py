@@ -53,6 +53,7 @@ class Applier:
         self.machine = _with_watchdog(machine)
         self.topics = topics
         self.stats = ApplyStats()
+        self.last_slice_s = 0.0
         self._committed: deque[Entry] = deque()
         self._proposals: dict[int, tuple[int, Waiting, int]] = {}
         self.waiting_size_bytes = 0
@@ -209,7 +210,9 @@ class Applier:
         self._wake(machine.applied_index)
         self.stats.entries += count
         self.stats.size_bytes += size_bytes
-        self.stats.busy_ns += time.perf_counter_ns() - started_ns
+        took_ns = time.perf_counter_ns() - started_ns
+        self.stats.busy_ns += took_ns
+        self.last_slice_s = took_ns / 1e9
         return bool(committed)
 
     def _drop_before(self, term: Term, index: Index) -> None:

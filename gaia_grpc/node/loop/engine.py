@@ -49,6 +49,8 @@ from gaia_grpc.storage.api import LogStorage
 from gaia_grpc.transport.api import PeerTransport
 
 MAX_INBOX = 50_000
+MAX_APPLY_DELAY_S = 0.05
+"""How long a follower without readers and watchers may collect entries before it applies them."""
 
 log = structlog.get_logger("gaia.node")
 
@@ -105,7 +107,7 @@ class Engine(Turns):
             on_failed=self.fail,
         )
         self._clock = clock
-        self._outbox = Outbox(transport.send, applier.checksum)
+        self._outbox = Outbox(transport.send, applier.checksum, lambda: applier.last_slice_s)
         self._events = events
         self._leaderless_term: int | None = None
         self._inbox: deque[Envelope] = deque()
@@ -118,6 +120,7 @@ class Engine(Turns):
         self._lost_index, self._is_catching_up = 0, False
         self._may_apply = False
         """Whether the next turn applies entries even while a write is under way."""
+        self._applied_at_s = self._loop.time()
         self._has_written_last = False
         """Whether the last messages brought entries, so that more are likely to follow."""
 
@@ -284,7 +287,7 @@ class Engine(Turns):
         if self._inbox:
             self._has_written_last = False
             self._drain_inbox()
-        may_apply, self._may_apply = self._may_apply or self._tick_due, False
+        may_apply = self._may_apply or (self._tick_due and self._is_apply_due())
         if self._tick_due:
             self._tick_due = False
             self.core.tick()
@@ -298,9 +301,12 @@ class Engine(Turns):
         if self.core.has_effects:
             self._carry_out(self.core.take_effects())
         # A follower answers before it applies: applying keeps the thread of its log waiting. It
-        # applies at each tick, so a slow disk delays nothing for long.
+        # also applies at ticks, so a slow disk delays nothing for long.
         is_writing = bool(self._after_write) and self.core.role is RoleName.FOLLOWER
-        more = (may_apply or not (is_writing or self._rests())) and self.applier.run()
+        more = False
+        if may_apply or not (is_writing or self._rests()):
+            more = self.applier.run()
+            self._applied_at_s = self._loop.time()
         self._may_apply = more
         self.lag.note_loading(is_restoring=self.applier.restoring, has_entries=self.applier.behind)
         self._outbox.send_urgent(self.applier.urgent_index)
@@ -311,12 +317,18 @@ class Engine(Turns):
             self.wake()
 
     def _rests(self) -> bool:
-        """While entries keep coming and no read waits, a follower applies those of a tick in a row.
+        """While entries keep coming and no read waits, a follower applies several in a row.
 
         Code that runs once after each sleep takes several times as long.
         """
         is_follower = self.core.role is RoleName.FOLLOWER
         return is_follower and self._has_written_last and not self.applier.waiting_reads
+
+    def _is_apply_due(self) -> bool:
+        """Whether this tick applies the entries that a follower has collected."""
+        if not self._rests() or self.applier.topics.has_watchers:
+            return True
+        return self._loop.time() - self._applied_at_s >= MAX_APPLY_DELAY_S
 
     def _idle_ticks(self) -> int:
         if self._after_write or self.applier.behind:
@@ -448,7 +460,8 @@ class Engine(Turns):
         try:
             self.disk.persisted(write_number)
             self.core.persisted(write_number)
-            self._may_apply = self._may_apply or not self._rests()
+            if self.applier.behind and not self._rests():
+                self._may_apply = True
             while self._after_write and self._after_write[0][0] <= write_number:
                 _, messages, install = self._after_write.popleft()
                 for envelope in messages:
@@ -457,7 +470,8 @@ class Engine(Turns):
                     self._events.on_install(install)
         except Exception as error:
             self._fail_with(error)
-        self.wake()
+        if self.core.has_effects or self._may_apply:
+            self.wake()
 
     def _on_full(self, full: bool) -> None:
         self.admission.disk_full = full

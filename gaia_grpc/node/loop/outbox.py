@@ -21,6 +21,10 @@ from gaia_grpc.raft.messages import AppendRequest, Envelope, StateChecksum
 from gaia_grpc.raft.types import NodeId, Term
 
 NOTICE_DELAY_S = 0.006
+MAX_NOTICE_DELAY_S = 0.03
+APPLY_TIME_FACTOR = 3
+"""An entry of many calls takes long to apply, and their callers take about as long to call again.
+So a notice waits longer by this multiple of the last apply."""
 
 
 class Outbox:
@@ -30,10 +34,12 @@ class Outbox:
         self,
         send: Callable[[Envelope], None],
         checksum: Callable[[], StateChecksum | None] = lambda: None,
+        last_apply_s: Callable[[], float] = lambda: 0.0,
     ) -> None:
         """`checksum` returns the state hash for heartbeats."""
         self._send = send
         self._checksum = checksum
+        self._last_apply_s = last_apply_s
         self._held: dict[NodeId, Envelope] = {}
         self._last_round: dict[NodeId, tuple[Term, int]] = {}
         self._timer: asyncio.TimerHandle | None = None
@@ -47,7 +53,7 @@ class Outbox:
             return
         self._urgent_index = index
         for peer in [peer for peer in self._held if self._is_urgent(self._held[peer])]:
-            self._send_append(self._held.pop(peer))
+            self._send_append(self._held[peer])
 
     def _is_urgent(self, notice: Envelope) -> bool:
         told = self._told.get(notice.to_node, 0)
@@ -62,11 +68,9 @@ class Outbox:
             if is_notice and not self._is_urgent(envelope):
                 self._held[peer] = envelope
                 if self._timer is None:
-                    loop = asyncio.get_running_loop()
-                    self._timer = loop.call_later(NOTICE_DELAY_S, self._flush)
+                    self._start_timer()
                 return
             self._last_round[peer] = current
-            self._held.pop(peer, None)
             if not payload.entries and not is_notice:
                 envelope = replace(envelope, payload=replace(payload, checksum=self._checksum()))
             self._send_append(envelope)
@@ -75,21 +79,29 @@ class Outbox:
 
     def _send_append(self, envelope: Envelope) -> None:
         peer = envelope.to_node
+        self._held.pop(peer, None)
+        if not self._held:
+            self._stop_timer()  # it would end the wait of the next notice early
         self._told[peer] = max(self._told.get(peer, 0), _committed_through(envelope))
         self._send(envelope)
 
     def _flush(self) -> None:
-        self._timer = None
-        held, self._held = self._held, {}
-        for envelope in held.values():
+        for envelope in list(self._held.values()):
             self._send_append(envelope)
 
     def close(self) -> None:
         """Drops all waiting notices."""
+        self._stop_timer()
+        self._held.clear()
+
+    def _start_timer(self) -> None:
+        delay_s = min(NOTICE_DELAY_S + APPLY_TIME_FACTOR * self._last_apply_s(), MAX_NOTICE_DELAY_S)
+        self._timer = asyncio.get_running_loop().call_later(delay_s, self._flush)
+
+    def _stop_timer(self) -> None:
         if self._timer is not None:
             self._timer.cancel()
             self._timer = None
-        self._held.clear()
 
 
 def _committed_through(envelope: Envelope) -> int:
