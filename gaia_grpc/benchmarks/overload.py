@@ -105,8 +105,9 @@ async def _offer(devices: Sequence[FixedRateDevice], seconds: float) -> float:
         elif time.perf_counter() - slept_s > MAX_BURST_S:
             await asyncio.sleep(0)  # a sender that is late must still read responses
             slept_s = time.perf_counter()
-        second, place = divmod(number, len(devices))
-        await devices[place].send(PLAN[(place + second) % len(PLAN)])
+        device = devices[place := number % len(devices)]
+        # If each step began the plan anew, the same students would make all the errors.
+        await device.send(PLAN[(place + device.sent) % len(PLAN)])
     return max(time.perf_counter() - begin_s, seconds)
 
 
