@@ -53,14 +53,6 @@ async def test_calls_come_through_requests_that_were_made_ahead(served):
     assert all(request.done() for request in ahead)
 
 
-async def test_more_calls_are_requested_after_a_burst_up_to_a_limit(monkeypatch):
-    monkeypatch.setattr(accepting, "CALLS_AHEAD", 1)
-    monkeypatch.setattr(accepting, "MAX_CALLS_AHEAD", 2)
-    async with serve() as (server, call):
-        await asyncio.gather(*(call(b"x", timeout=PATIENCE_S) for _ in range(20)))
-        assert server._server._calls_ahead == 2
-
-
 async def test_calls_that_have_arrived_begin_in_one_round_of_the_loop():
     """A busy peer has a round of its log between two rounds of the loop."""
     rounds, began = 0, []

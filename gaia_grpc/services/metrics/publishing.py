@@ -324,7 +324,6 @@ class Publisher:
         self._in_log += gathered.metrics
         self._commands[task := loop.create_task(self._send(gathered))] = gathered
         task.add_done_callback(self._sent)
-        # Under overload, calls without `may_wait` are here too, and their senders may be waiting.
         may_linger = is_patient and not gathered.full and not self.gate.overload.is_active
         if may_linger and (linger_s := self.gate.pace.linger_s):
             self._linger = loop.call_later(linger_s, self._end_linger)

@@ -23,9 +23,6 @@ RELEASE_EVERY_S = 0.125
 """Delayed responses leave together, since a thread that is woken for each one costs more."""
 MAX_DELAYED_BATCHES = 8
 """A call with more already saves enough calls, and a delay would fill its sender's buffers."""
-MAX_JUDGED_BYTES = 16 << 10
-URGENT_TYPES = frozenset({"error", "hesitation", "help"})
-"""Those that the SDKs send at once."""
 
 Call = TypeVar("Call", bound=Hashable)
 
@@ -45,20 +42,6 @@ class Wait:
 def connection_of(context: Context) -> str:
     """Names a client's connection. A proxy may carry the calls of many clients on one."""
     return f"{context.peer()} {find_text(context.invocation_metadata(), CLIENT_KEY)}"
-
-
-def is_ordinary(request: metrics_pb2.PublishMetricsRequest, *, can_hurry: bool) -> bool:
-    """Returns whether an overloaded peer lets others pass this call, and may shed it.
-
-    Few plain stubs set `may_wait`, so their small calls are judged by their types. The web server
-    slows its browsers down itself.
-    """
-    if request.sender_id:
-        return False
-    if request.may_wait or can_hurry or request.ByteSize() > MAX_JUDGED_BYTES:
-        return request.may_wait
-    types = [each.metric_type for batch in request.batches[:] for each in batch.metrics[:]]
-    return URGENT_TYPES.isdisjoint(types)
 
 
 def wait_of(

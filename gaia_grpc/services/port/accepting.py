@@ -23,8 +23,6 @@ from gaia_grpc.common import grpcio_versions
 
 CALLS_AHEAD = 64
 """So many calls are requested before they come."""
-MAX_CALLS_AHEAD = 1_024
-"""The number doubles whenever half come at once: no urgent call passes others in grpcio's queue."""
 
 _creating = threading.Lock()
 
@@ -45,7 +43,6 @@ class _AcceptingAhead:
         self._arrived: asyncio.Queue[object | None] = asyncio.Queue()
         """Calls in the order in which they came. None ends the requests ahead."""
         self._is_ahead = True
-        self._calls_ahead = CALLS_AHEAD
 
     async def _request_call(self, *unknown: object) -> object:
         usual: Any = super()
@@ -66,7 +63,7 @@ class _AcceptingAhead:
         return arrived
 
     def _request_more(self) -> None:
-        while len(self._requests) + self._arrived.qsize() < self._calls_ahead:
+        while len(self._requests) + self._arrived.qsize() < CALLS_AHEAD:
             request = asyncio.create_task(self._request_ahead())
             self._requests.add(request)
             request.add_done_callback(self._requests.discard)
@@ -79,8 +76,6 @@ class _AcceptingAhead:
             call = None
         if self._is_ahead:
             self._arrived.put_nowait(call)
-            if 2 * self._arrived.qsize() > self._calls_ahead:
-                self._calls_ahead = min(2 * self._calls_ahead, MAX_CALLS_AHEAD)
 
     async def shutdown(self, grace: float | None) -> None:
         # The core ends open requests with an error. It cancels a call that nothing refers to.

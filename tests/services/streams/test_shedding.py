@@ -8,7 +8,6 @@ import pytest
 
 from gaia_grpc.client import buffer
 from gaia_grpc.services.metrics import publishing
-from gaia_grpc.services.metrics import waiting as waits
 from gaia_grpc.services.metrics.gate import DrainRate
 from gaia_grpc.services.metrics.overload import ENDS_AFTER_S, Overload
 from tests.services.streams import test_devices
@@ -84,17 +83,15 @@ async def behind(served, monkeypatch):
     monkeypatch.setattr(DrainRate, "per_second", lambda _: 0.0)
     monkeypatch.setattr(publishing, "PATIENT_BATCHES", 1)
     begin_a_round(served)
-    first = served.metrics.PublishMetrics(call_of("first", may_wait=False))
+    first = served.metrics.PublishMetrics(call_of("first"))
     await waiting(served, 1)
     yield served
     first.cancel()
 
 
-@pytest.mark.parametrize(
-    ("may_wait", "batches"), [(True, 1), (False, 1), (True, 500)], ids=["marked", "plain", "large"]
-)
-async def test_an_ordinary_call_is_shed_on_arrival_and_counted(behind, may_wait, batches):
-    request = request_of("ana", batches, may_wait=may_wait)
+@pytest.mark.parametrize("batches", [1, 500], ids=["flat path", "alone"])
+async def test_an_ordinary_call_is_shed_on_arrival_and_counted(behind, batches):
+    request = request_of("ana", batches)
     failure = await failure_of(behind.metrics.PublishMetrics(request))
     assert (failure.code, failure.reason, failure.retry_after_ms) == (EXHAUSTED, "OVERLOADED", 1000)
     assert (rounds(behind), behind.port.metric_gate.metrics, behind.port.calls.running) == (
@@ -113,7 +110,6 @@ async def test_an_ordinary_call_is_shed_on_arrival_and_counted(behind, may_wait,
 
 async def test_urgent_types_and_a_flush_pass_the_backlog(behind):
     names = sorted(buffer.URGENT_TYPES)
-    assert names == sorted(waits.URGENT_TYPES)
     for name in names:
         await behind.metrics.PublishMetrics(call_of(name, name, may_wait=False))
     await exchange(stream := await raw_stream(behind), call_of("flush", may_wait=False))

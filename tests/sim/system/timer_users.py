@@ -25,7 +25,7 @@ async def _send(world):
 
     async def call(number, sequence, metric_type):
         ids = dict.fromkeys(("source_id", "student_id"), f"timer-{number}")
-        request = metrics_pb2.PublishMetricsRequest()
+        request = metrics_pb2.PublishMetricsRequest(may_wait=metric_type != "help")
         batch = request.batches.add(source_epoch=1, sequence=sequence, app_name="math", **ids)
         batch.metrics.add(metric_type=metric_type, value=1)
         try:

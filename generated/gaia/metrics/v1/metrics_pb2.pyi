@@ -245,7 +245,7 @@ class PublishMetricsRequest(_message.Message):
     is added to sent_at_ms. On StreamCalls, a peer that is short of CPU time also delays the response
     by up to 3 s, or until `hurry`. Leave it unset for errors and requests for help, which pass the
     metrics of other students. An overloaded peer refuses such a call with RESOURCE_EXHAUSTED if it
-    would miss its deadline. It treats a small unary call without error, hesitation or help alike.
+    would miss its deadline.
     """
     sender_id: _builtins.str
     """For a program that forwards the batches of others, as `gaia web` does: whose they are. The
