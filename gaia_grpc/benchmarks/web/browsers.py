@@ -51,11 +51,6 @@ class _Lesson:
     """CPU time of the web process, of each peer, and of this process."""
 
 
-async def browser_lesson(bed: Bed) -> list[Figure]:
-    """Measures `browsers` with 1,000 of them, for 10 minutes."""
-    return await browsers(bed, 1_000, 600)
-
-
 async def browsers(bed: Bed, count: int = BROWSERS, seconds: int = SECONDS) -> list[Figure]:
     """Measures what a browser costs the web process and the peers, and how soon alerts arrive."""
     count, lesson = bed.scaled(count), _Lesson(2 if bed.quick else seconds)
