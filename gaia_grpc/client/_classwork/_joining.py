@@ -118,15 +118,20 @@ class JoiningApi:
         classroom_id: str,
         *,
         replace: Sequence[str] = (),
+        address: str = "",
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> int:
         """Gives each student a personal link unless she has one; returns how many are new.
 
-        The students in `replace` get new links, and their old ones stop working.
+        The students in `replace` get new links, and their old ones stop working. `address` says
+        where the links lead; the cluster only stores it, as `links_address`.
         """
         request = join_pb2.IssueLinksRequest(
-            classroom_id=classroom_id, replace_student_ids=replace, request_id=request_id
+            classroom_id=classroom_id,
+            replace_student_ids=replace,
+            address=address,
+            request_id=request_id,
         )
         response = await self._connection.call(
             lambda peer: peer.joining.IssueLinks, request, timeout=timeout

@@ -123,7 +123,7 @@ class JoinService(Service):
     IssueLinks = write(
         TEACHER,
         audited=True,
-        rules={**BY_ID, "replace_student_ids": SchoolIds(MAX_JOINED)},
+        rules={**BY_ID, "replace_student_ids": SchoolIds(MAX_JOINED), "address": text(300)},
         answer={"issued": lambda result: result.changed_count},
     )
     ListLinks = read(TEACHER, audited=True, rules=BY_ID)

@@ -2202,12 +2202,20 @@ class GetWorkResponse(_message.Message):
     VERSION_FIELD_NUMBER: _builtins.int
     CLOSED_SETS_FIELD_NUMBER: _builtins.int
     WAITS_FIELD_NUMBER: _builtins.int
+    OUTSIDE_LESSON_FIELD_NUMBER: _builtins.int
+    MORE_CLOSED_SETS_FIELD_NUMBER: _builtins.int
     classroom_name: _builtins.str
     """Name of the classroom for people."""
     version: _builtins.str
     """Changes when the rest of this message does."""
     waits: _builtins.bool
     """The student has answers that this hold shows only after ConfirmNames."""
+    outside_lesson: _builtins.bool
+    """She works at home and no lesson is running, so no teacher would see a request for help. Since
+    feature level 27.
+    """
+    more_closed_sets: _builtins.int
+    """Number of older sets that closed_sets leaves out. Since feature level 27."""
     @_builtins.property
     def sets(self) -> _containers.RepeatedCompositeFieldContainer[Global___WorkSet]:
         """The open sets, the one that was opened last first. A classroom has at most 10."""
@@ -2226,10 +2234,12 @@ class GetWorkResponse(_message.Message):
         version: _builtins.str = ...,
         closed_sets: _abc.Iterable[Global___ClosedSet] | None = ...,
         waits: _builtins.bool = ...,
+        outside_lesson: _builtins.bool = ...,
+        more_closed_sets: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_name", b"classroom_name", "closed_sets", b"closed_sets", "sets", b"sets", "version", b"version", "waits", b"waits"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_name", b"classroom_name", "closed_sets", b"closed_sets", "more_closed_sets", b"more_closed_sets", "outside_lesson", b"outside_lesson", "sets", b"sets", "version", b"version", "waits", b"waits"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -140,8 +140,11 @@ class IssueLinks(_message.Message):
 
     CLASSROOM_ID_FIELD_NUMBER: _builtins.int
     REPLACE_STUDENT_IDS_FIELD_NUMBER: _builtins.int
+    ADDRESS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
+    address: _builtins.str
+    """The address to which the links lead; empty keeps the last one."""
     @_builtins.property
     def replace_student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Students whose links are replaced."""
@@ -151,10 +154,11 @@ class IssueLinks(_message.Message):
         *,
         classroom_id: _builtins.str = ...,
         replace_student_ids: _abc.Iterable[_builtins.str] | None = ...,
+        address: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "replace_student_ids", b"replace_student_ids"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "classroom_id", b"classroom_id", "replace_student_ids", b"replace_student_ids"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -635,10 +639,13 @@ class LinksRecord(_message.Message):
     CLASSROOM_ID_FIELD_NUMBER: _builtins.int
     USED_MS_FIELD_NUMBER: _builtins.int
     LINKS_FIELD_NUMBER: _builtins.int
+    ADDRESS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     used_ms: _builtins.int
     """Time of the classroom's last IssueLinks or homework."""
+    address: _builtins.str
+    """The address to which they lead; may be empty."""
     @_builtins.property
     def links(self) -> _containers.RepeatedCompositeFieldContainer[Global___LinkRecord]:
         """Sorted by student."""
@@ -649,10 +656,11 @@ class LinksRecord(_message.Message):
         classroom_id: _builtins.str = ...,
         used_ms: _builtins.int = ...,
         links: _abc.Iterable[Global___LinkRecord] | None = ...,
+        address: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "links", b"links", "used_ms", b"used_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "classroom_id", b"classroom_id", "links", b"links", "used_ms", b"used_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -26,7 +26,7 @@ from gaia.common.v1 import common_pb2 as gaia_dot_common_dot_v1_dot_common__pb2
 from google.protobuf import duration_pb2 as google_dot_protobuf_dot_duration__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x17gaia/join/v1/join.proto\x12\x0cgaia.join.v1\x1a\x1bgaia/common/v1/common.proto\x1a\x1egoogle/protobuf/duration.proto\"F\n\x04\x43ode\x12\x0c\n\x04\x63ode\x18\x01 \x01(\t\x12\x0e\n\x06\x65nd_ms\x18\x02 \x01(\x03\x12 \n\x04stay\x18\x03 \x01(\x0e\x32\x12.gaia.join.v1.Stay\"\\\n\x04Hold\x12\x10\n\x08start_ms\x18\x01 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x02 \x01(\x03\x12 \n\x04stay\x18\x03 \x01(\x0e\x32\x12.gaia.join.v1.Stay\x12\x10\n\x08has_left\x18\x04 \x01(\x08\"[\n\x06Member\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12 \n\x04hold\x18\x03 \x01(\x0b\x32\x12.gaia.join.v1.Hold\x12\r\n\x05waits\x18\x04 \x01(\x08\"-\n\tTypedName\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\"I\n\x0fOpenJoinRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12 \n\x04stay\x18\x02 \x01(\x0e\x32\x12.gaia.join.v1.Stay\"Y\n\x10OpenJoinResponse\x12 \n\x04\x63ode\x18\x01 \x01(\x0b\x32\x12.gaia.join.v1.Code\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"<\n\x10\x43loseJoinRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"8\n\x11\x43loseJoinResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x15\n\rapplied_index\x18\x02 \x01(\x03\"\x98\x01\n\x0eGetJoinRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\'\n\x04wait\x18\x02 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x15\n\rknown_version\x18\x03 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x04 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"\xa7\x01\n\x0fGetJoinResponse\x12 \n\x04\x63ode\x18\x01 \x01(\x0b\x32\x12.gaia.join.v1.Code\x12%\n\x07members\x18\x02 \x03(\x0b\x32\x14.gaia.join.v1.Member\x12\x12\n\njoin_codes\x18\x03 \x01(\x08\x12\x13\n\x0bown_classes\x18\x04 \x01(\x08\x12\x0f\n\x07version\x18\x05 \x01(\t\x12\x11\n\troster_ms\x18\x06 \x01(\x03\"d\n\x10\x46reeNamesRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x13\n\x0bstudent_ids\x18\x02 \x03(\t\x12\x11\n\teverybody\x18\x03 \x01(\x08\x12\x12\n\nrequest_id\x18\x04 \x01(\t\"G\n\x11\x46reeNamesResponse\x12\r\n\x05\x66reed\x18\x01 \x01(\x05\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\":\n\rConfirmedName\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x15\n\rhold_start_ms\x18\x02 \x01(\x03\"k\n\x13\x43onfirmNamesRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12*\n\x05names\x18\x02 \x03(\x0b\x32\x1b.gaia.join.v1.ConfirmedName\x12\x12\n\nrequest_id\x18\x03 \x01(\t\"N\n\x14\x43onfirmNamesResponse\x12\x11\n\tconfirmed\x18\x01 \x01(\x05\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"+\n\x04Link\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x0f\n\x07link_id\x18\x02 \x01(\t\"Z\n\x11IssueLinksRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x1b\n\x13replace_student_ids\x18\x02 \x03(\t\x12\x12\n\nrequest_id\x18\x03 \x01(\t\"I\n\x12IssueLinksResponse\x12\x0e\n\x06issued\x18\x01 \x01(\x05\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"Z\n\x10ListLinksRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"F\n\x11ListLinksResponse\x12!\n\x05links\x18\x01 \x03(\x0b\x32\x12.gaia.join.v1.Link\x12\x0e\n\x06\x65nd_ms\x18\x02 \x01(\x03\"V\n\x11LookUpLinkRequest\x12\x0f\n\x07link_id\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"\x85\x01\n\x12LookUpLinkResponse\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x11\n\tschool_id\x18\x03 \x01(\t\x12\x12\n\nstudent_id\x18\x04 \x01(\t\x12\x12\n\ntyped_name\x18\x05 \x01(\t\x12\x10\n\x08hold_key\x18\x06 \x01(\t\"\xb7\x01\n\x12PutOwnClassRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x12\n\nteacher_id\x18\x03 \x01(\t\x12\x11\n\tadd_names\x18\x04 \x03(\t\x12&\n\x05names\x18\x05 \x03(\x0b\x32\x17.gaia.join.v1.TypedName\x12\x1a\n\x12remove_student_ids\x18\x06 \x03(\t\x12\x12\n\nrequest_id\x18\x07 \x01(\t\"P\n\x13PutOwnClassResponse\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"A\n\x15\x44\x65leteOwnClassRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"=\n\x16\x44\x65leteOwnClassResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x15\n\rapplied_index\x18\x02 \x01(\x03\"S\n\x11LookUpCodeRequest\x12\x0c\n\x04\x63ode\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"\x94\x01\n\x12LookUpCodeResponse\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x11\n\tschool_id\x18\x03 \x01(\t\x12%\n\x07members\x18\x04 \x03(\x0b\x32\x14.gaia.join.v1.Member\x12 \n\x04stay\x18\x05 \x01(\x0e\x32\x12.gaia.join.v1.Stay\"\x89\x01\n\x0fTakeNameRequest\x12\x0c\n\x04\x63ode\x18\x01 \x01(\t\x12\x14\n\x0c\x63lassroom_id\x18\x02 \x01(\t\x12\x12\n\nstudent_id\x18\x03 \x01(\t\x12\x10\n\x08hold_key\x18\x04 \x01(\t\x12\x13\n\x0b\x65\x61rlier_key\x18\x05 \x01(\t\x12\x17\n\x0fhas_unsent_text\x18\x06 \x01(\x08\"Y\n\x10TakeNameResponse\x12 \n\x04hold\x18\x01 \x01(\x0b\x32\x12.gaia.join.v1.Hold\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"~\n\x0eGetHoldRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nstudent_id\x18\x02 \x01(\t\x12\x10\n\x08hold_key\x18\x03 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x04 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"3\n\x0fGetHoldResponse\x12 \n\x04hold\x18\x01 \x01(\x0b\x32\x12.gaia.join.v1.Hold\"N\n\x10LeaveNameRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nstudent_id\x18\x02 \x01(\t\x12\x10\n\x08hold_key\x18\x03 \x01(\t\"8\n\x11LeaveNameResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x15\n\rapplied_index\x18\x02 \x01(\x03*<\n\x04Stay\x12\x14\n\x10STAY_UNSPECIFIED\x10\x00\x12\x0f\n\x0bSTAY_LESSON\x10\x01\x12\r\n\tSTAY_WEEK\x10\x02\x32\xe6\x08\n\x0bJoinService\x12I\n\x08OpenJoin\x12\x1d.gaia.join.v1.OpenJoinRequest\x1a\x1e.gaia.join.v1.OpenJoinResponse\x12L\n\tCloseJoin\x12\x1e.gaia.join.v1.CloseJoinRequest\x1a\x1f.gaia.join.v1.CloseJoinResponse\x12\x46\n\x07GetJoin\x12\x1c.gaia.join.v1.GetJoinRequest\x1a\x1d.gaia.join.v1.GetJoinResponse\x12L\n\tFreeNames\x12\x1e.gaia.join.v1.FreeNamesRequest\x1a\x1f.gaia.join.v1.FreeNamesResponse\x12U\n\x0c\x43onfirmNames\x12!.gaia.join.v1.ConfirmNamesRequest\x1a\".gaia.join.v1.ConfirmNamesResponse\x12O\n\nIssueLinks\x12\x1f.gaia.join.v1.IssueLinksRequest\x1a .gaia.join.v1.IssueLinksResponse\x12L\n\tListLinks\x12\x1e.gaia.join.v1.ListLinksRequest\x1a\x1f.gaia.join.v1.ListLinksResponse\x12O\n\nLookUpLink\x12\x1f.gaia.join.v1.LookUpLinkRequest\x1a .gaia.join.v1.LookUpLinkResponse\x12R\n\x0bPutOwnClass\x12 .gaia.join.v1.PutOwnClassRequest\x1a!.gaia.join.v1.PutOwnClassResponse\x12[\n\x0e\x44\x65leteOwnClass\x12#.gaia.join.v1.DeleteOwnClassRequest\x1a$.gaia.join.v1.DeleteOwnClassResponse\x12O\n\nLookUpCode\x12\x1f.gaia.join.v1.LookUpCodeRequest\x1a .gaia.join.v1.LookUpCodeResponse\x12I\n\x08TakeName\x12\x1d.gaia.join.v1.TakeNameRequest\x1a\x1e.gaia.join.v1.TakeNameResponse\x12\x46\n\x07GetHold\x12\x1c.gaia.join.v1.GetHoldRequest\x1a\x1d.gaia.join.v1.GetHoldResponse\x12L\n\tLeaveName\x12\x1e.gaia.join.v1.LeaveNameRequest\x1a\x1f.gaia.join.v1.LeaveNameResponseB\x15Z\x13gaia/join/v1;joinv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x17gaia/join/v1/join.proto\x12\x0cgaia.join.v1\x1a\x1bgaia/common/v1/common.proto\x1a\x1egoogle/protobuf/duration.proto\"F\n\x04\x43ode\x12\x0c\n\x04\x63ode\x18\x01 \x01(\t\x12\x0e\n\x06\x65nd_ms\x18\x02 \x01(\x03\x12 \n\x04stay\x18\x03 \x01(\x0e\x32\x12.gaia.join.v1.Stay\"\\\n\x04Hold\x12\x10\n\x08start_ms\x18\x01 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x02 \x01(\x03\x12 \n\x04stay\x18\x03 \x01(\x0e\x32\x12.gaia.join.v1.Stay\x12\x10\n\x08has_left\x18\x04 \x01(\x08\"[\n\x06Member\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12 \n\x04hold\x18\x03 \x01(\x0b\x32\x12.gaia.join.v1.Hold\x12\r\n\x05waits\x18\x04 \x01(\x08\"-\n\tTypedName\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\"I\n\x0fOpenJoinRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12 \n\x04stay\x18\x02 \x01(\x0e\x32\x12.gaia.join.v1.Stay\"Y\n\x10OpenJoinResponse\x12 \n\x04\x63ode\x18\x01 \x01(\x0b\x32\x12.gaia.join.v1.Code\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"<\n\x10\x43loseJoinRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"8\n\x11\x43loseJoinResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x15\n\rapplied_index\x18\x02 \x01(\x03\"\x98\x01\n\x0eGetJoinRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\'\n\x04wait\x18\x02 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x15\n\rknown_version\x18\x03 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x04 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"\x9e\x02\n\x0fGetJoinResponse\x12 \n\x04\x63ode\x18\x01 \x01(\x0b\x32\x12.gaia.join.v1.Code\x12%\n\x07members\x18\x02 \x03(\x0b\x32\x14.gaia.join.v1.Member\x12\x12\n\njoin_codes\x18\x03 \x01(\x08\x12\x13\n\x0bown_classes\x18\x04 \x01(\x08\x12\x0f\n\x07version\x18\x05 \x01(\t\x12\x11\n\troster_ms\x18\x06 \x01(\x03\x12\x16\n\x0eoutside_lesson\x18\x07 \x01(\x08\x12\x1b\n\x13\x61nswer_retention_ms\x18\x08 \x01(\x03\x12\x14\n\x0clinks_end_ms\x18\t \x01(\x03\x12\x13\n\x0blinks_ended\x18\n \x01(\x08\x12\x15\n\rlinks_address\x18\x0b \x01(\t\"d\n\x10\x46reeNamesRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x13\n\x0bstudent_ids\x18\x02 \x03(\t\x12\x11\n\teverybody\x18\x03 \x01(\x08\x12\x12\n\nrequest_id\x18\x04 \x01(\t\"G\n\x11\x46reeNamesResponse\x12\r\n\x05\x66reed\x18\x01 \x01(\x05\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\":\n\rConfirmedName\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x15\n\rhold_start_ms\x18\x02 \x01(\x03\"k\n\x13\x43onfirmNamesRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12*\n\x05names\x18\x02 \x03(\x0b\x32\x1b.gaia.join.v1.ConfirmedName\x12\x12\n\nrequest_id\x18\x03 \x01(\t\"N\n\x14\x43onfirmNamesResponse\x12\x11\n\tconfirmed\x18\x01 \x01(\x05\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"+\n\x04Link\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x0f\n\x07link_id\x18\x02 \x01(\t\"k\n\x11IssueLinksRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x1b\n\x13replace_student_ids\x18\x02 \x03(\t\x12\x12\n\nrequest_id\x18\x03 \x01(\t\x12\x0f\n\x07\x61\x64\x64ress\x18\x04 \x01(\t\"I\n\x12IssueLinksResponse\x12\x0e\n\x06issued\x18\x01 \x01(\x05\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"Z\n\x10ListLinksRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"F\n\x11ListLinksResponse\x12!\n\x05links\x18\x01 \x03(\x0b\x32\x12.gaia.join.v1.Link\x12\x0e\n\x06\x65nd_ms\x18\x02 \x01(\x03\"V\n\x11LookUpLinkRequest\x12\x0f\n\x07link_id\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"\x85\x01\n\x12LookUpLinkResponse\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x11\n\tschool_id\x18\x03 \x01(\t\x12\x12\n\nstudent_id\x18\x04 \x01(\t\x12\x12\n\ntyped_name\x18\x05 \x01(\t\x12\x10\n\x08hold_key\x18\x06 \x01(\t\"\xb7\x01\n\x12PutOwnClassRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x12\n\nteacher_id\x18\x03 \x01(\t\x12\x11\n\tadd_names\x18\x04 \x03(\t\x12&\n\x05names\x18\x05 \x03(\x0b\x32\x17.gaia.join.v1.TypedName\x12\x1a\n\x12remove_student_ids\x18\x06 \x03(\t\x12\x12\n\nrequest_id\x18\x07 \x01(\t\"P\n\x13PutOwnClassResponse\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"A\n\x15\x44\x65leteOwnClassRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"=\n\x16\x44\x65leteOwnClassResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x15\n\rapplied_index\x18\x02 \x01(\x03\"S\n\x11LookUpCodeRequest\x12\x0c\n\x04\x63ode\x18\x01 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"\x94\x01\n\x12LookUpCodeResponse\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x11\n\tschool_id\x18\x03 \x01(\t\x12%\n\x07members\x18\x04 \x03(\x0b\x32\x14.gaia.join.v1.Member\x12 \n\x04stay\x18\x05 \x01(\x0e\x32\x12.gaia.join.v1.Stay\"\x89\x01\n\x0fTakeNameRequest\x12\x0c\n\x04\x63ode\x18\x01 \x01(\t\x12\x14\n\x0c\x63lassroom_id\x18\x02 \x01(\t\x12\x12\n\nstudent_id\x18\x03 \x01(\t\x12\x10\n\x08hold_key\x18\x04 \x01(\t\x12\x13\n\x0b\x65\x61rlier_key\x18\x05 \x01(\t\x12\x17\n\x0fhas_unsent_text\x18\x06 \x01(\x08\"Y\n\x10TakeNameResponse\x12 \n\x04hold\x18\x01 \x01(\x0b\x32\x12.gaia.join.v1.Hold\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"~\n\x0eGetHoldRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nstudent_id\x18\x02 \x01(\t\x12\x10\n\x08hold_key\x18\x03 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x04 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\"3\n\x0fGetHoldResponse\x12 \n\x04hold\x18\x01 \x01(\x0b\x32\x12.gaia.join.v1.Hold\"N\n\x10LeaveNameRequest\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nstudent_id\x18\x02 \x01(\t\x12\x10\n\x08hold_key\x18\x03 \x01(\t\"8\n\x11LeaveNameResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x15\n\rapplied_index\x18\x02 \x01(\x03*<\n\x04Stay\x12\x14\n\x10STAY_UNSPECIFIED\x10\x00\x12\x0f\n\x0bSTAY_LESSON\x10\x01\x12\r\n\tSTAY_WEEK\x10\x02\x32\xe6\x08\n\x0bJoinService\x12I\n\x08OpenJoin\x12\x1d.gaia.join.v1.OpenJoinRequest\x1a\x1e.gaia.join.v1.OpenJoinResponse\x12L\n\tCloseJoin\x12\x1e.gaia.join.v1.CloseJoinRequest\x1a\x1f.gaia.join.v1.CloseJoinResponse\x12\x46\n\x07GetJoin\x12\x1c.gaia.join.v1.GetJoinRequest\x1a\x1d.gaia.join.v1.GetJoinResponse\x12L\n\tFreeNames\x12\x1e.gaia.join.v1.FreeNamesRequest\x1a\x1f.gaia.join.v1.FreeNamesResponse\x12U\n\x0c\x43onfirmNames\x12!.gaia.join.v1.ConfirmNamesRequest\x1a\".gaia.join.v1.ConfirmNamesResponse\x12O\n\nIssueLinks\x12\x1f.gaia.join.v1.IssueLinksRequest\x1a .gaia.join.v1.IssueLinksResponse\x12L\n\tListLinks\x12\x1e.gaia.join.v1.ListLinksRequest\x1a\x1f.gaia.join.v1.ListLinksResponse\x12O\n\nLookUpLink\x12\x1f.gaia.join.v1.LookUpLinkRequest\x1a .gaia.join.v1.LookUpLinkResponse\x12R\n\x0bPutOwnClass\x12 .gaia.join.v1.PutOwnClassRequest\x1a!.gaia.join.v1.PutOwnClassResponse\x12[\n\x0e\x44\x65leteOwnClass\x12#.gaia.join.v1.DeleteOwnClassRequest\x1a$.gaia.join.v1.DeleteOwnClassResponse\x12O\n\nLookUpCode\x12\x1f.gaia.join.v1.LookUpCodeRequest\x1a .gaia.join.v1.LookUpCodeResponse\x12I\n\x08TakeName\x12\x1d.gaia.join.v1.TakeNameRequest\x1a\x1e.gaia.join.v1.TakeNameResponse\x12\x46\n\x07GetHold\x12\x1c.gaia.join.v1.GetHoldRequest\x1a\x1d.gaia.join.v1.GetHoldResponse\x12L\n\tLeaveName\x12\x1e.gaia.join.v1.LeaveNameRequest\x1a\x1f.gaia.join.v1.LeaveNameResponseB\x15Z\x13gaia/join/v1;joinv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -34,8 +34,8 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'gaia.join.v1.join_pb2', _gl
 if not _descriptor._USE_C_DESCRIPTORS:
   _globals['DESCRIPTOR']._loaded_options = None
   _globals['DESCRIPTOR']._serialized_options = b'Z\023gaia/join/v1;joinv1'
-  _globals['_STAY']._serialized_start=3227
-  _globals['_STAY']._serialized_end=3287
+  _globals['_STAY']._serialized_start=3363
+  _globals['_STAY']._serialized_end=3423
   _globals['_CODE']._serialized_start=102
   _globals['_CODE']._serialized_end=172
   _globals['_HOLD']._serialized_start=174
@@ -55,55 +55,55 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_GETJOINREQUEST']._serialized_start=695
   _globals['_GETJOINREQUEST']._serialized_end=847
   _globals['_GETJOINRESPONSE']._serialized_start=850
-  _globals['_GETJOINRESPONSE']._serialized_end=1017
-  _globals['_FREENAMESREQUEST']._serialized_start=1019
-  _globals['_FREENAMESREQUEST']._serialized_end=1119
-  _globals['_FREENAMESRESPONSE']._serialized_start=1121
-  _globals['_FREENAMESRESPONSE']._serialized_end=1192
-  _globals['_CONFIRMEDNAME']._serialized_start=1194
-  _globals['_CONFIRMEDNAME']._serialized_end=1252
-  _globals['_CONFIRMNAMESREQUEST']._serialized_start=1254
-  _globals['_CONFIRMNAMESREQUEST']._serialized_end=1361
-  _globals['_CONFIRMNAMESRESPONSE']._serialized_start=1363
-  _globals['_CONFIRMNAMESRESPONSE']._serialized_end=1441
-  _globals['_LINK']._serialized_start=1443
-  _globals['_LINK']._serialized_end=1486
-  _globals['_ISSUELINKSREQUEST']._serialized_start=1488
-  _globals['_ISSUELINKSREQUEST']._serialized_end=1578
-  _globals['_ISSUELINKSRESPONSE']._serialized_start=1580
-  _globals['_ISSUELINKSRESPONSE']._serialized_end=1653
-  _globals['_LISTLINKSREQUEST']._serialized_start=1655
-  _globals['_LISTLINKSREQUEST']._serialized_end=1745
-  _globals['_LISTLINKSRESPONSE']._serialized_start=1747
-  _globals['_LISTLINKSRESPONSE']._serialized_end=1817
-  _globals['_LOOKUPLINKREQUEST']._serialized_start=1819
-  _globals['_LOOKUPLINKREQUEST']._serialized_end=1905
-  _globals['_LOOKUPLINKRESPONSE']._serialized_start=1908
-  _globals['_LOOKUPLINKRESPONSE']._serialized_end=2041
-  _globals['_PUTOWNCLASSREQUEST']._serialized_start=2044
-  _globals['_PUTOWNCLASSREQUEST']._serialized_end=2227
-  _globals['_PUTOWNCLASSRESPONSE']._serialized_start=2229
-  _globals['_PUTOWNCLASSRESPONSE']._serialized_end=2309
-  _globals['_DELETEOWNCLASSREQUEST']._serialized_start=2311
-  _globals['_DELETEOWNCLASSREQUEST']._serialized_end=2376
-  _globals['_DELETEOWNCLASSRESPONSE']._serialized_start=2378
-  _globals['_DELETEOWNCLASSRESPONSE']._serialized_end=2439
-  _globals['_LOOKUPCODEREQUEST']._serialized_start=2441
-  _globals['_LOOKUPCODEREQUEST']._serialized_end=2524
-  _globals['_LOOKUPCODERESPONSE']._serialized_start=2527
-  _globals['_LOOKUPCODERESPONSE']._serialized_end=2675
-  _globals['_TAKENAMEREQUEST']._serialized_start=2678
-  _globals['_TAKENAMEREQUEST']._serialized_end=2815
-  _globals['_TAKENAMERESPONSE']._serialized_start=2817
-  _globals['_TAKENAMERESPONSE']._serialized_end=2906
-  _globals['_GETHOLDREQUEST']._serialized_start=2908
-  _globals['_GETHOLDREQUEST']._serialized_end=3034
-  _globals['_GETHOLDRESPONSE']._serialized_start=3036
-  _globals['_GETHOLDRESPONSE']._serialized_end=3087
-  _globals['_LEAVENAMEREQUEST']._serialized_start=3089
-  _globals['_LEAVENAMEREQUEST']._serialized_end=3167
-  _globals['_LEAVENAMERESPONSE']._serialized_start=3169
-  _globals['_LEAVENAMERESPONSE']._serialized_end=3225
-  _globals['_JOINSERVICE']._serialized_start=3290
-  _globals['_JOINSERVICE']._serialized_end=4416
+  _globals['_GETJOINRESPONSE']._serialized_end=1136
+  _globals['_FREENAMESREQUEST']._serialized_start=1138
+  _globals['_FREENAMESREQUEST']._serialized_end=1238
+  _globals['_FREENAMESRESPONSE']._serialized_start=1240
+  _globals['_FREENAMESRESPONSE']._serialized_end=1311
+  _globals['_CONFIRMEDNAME']._serialized_start=1313
+  _globals['_CONFIRMEDNAME']._serialized_end=1371
+  _globals['_CONFIRMNAMESREQUEST']._serialized_start=1373
+  _globals['_CONFIRMNAMESREQUEST']._serialized_end=1480
+  _globals['_CONFIRMNAMESRESPONSE']._serialized_start=1482
+  _globals['_CONFIRMNAMESRESPONSE']._serialized_end=1560
+  _globals['_LINK']._serialized_start=1562
+  _globals['_LINK']._serialized_end=1605
+  _globals['_ISSUELINKSREQUEST']._serialized_start=1607
+  _globals['_ISSUELINKSREQUEST']._serialized_end=1714
+  _globals['_ISSUELINKSRESPONSE']._serialized_start=1716
+  _globals['_ISSUELINKSRESPONSE']._serialized_end=1789
+  _globals['_LISTLINKSREQUEST']._serialized_start=1791
+  _globals['_LISTLINKSREQUEST']._serialized_end=1881
+  _globals['_LISTLINKSRESPONSE']._serialized_start=1883
+  _globals['_LISTLINKSRESPONSE']._serialized_end=1953
+  _globals['_LOOKUPLINKREQUEST']._serialized_start=1955
+  _globals['_LOOKUPLINKREQUEST']._serialized_end=2041
+  _globals['_LOOKUPLINKRESPONSE']._serialized_start=2044
+  _globals['_LOOKUPLINKRESPONSE']._serialized_end=2177
+  _globals['_PUTOWNCLASSREQUEST']._serialized_start=2180
+  _globals['_PUTOWNCLASSREQUEST']._serialized_end=2363
+  _globals['_PUTOWNCLASSRESPONSE']._serialized_start=2365
+  _globals['_PUTOWNCLASSRESPONSE']._serialized_end=2445
+  _globals['_DELETEOWNCLASSREQUEST']._serialized_start=2447
+  _globals['_DELETEOWNCLASSREQUEST']._serialized_end=2512
+  _globals['_DELETEOWNCLASSRESPONSE']._serialized_start=2514
+  _globals['_DELETEOWNCLASSRESPONSE']._serialized_end=2575
+  _globals['_LOOKUPCODEREQUEST']._serialized_start=2577
+  _globals['_LOOKUPCODEREQUEST']._serialized_end=2660
+  _globals['_LOOKUPCODERESPONSE']._serialized_start=2663
+  _globals['_LOOKUPCODERESPONSE']._serialized_end=2811
+  _globals['_TAKENAMEREQUEST']._serialized_start=2814
+  _globals['_TAKENAMEREQUEST']._serialized_end=2951
+  _globals['_TAKENAMERESPONSE']._serialized_start=2953
+  _globals['_TAKENAMERESPONSE']._serialized_end=3042
+  _globals['_GETHOLDREQUEST']._serialized_start=3044
+  _globals['_GETHOLDREQUEST']._serialized_end=3170
+  _globals['_GETHOLDRESPONSE']._serialized_start=3172
+  _globals['_GETHOLDRESPONSE']._serialized_end=3223
+  _globals['_LEAVENAMEREQUEST']._serialized_start=3225
+  _globals['_LEAVENAMEREQUEST']._serialized_end=3303
+  _globals['_LEAVENAMERESPONSE']._serialized_start=3305
+  _globals['_LEAVENAMERESPONSE']._serialized_end=3361
+  _globals['_JOINSERVICE']._serialized_start=3426
+  _globals['_JOINSERVICE']._serialized_end=4552
 # @@protoc_insertion_point(module_scope)

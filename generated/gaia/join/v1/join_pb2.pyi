@@ -333,6 +333,11 @@ class GetJoinResponse(_message.Message):
     OWN_CLASSES_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
     ROSTER_MS_FIELD_NUMBER: _builtins.int
+    OUTSIDE_LESSON_FIELD_NUMBER: _builtins.int
+    ANSWER_RETENTION_MS_FIELD_NUMBER: _builtins.int
+    LINKS_END_MS_FIELD_NUMBER: _builtins.int
+    LINKS_ENDED_FIELD_NUMBER: _builtins.int
+    LINKS_ADDRESS_FIELD_NUMBER: _builtins.int
     join_codes: _builtins.bool
     """The setting classroom.join_codes."""
     own_classes: _builtins.bool
@@ -343,6 +348,18 @@ class GetJoinResponse(_message.Message):
     """Time of the roster's last change, so that a wait follows its title too. It is 0 below feature
     level 25, and for a teacher of only some groups.
     """
+    outside_lesson: _builtins.bool
+    """No lesson is running, no code is valid, and no device is signed in for one lesson. This field
+    and the following ones are set since feature level 27.
+    """
+    answer_retention_ms: _builtins.int
+    """The setting answer.retention in milliseconds."""
+    links_end_ms: _builtins.int
+    """When the personal links expire; 0 if there are no valid ones."""
+    links_ended: _builtins.bool
+    """The classroom had personal links, and all have ended, as by expiry or a restore."""
+    links_address: _builtins.str
+    """The last address that IssueLinks got for the valid links; may be empty."""
     @_builtins.property
     def code(self) -> Global___Code:
         """Absent if nobody can join now."""
@@ -360,10 +377,15 @@ class GetJoinResponse(_message.Message):
         own_classes: _builtins.bool = ...,
         version: _builtins.str = ...,
         roster_ms: _builtins.int = ...,
+        outside_lesson: _builtins.bool = ...,
+        answer_retention_ms: _builtins.int = ...,
+        links_end_ms: _builtins.int = ...,
+        links_ended: _builtins.bool = ...,
+        links_address: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["code", b"code"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "join_codes", b"join_codes", "members", b"members", "own_classes", b"own_classes", "roster_ms", b"roster_ms", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer_retention_ms", b"answer_retention_ms", "code", b"code", "join_codes", b"join_codes", "links_address", b"links_address", "links_end_ms", b"links_end_ms", "links_ended", b"links_ended", "members", b"members", "outside_lesson", b"outside_lesson", "own_classes", b"own_classes", "roster_ms", b"roster_ms", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -560,10 +582,16 @@ class IssueLinksRequest(_message.Message):
     CLASSROOM_ID_FIELD_NUMBER: _builtins.int
     REPLACE_STUDENT_IDS_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    ADDRESS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    address: _builtins.str
+    """The address to which the links lead, or a digest of it; at most 300 characters. GetJoin returns
+    it, so that a page can tell when it has changed. Empty keeps the last one. It is ignored below
+    feature level 27.
+    """
     @_builtins.property
     def replace_student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Students whose links are replaced. The devices that came by those links are signed out."""
@@ -574,10 +602,11 @@ class IssueLinksRequest(_message.Message):
         classroom_id: _builtins.str = ...,
         replace_student_ids: _abc.Iterable[_builtins.str] | None = ...,
         request_id: _builtins.str = ...,
+        address: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "replace_student_ids", b"replace_student_ids", "request_id", b"request_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "classroom_id", b"classroom_id", "replace_student_ids", b"replace_student_ids", "request_id", b"request_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
