@@ -18,7 +18,8 @@ import { draw } from "./view.js";
  *   paused?: boolean, pacedQuestionId?: string, dueMs?: string, score?: Score,
  *   answersExpireMs?: string, resultExpiresMs?: string }} WorkSet
  * @typedef {{ setId: string, title?: string, version: string, markedMs?: string, score?: Score }} ClosedSet
- * @typedef {{ sets?: WorkSet[], closedSets?: ClosedSet[], classroomName?: string, waits?: boolean, version: string }} Work
+ * @typedef {{ sets?: WorkSet[], closedSets?: ClosedSet[], classroomName?: string, waits?: boolean,
+ *   moreClosedSets?: number, outsideLesson?: boolean, version: string }} Work
  */
 
 const ENDS = ["NAME_FREED", "PASS_EXPIRED", "PASS_INVALID", "UNAUTHENTICATED"];
@@ -36,6 +37,10 @@ const HELP_MS = 120_000;
 /** @param {Question} question */
 export const isAnswered = ({ answers, earlierAnswers, deleted }) =>
   Boolean(answers?.length || earlierAnswers || deleted);
+
+/** @param {WorkSet} set @param {string} [questionId] */
+const hasQuestion = ({ questions = [] }, questionId) =>
+  questions.some((each) => each.questionId === questionId);
 
 export class Desk {
   /**
@@ -58,12 +63,13 @@ export class Desk {
     this.problem = "";
     /** @type {Map<string, { text: string, hasArrived?: boolean, problem?: string }>} Not yet in the work. */
     this.sending = new Map();
+    /** @type {"link" | "code" | undefined} What has opened the page; nothing after a reload. */
+    this.openedBy = undefined;
     this.whyNotLeft = "";
     this.isHelpSent = false;
     this.isAskedToLeave = false;
     this.isLeaving = false;
     this.isClosed = false;
-    this.onWork = () => {};
     this.abort = new AbortController();
     /** Ends a wait, so that the work is read anew. */
     this.wake = () => this.abort.abort();
@@ -125,30 +131,46 @@ export class Desk {
   /** @param {Work} work */
   take(work) {
     const before = this.place();
-    const known = this.work?.sets?.map((each) => each.setId) ?? [this.notes.get("newest")];
+    const known = this.work && this.openSets().map((each) => each.setId);
     this.work = work;
-    this.onWork();
     if (!work.waits) this.drafts.unhide();
-    const [newest] = this.openSets();
     if (before && work.closedSets?.some((each) => each.setId === before.set.setId))
       this.turn({ reading: before.set.setId });
-    // A set that has just opened comes to the front, but not while the student writes.
-    const writes = this.openQuestions().some(
-      ({ questionId }) => questionId === before?.question.questionId && this.drafts.has(questionId),
-    );
-    // Nor does an old set that was opened again take her out of her present one.
-    const isOld = before && newest?.questions?.some(isAnswered);
-    if (newest && !known.includes(newest.setId) && !writes && !isOld) {
-      const begun = newest.questions?.find((each) => this.drafts.has(each.questionId));
-      this.turn({ at: begun?.questionId, reading: undefined });
-    }
-    this.notes.set("newest", newest?.setId);
+    const front = known ? this.addedSet(known) : this.startingSet();
+    const stays = front && !known && !this.view.reading && hasQuestion(front, this.view.at);
+    if (front && !stays) this.turn({ at: this.firstOf(front)?.questionId, reading: undefined });
+    this.notes.set("newest", this.openSets()[0]?.setId);
     const now = this.place();
     if (now) this.turn({ at: now.question.questionId, reading: undefined });
     this.drafts.compare(this.openQuestions());
     this.news.keepOnly([...this.openSets(), ...(work.closedSets ?? [])]);
     this.endSending();
     this.sendPaused();
+  }
+
+  /** Returns the set with which the page opens; nothing if she goes on where she was. */
+  startingSet() {
+    const [sets, [first]] = [this.openSets(), this.unfinishedSets()];
+    const known = sets.findIndex((each) => each.setId === this.notes.get("newest"));
+    const added = known < 0 ? sets : sets.slice(0, known);
+    if (this.view.reading) return added.length || this.openedBy ? (first ?? added[0]) : undefined;
+    const last = sets.find((each) => hasQuestion(each, this.view.at));
+    const moves = this.work?.outsideLesson
+      ? first?.dueMs && !last?.dueMs && !this.drafts.has(this.view.at)
+      : first && !first.dueMs && added.includes(first);
+    return this.openedBy || moves ? first : undefined;
+  }
+
+  /** Returns the set that has just opened, if it may take the screen. @param {string[]} known */
+  addedSet(known) {
+    const added = this.openSets().filter((each) => !known.includes(each.setId));
+    const present = this.openSets().find((each) => hasQuestion(each, this.view.at));
+    if (!added.length) return undefined;
+    if (!present || this.reading() || added.includes(present))
+      return added.find((each) => !each.dueMs) ?? this.unfinishedSets()[0] ?? added[0];
+    if (this.drafts.has(this.view.at)) return undefined;
+    // Neither homework nor an old set that was opened again takes her off a question.
+    return added.find((each) => !each.dueMs && !each.questions?.some(isAnswered));
   }
 
   /** Hands in again what arrived during a pause. */
@@ -186,6 +208,17 @@ export class Desk {
     return this.work?.sets?.filter((each) => each.questions?.length) ?? [];
   }
 
+  /** Returns the sets with questions left. Homework is sorted by due date; in class it comes last. */
+  unfinishedSets() {
+    const sets = this.openSets().filter((each) => this.nextIn(each));
+    const classwork = sets.filter((each) => !each.dueMs);
+    const homework = sets
+      .filter((each) => each.dueMs)
+      .sort((one, other) => Number(one.dueMs) - Number(other.dueMs));
+    const isAtHome = this.openedBy === "link" || this.work?.outsideLesson;
+    return isAtHome ? [...homework, ...classwork] : [...classwork, ...homework];
+  }
+
   openQuestions() {
     return this.openSets().flatMap((each) => each.questions ?? []);
   }
@@ -213,7 +246,7 @@ export class Desk {
     const led = this.ledSet();
     const [sets, at] = [led ? [led] : this.openSets(), led?.pacedQuestionId ?? this.view.at];
     const set =
-      sets.find((each) => each.questions?.some((one) => one.questionId === at)) ?? sets[0];
+      led ?? sets.find((each) => hasQuestion(each, at)) ?? this.unfinishedSets()[0] ?? sets[0];
     const question =
       set?.questions?.find((each) => each.questionId === at) ?? (set && this.firstOf(set));
     return set && question && { sets, set, question };
@@ -225,8 +258,17 @@ export class Desk {
   }
 
   /** Returns the question with which a student goes on in a set. @param {WorkSet} set */
-  firstOf({ questions }) {
-    return questions?.find((each) => !this.isDone(each) && !each.revealed) ?? questions?.[0];
+  firstOf(set) {
+    const begun = set.questions?.find(
+      ({ questionId: id, attemptsLeft }) =>
+        attemptsLeft && this.drafts.has(id) && !this.sending.has(id),
+    );
+    return begun ?? this.nextIn(set) ?? set.questions?.[0];
+  }
+
+  /** Returns the first question that she has yet to answer. @param {WorkSet} set */
+  nextIn({ questions }) {
+    return questions?.find((each) => !this.isDone(each) && !each.revealed);
   }
 
   /** @param {Question} question */

@@ -85,6 +85,7 @@ export function ClosedList({ desk }) {
           ${each.score?.outOf && html` <span class="points">${each.score.right ?? 0}/${each.score.outOf}</span>`}
         </button>`,
       )}
+      ${desk.work?.moreClosedSets && html`<p class="soft note">${words.olderSets(desk.work.moreClosedSets)}</p>`}
     </details>`;
 }
 

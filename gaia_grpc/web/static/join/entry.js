@@ -2,12 +2,13 @@
 
 import { NO_ANSWER, pause, post } from "./calls.js";
 import { inTab } from "./device.js";
-import { hasUnsentText, isHeld, seatIn, seats, settle } from "./seats.js";
+import { hasUnsentText, isHeld, seatIn, seats, settle, suspend } from "./seats.js";
 import { draw, html, language, onInput, onSubmit, sentence, words } from "./view.js";
 
 /**
  * @typedef {import("./seats.js").Seat} Seat
- * @typedef {{ name: string, ticket?: string, child?: string }} Name Without a ticket it is taken.
+ * @typedef {{ name: string, ticket?: string, child?: string, seat?: Seat }} Name
+ *   With a seat, this device has it by a link. Without a seat or a ticket it is taken.
  * @typedef {{ title: string, scan: string, class: string, names: Name[], extension?: string, expiresInS?: number }} Offer
  * @typedef {{ ticket: string, key: string, name: string, child?: string, title: string, classKey: string }} Taking
  * @typedef {{ pass: string, expiresInS: number, title: string, class: string, name: string, child?: string }} Opened
@@ -27,9 +28,11 @@ function newKey() {
 export class Entry {
   /**
    * @param {string} notice
-   * @param {(seat: Seat) => void} arrive gets the name that this device holds
+   * @param {(seat: Seat, openedBy?: "link") => void} arrive gets the name that this device holds
+   * @param {string} heading replaces the request for a code, after a link has ended
    */
-  constructor(notice, arrive) {
+  constructor(notice, arrive, heading = "") {
+    this.heading = heading;
     this.notice = notice;
     this.arrive = arrive;
     this.typed = "";
@@ -78,10 +81,12 @@ export class Entry {
         const { pass, title, name, child } = answer;
         const endMs = Date.now() + answer.expiresInS * 1000;
         const names = { name: name || words.me, child, title, classKey: answer.class };
-        return this.arrive(settle({ ...names, pass, endMs, week: true, isLink: true }));
+        return this.arrive(settle({ ...names, pass, endMs, week: true, isLink: true }), "link");
       }
-      if (!isPassing)
-        return this.change({ isBusy: false, isOpeningLink: false, notice: sentence(reason) });
+      if (!isPassing) {
+        const [heading, notice] = [words.linkFailed, sentence(reason)];
+        return this.change({ isBusy: false, isOpeningLink: false, heading, notice });
+      }
       this.change({ notice: words.stillTrying });
       await pause(RETRY_MS);
     }
@@ -92,7 +97,7 @@ export class Entry {
     const [, link] = this.typed.split("#link=");
     if (link) return this.openLink(link);
     inTab.set("scan", undefined);
-    this.change({ isBusy: true, notice: "" });
+    this.change({ isBusy: true, notice: "", heading: "" });
     await this.lookUp(this.typed, true);
     this.change({ isBusy: false });
   }
@@ -113,9 +118,17 @@ export class Entry {
       return this.change({ offer: undefined, notice: tellsOfEnd ? text : this.notice });
     }
     const held = seatIn(answer.class);
-    if (held && isHeld(held)) return this.extend(held, answer.scan);
+    if (held && isHeld(held)) {
+      if (!held.isLink) return this.extend(held, answer.scan);
+      // A link lasts months, and may have been tried on a tablet of the school.
+      if (!this.offer) suspend(held);
+      const own = answer.names.find((each) => each.name === held.name);
+      if (own) own.seat = held;
+    }
     answer.names.sort((one, other) => byName(one.name, other.name));
-    const isLost = answer.names.some((each) => each.name === this.chosen && !each.ticket);
+    const isLost = answer.names.some(
+      (each) => each.name === this.chosen && !each.ticket && !each.seat,
+    );
     if (this.notice === sentence(NO_ANSWER)) this.notice = "";
     if (isLost && !this.isBusy) this.change({ chosen: "", notice: sentence("NAME_HELD") });
     this.change({ offer: answer });
@@ -134,7 +147,9 @@ export class Entry {
 
   async confirm() {
     const { offer, chosen: name } = this;
-    const { ticket, child } = offer?.names.find((each) => each.name === name) ?? {};
+    const { ticket, child, seat } = offer?.names.find((each) => each.name === name) ?? {};
+    // A hold would replace her link, and end with the lesson.
+    if (seat && !this.isBusy) return this.arrive(seat);
     if (!offer || !ticket || this.isBusy) return;
     await this.take({
       ticket,
@@ -196,14 +211,16 @@ export function EntryScreen({ entry, seats: held, sit }) {
       <main><h1 tabindex="-1">${words.oneMoment}</h1><p class="refusal" role="alert">${entry.notice}</p></main>`;
   if (entry.offer) return html`<${Names} entry=${entry} offer=${entry.offer} />`;
   const type = onInput((typed) => entry.change({ typed }));
+  const notice = html`<p id="notice" class="refusal" role="alert">${entry.notice}</p>`;
   return html`
     <header>GAIA</header>
     <main>
       <form onSubmit=${onSubmit(() => entry.submit())} onKeyDown=${ignoreHeldEnter}>
-        <h1 tabindex="-1"><label for="code">${words.typeCode}</label></h1>
+        <h1 tabindex="-1">${entry.heading || html`<label for="code">${words.typeCode}</label>`}</h1>
+        ${entry.heading && html`${notice}<label for="code" class="soft">${words.codeInClass}</label>`}
         <input id="code" class="code" value=${entry.typed} onInput=${type} aria-describedby="notice"
           autocomplete="off" autocapitalize="characters" autocorrect=${false} spellcheck=${false} enterkeyhint="go" />
-        <p id="notice" class="refusal" role="alert">${entry.notice}</p>
+        ${!entry.heading && notice}
         <button class="main" aria-disabled=${entry.isBusy}>${entry.isBusy ? words.oneMoment : words.goOn}</button>
       </form>
       ${held.map(
@@ -221,10 +238,10 @@ function Names({ entry, offer }) {
     entry.change({ offer: undefined, chosen: "", typed: "", notice: "" });
   };
   /** @param {Name} each */
-  const button = ({ name, ticket }) => html`
-    <button key=${name} disabled=${!ticket} aria-pressed=${name === entry.chosen}
+  const button = ({ name, ticket, seat }) => html`
+    <button key=${name} disabled=${!ticket && !seat} aria-pressed=${name === entry.chosen}
       onClick=${() => entry.isBusy || entry.change({ chosen: name, notice: "" })}>
-      <bdi>${name}</bdi>${ticket ? "" : html` <small>${words.taken}</small>`}
+      <bdi>${name}</bdi>${ticket || seat ? "" : html` <small>${words.taken}</small>`}
     </button>`;
   return html`
     <header>

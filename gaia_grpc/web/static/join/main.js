@@ -22,18 +22,7 @@ import { inMemory, inTab, onDevice } from "./device.js";
 import { Entry, EntryScreen } from "./entry.js";
 import { exampleLink } from "./example.js";
 import { Unsent } from "./question.js";
-import {
-  forget,
-  holderOf,
-  keep,
-  leaving,
-  notesOf,
-  prolong,
-  repair,
-  retire,
-  seats,
-  tidy,
-} from "./seats.js";
+import { forget, holderOf, keep, leaving, notesOf, repair, retire, seats, tidy } from "./seats.js";
 import { draw, html, show, words, wordsLoaded } from "./view.js";
 import { WorkScreen } from "./work.js";
 
@@ -79,19 +68,20 @@ function clear() {
 /**
  * @param {string} notice why the student is here
  * @param {string} [scanned] a code from the address
+ * @param {string} [heading] for a student who has no board in front of her
  */
-function enter(notice, scanned) {
+function enter(notice, scanned, heading) {
   clear();
-  const own = new Entry(notice, arrive);
+  const own = new Entry(notice, arrive, heading);
   entry = own;
   show(() => html`<${EntryScreen} entry=${own} seats=${seats()} sit=${sit} />`);
   void own.begin(scanned);
 }
 
-/** @param {Seat} seat */
-function arrive(seat) {
+/** @param {Seat} seat @param {Desk["openedBy"]} openedBy */
+function arrive(seat, openedBy = "code") {
   seeOff();
-  sit(seat);
+  sit(seat, openedBy);
 }
 
 /** Sends what the last child has left here if it can, frees her names, and deletes the rest. */
@@ -105,13 +95,13 @@ function seeOff() {
   });
 }
 
-/** @param {Seat} seat */
-function sit(seat) {
+/** @param {Seat} seat @param {Desk["openedBy"]} [openedBy] */
+function sit(seat, openedBy) {
   clear();
   keep(seat);
   const own = new Desk(linkTo(seat.pass), notesOf(seat));
   [desk, seated] = [own, seat];
-  own.onWork = () => prolong(seat);
+  own.openedBy = openedBy;
   const end = () => {
     if (own.isClosed && !own.isLeaving) return;
     const notice = own.isLeaving ? "" : signedOut(own, seat);
@@ -120,7 +110,7 @@ function sit(seat) {
     else retire(seat);
     if (desk !== own) return;
     seeOff();
-    enter(notice);
+    enter(notice, undefined, seat.isLink ? words.openLink : undefined);
   };
   const leave = async () => (await own.leave()) && end();
   const other = () => {
@@ -175,7 +165,8 @@ function followOtherTabs() {
   if (seated) repair(seated);
   if (!seated || seats().some((seat) => seat.pass === seated?.pass)) return draw();
   inTab.set("scan", undefined);
-  enter(seated.isLink ? words.linkSignedOut : "");
+  if (seated.isLink) enter(words.linkSignedOut, undefined, words.openLink);
+  else enter("");
 }
 
 void wordsLoaded.then(() => {

@@ -87,10 +87,18 @@ function Onward({ desk, set, question, hasForm }) {
   const next = others.find((each) => !desk.isDone(each) && !each.revealed);
   if (next)
     return html`<button class=${hasForm ? "bare" : "main"} onClick=${() => desk.goTo(next)}>${words.next}</button>`;
-  if (hasForm || desk.sending.has(question.questionId)) return null;
+  const [nextSet] = desk.unfinishedSets();
+  const toNextSet =
+    nextSet &&
+    html`<button class=${hasForm ? "bare" : "main"} onClick=${() => desk.goTo(desk.firstOf(nextSet))}>
+      ${nextSet.dueMs ? words.nextHomework : words.nextSet} <bdi>${nextSet.title}</bdi>
+    </button>`;
+  if (hasForm || desk.sending.has(question.questionId)) return toNextSet;
+  const end = all.every((each) => desk.isDone(each)) ? words.allDone : words.noneLeft;
   const again = others.find((each) => each.attemptsLeft && outcomeOf(desk, each) === "wrong");
   return html`
-    <p><b>${all.every((each) => desk.isDone(each)) ? words.allDone : words.noneLeft}</b></p>
+    <p><b>${nextSet ? words.setDone : end}</b></p>
+    ${toNextSet}
     ${again && html`<button onClick=${() => desk.goTo(again)}>${words.backToWrong(all.indexOf(again) + 1)}</button>`}`;
 }
 

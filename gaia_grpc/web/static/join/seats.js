@@ -16,12 +16,13 @@ import { Drafts } from "./drafts.js";
  * @property {boolean} [isParked] Only its notes are left, and its pass has only its holder.
  * @property {number} endMs
  * @property {boolean} [isOver] The hold has ended early.
- * @property {boolean} [needsCode] She has gone on to another class's lesson.
+ * @property {boolean} [needsCode] She has gone on to another class's lesson, or a code asks who is there.
  * @property {string} [notes] The name of its notes, if they are from an earlier hold.
  */
 
 const KEPT_MS = 30 * 86_400_000;
-const OVERTIME_MS = 5 * 60_000;
+/** The cluster may prolong a hold by this much, also while the device sleeps. It reports the end. */
+const OVERTIME_MS = 4 * 3_600_000;
 const allNotes = onDevice.part("notes");
 /** Passes whose hold and unsent answers must still be ended, also after a reload. */
 export const leaving = onDevice.part("leaving");
@@ -33,7 +34,7 @@ const notesName = (seat) => seat.notes ?? seat.pass.slice(-16);
 /** Returns the place for a student's typed text. @param {Seat} seat */
 export const notesOf = (seat) => allNotes.part(notesName(seat));
 /** @param {Seat} seat */
-export const isHeld = (seat) => !seat.isOver && seat.endMs > Date.now();
+export const isHeld = (seat) => !seat.isOver && seat.endMs + OVERTIME_MS > Date.now();
 
 /** Returns all names, the one that was used last first. @returns {Seat[]} */
 function all() {
@@ -89,11 +90,9 @@ export function keep(seat) {
   save([{ ...seat, needsCode: false }, ...all().filter((each) => each.pass !== seat.pass)]);
 }
 
-/** The cluster prolongs a hold while its student works, so a reload must find the seat. @param {Seat} seat */
-export function prolong(seat) {
-  const endMs = Date.now() + OVERTIME_MS;
-  if (seat.endMs < endMs)
-    save(all().map((each) => (each.pass === seat.pass ? { ...each, endMs } : each)));
+/** Keeps a reload and other tabs from opening a seat until its name is picked. @param {Seat} seat */
+export function suspend(seat) {
+  save(all().map((each) => (each.pass === seat.pass ? { ...each, needsCode: true } : each)));
 }
 
 /** Returns whether a device has text from a student's earlier hold. @param {Seat} [seat] */

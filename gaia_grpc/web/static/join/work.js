@@ -55,7 +55,7 @@ export function WorkScreen({ desk, seat, leave, other, isExample }) {
         </p>`
       }
     </main>
-    <footer><${Help} desk=${desk} /></footer>`;
+    ${desk.work && !desk.work.outsideLesson && html`<footer><${Help} desk=${desk} /></footer>`}`;
 }
 
 /** @param {{ desk: Desk } & NonNullable<ReturnType<Desk["place"]>>} props */

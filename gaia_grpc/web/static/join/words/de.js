@@ -38,6 +38,9 @@ const words = {
   tryAgain: "Neuer Versuch",
   change: "Meine Antwort ändern",
   next: "Nächste Frage",
+  nextSet: "Weiter mit:",
+  nextHomework: "Zur Hausaufgabe:",
+  setDone: "Mit diesen Fragen bist du fertig.",
   allDone: "Du hast alle Fragen beantwortet.",
   tries: (count) => (count === 1 ? "Du hast einen Versuch." : `Du hast ${count} Versuche.`),
   triesLeft: (count) => (count === 1 ? "Noch ein Versuch." : `Noch ${count} Versuche.`),
@@ -73,6 +76,10 @@ const words = {
   discard: "Diesen Text löschen",
 
   earlierWork: "Deine früheren Antworten",
+  olderSets: (count) =>
+    count === 1
+      ? "Ein älterer Eintrag wird nicht angezeigt. Frag deine Lehrkraft danach."
+      : `${count} ältere Einträge werden nicht angezeigt. Frag deine Lehrkraft danach.`,
   closed: "Diese Fragen sind geschlossen. Rückmeldungen erscheinen hier.",
   noneOpen: "Gerade sind keine Fragen offen.",
   textBelow: "Was du nicht abgegeben hast, ist unten gespeichert.",
@@ -89,6 +96,9 @@ const words = {
   neverMarked: (count) =>
     count === 1 ? "Eine Antwort wurde nicht geprüft." : `${count} Antworten wurden nicht geprüft.`,
   me: "Ich",
+  openLink: "Öffne deinen persönlichen Link",
+  linkFailed: "Dieser Link funktioniert nicht",
+  codeInClass: "Im Unterricht kannst du den Code von der Tafel eingeben.",
   linkSignedOut:
     "Du wurdest auf diesem Gerät abgemeldet. Öffne deinen persönlichen Link noch einmal. Wenn er nicht mehr geht, bitte deine Lehrkraft um einen neuen.",
   leavingLink:
@@ -140,8 +150,7 @@ const words = {
     NOT_A_CODE: "Ein Code hat 8 Buchstaben. Schau noch einmal auf die Tafel.",
     NO_SUCH_CODE:
       "Dieser Code geht nicht. Prüfe jeden Buchstaben oder frag deine Lehrkraft nach einem neuen Code.",
-    NO_SUCH_LINK:
-      "Dieser Link funktioniert nicht. Prüfe, ob er vollständig ist, oder bitte deine Lehrkraft um einen neuen.",
+    NO_SUCH_LINK: "Prüfe, ob der Link vollständig ist, oder bitte deine Lehrkraft um einen neuen.",
     TOO_MANY_CODES:
       "Es wurden zu viele falsche Codes eingegeben. Scanne den QR-Code oder warte eine Minute.",
     NAME_HELD: "Dieser Name wurde gerade vergeben. Wenn es deiner ist, sag es deiner Lehrkraft.",

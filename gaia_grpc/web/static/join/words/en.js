@@ -40,6 +40,9 @@ const words = {
   tryAgain: "Try again",
   change: "Change my answer",
   next: "Next question",
+  nextSet: "Go on with:",
+  nextHomework: "Go to your homework:",
+  setDone: "You have finished this set.",
   allDone: "You have answered all questions.",
   /** @param {number} count */
   tries: (count) => (count === 1 ? "You have one try." : `You have ${count} tries.`),
@@ -72,6 +75,11 @@ const words = {
   discard: "Delete this text",
 
   earlierWork: "Your earlier work",
+  /** @param {number} count */
+  olderSets: (count) =>
+    count === 1
+      ? "One older set is not listed. Ask your teacher about it."
+      : `${count} older sets are not listed. Ask your teacher about them.`,
   closed: "These questions are closed. Your marks appear here.",
   noneOpen: "No questions are open now.",
   textBelow: "Text that you did not hand in is saved below.",
@@ -91,6 +99,9 @@ const words = {
   neverMarked: (count) =>
     count === 1 ? "One answer got no mark." : `${count} answers got no mark.`,
   me: "Me",
+  openLink: "Open your personal link",
+  linkFailed: "This link does not work",
+  codeInClass: "In class, you can type the code from the board.",
   linkSignedOut:
     "You were signed out on this device. To go on, open your personal link again. If it no longer works, ask your teacher for a new one.",
   leavingLink:
@@ -143,8 +154,7 @@ const words = {
     NO_ANSWER: "No connection. Check the Wi-Fi, or wait a moment.",
     NOT_A_CODE: "A code has 8 letters. Look at the board again.",
     NO_SUCH_CODE: "That code does not work. Check each letter, or ask your teacher for a new code.",
-    NO_SUCH_LINK:
-      "This link does not work. Check that it is complete, or ask your teacher for a new one.",
+    NO_SUCH_LINK: "Check that the link is complete, or ask your teacher for a new one.",
     TOO_MANY_CODES: "Too many wrong codes were typed. Scan the QR code, or wait a minute.",
     NAME_HELD: "This name has just been taken. If it is yours, tell your teacher.",
     JOIN_CODES_OFF: "Joining by a code is turned off here. Tell your teacher.",

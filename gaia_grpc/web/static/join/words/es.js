@@ -36,6 +36,9 @@ const words = {
   tryAgain: "Reintentar",
   change: "Cambiar mi respuesta",
   next: "Siguiente pregunta",
+  nextSet: "Continuar con:",
+  nextHomework: "Ir a los deberes:",
+  setDone: "Has terminado estas preguntas.",
   allDone: "Has respondido a todas las preguntas.",
   tries: (count) => (count === 1 ? "Tienes un intento." : `Tienes ${count} intentos.`),
   triesLeft: (count) => (count === 1 ? "Te queda un intento." : `Te quedan ${count} intentos.`),
@@ -71,6 +74,10 @@ const words = {
   discard: "Borrar este texto",
 
   earlierWork: "Tu trabajo anterior",
+  olderSets: (count) =>
+    count === 1
+      ? "Hay un trabajo más antiguo que no aparece. Pregunta a tu profe."
+      : `Hay ${count} trabajos más antiguos que no aparecen. Pregunta a tu profe.`,
   closed: "Estas preguntas están cerradas. Las correcciones aparecen aquí.",
   noneOpen: "Ahora no hay preguntas abiertas.",
   textBelow: "El texto que no entregaste está guardado abajo.",
@@ -89,6 +96,9 @@ const words = {
       ? "Una respuesta quedó sin corregir."
       : `${count} respuestas quedaron sin corregir.`,
   me: "Yo",
+  openLink: "Abre tu enlace personal",
+  linkFailed: "Este enlace no funciona",
+  codeInClass: "En clase puedes escribir el código de la pizarra.",
   linkSignedOut:
     "Se ha cerrado tu sesión en este dispositivo. Para seguir, abre otra vez tu enlace personal. Si ya no funciona, pide uno nuevo a tu profe.",
   leavingLink:
@@ -136,8 +146,7 @@ const words = {
     NO_ANSWER: "Sin conexión. Revisa el wifi o espera un momento.",
     NOT_A_CODE: "Un código tiene 8 letras. Mira otra vez la pizarra.",
     NO_SUCH_CODE: "Ese código no funciona. Revisa cada letra o pide otro código a tu profe.",
-    NO_SUCH_LINK:
-      "Este enlace no funciona. Comprueba que esté completo o pide uno nuevo a tu profe.",
+    NO_SUCH_LINK: "Comprueba que el enlace esté completo o pide uno nuevo a tu profe.",
     TOO_MANY_CODES:
       "Se han escrito demasiados códigos incorrectos. Escanea el código QR o espera un minuto.",
     NAME_HELD: "Alguien acaba de elegir este nombre. Si es el tuyo, díselo a tu profe.",
