@@ -91,6 +91,48 @@ def test_a_faulty_question_in_aiken_is_named_and_spoils_no_other(text, code):
     assert (found.questions, told(found.left_out)) == ([PLANETS, PLANETS], [(6, code)])
 
 
+@pytest.mark.parametrize(
+    "below",
+    [
+        "Feedback: It is a giant.\n",
+        "Explanation: It is a giant.\nMars is small.\n\n",
+        "\nErklärung:\nEr ist riesig.\n\nFEEDBACK: Good.\n\n",
+    ],
+)
+def test_feedback_in_aiken_is_dropped_with_a_note(below):
+    found = read_set("a.txt", (PLANET + below).encode() * 2)
+    assert (found.questions, found.left_out) == ([PLANETS, PLANETS], [])
+    assert told(found.notes) == [(1, "feedback")]
+
+
+def test_a_question_may_begin_like_feedback():
+    found = read_set("a.txt", f"{PLANET}Solution: {PLANET}".encode())
+    assert [each.text for each in found.questions] == [PLANETS.text, f"Solution: {PLANETS.text}"]
+
+
+def test_feedback_below_a_question_in_gift_is_dropped_with_a_note():
+    found = read_set("a.gift", b"Ice floats. {T}\nExplanation: It is light.")
+    assert (found.questions[0].text, told(found.notes)) == ("Ice floats.", [(1, "feedback")])
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "line"),
+    [
+        ("a.txt", f"{PLANET}It is a giant.\n\n{PLANET}", 6),
+        ("a.txt", f"{PLANET}Feedback: Good.\nIt is a giant.\n{PLANET}", 7),
+        ("a.txt", f"Planets, part 1\n\n{PLANET}", 1),
+        ("a.txt", PLANET.replace("B. ", "D. ").replace("ANSWER: B", "") + PLANET, 1),
+        ("a.gift", "Ice floats. {T}\nWhy is that so?", 1),
+        ("a.gift", "Why is ice light?\nDoes it float? {T}", 1),
+        ("a.gift", "Part 1\n::Ice:: It floats. {T}", 1),
+        ("a.gift", "Ice floats. {T}\n\nFeedback: It is light.\nIron floats. {F}", 3),
+        ("a.csv", 'question,right\n"To be is by,Shakespeare\nTwice 2?,4\nCentimetres in 2",5', 2),
+    ],
+)
+def test_no_line_joins_another_question_without_a_note(name, text, line):
+    assert (line, "joined") in told(read_set(name, text.encode()).notes)
+
+
 def test_a_question_in_aiken_may_have_several_lines_braces_and_an_initial():
     text = "A. Lincoln wrote this. What is x?\n  x = {}"
     [found] = read_set("a.txt", f"{text}\nA. a set\nB. a dict\nANSWER: B".encode()).questions

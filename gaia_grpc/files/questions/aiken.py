@@ -5,21 +5,23 @@
     B) Jupiter
     ANSWER: B
 
-The line with the answer ends a question. Empty lines have no meaning.
+The line with the answer ends a question. Feedback below it is dropped.
 """
 
 from __future__ import annotations
 
 import re
 import textwrap
+from collections import deque
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
+from itertools import islice, pairwise
 from string import ascii_uppercase
 from typing import Final
 
-from gaia_grpc.files.questions.drafts import Draft, Remark, UnfitError
+from gaia_grpc.files.questions.drafts import FEEDBACK_LABEL, Draft, Remark, UnfitError
 from gaia_grpc.files.text import tidy
 
+_MAX_FEEDBACK_LINES: Final = 20
 _CHOICE: Final = re.compile(r"\s*+([A-Za-z])[.)](?:\s++|(?![a-zA-Z]\.))(.*)")
 _ANSWER: Final = re.compile(r"\s*+ANSWER\s*+:\s*+(.*)", re.IGNORECASE)
 _LETTERS: Final = re.compile(r"[A-Z][.)]?(?:[ ,;]++[A-Z][.)]?)*+")
@@ -35,8 +37,9 @@ def count_questions(text: str) -> int:
 
 def read_aiken(text: str) -> Iterator[Draft | Remark]:
     """Yields each question, or why it is left out."""
-    first, block = 0, list[str]()
-    for number, line in _lines(text):
+    first, block, lines = 0, list[str](), deque(_lines(text))
+    while lines:
+        number, line = lines.popleft()
         answer = _ANSWER.match(line)
         if not answer and _lacks_answer(block, line):
             yield Remark(first, "no_right")
@@ -45,13 +48,31 @@ def read_aiken(text: str) -> Iterator[Draft | Remark]:
         if not answer:
             block.append(line)
             continue
+        has_feedback = _drop_feedback(lines)
         try:
-            yield _question(first, block, answer[1])
+            draft = _question(first, block, answer[1])
+            if has_feedback:
+                draft.note("feedback")
+            yield draft
         except UnfitError as error:
             yield Remark(first, error.code, error.parameters)
         block = []
     if block:
         yield Remark(first, "no_right")
+
+
+def _drop_feedback(lines: deque[tuple[int, str]]) -> bool:
+    """Drops labelled paragraphs, or only the first line of one that runs into the next question."""
+    before = len(lines)
+    while lines and FEEDBACK_LABEL.match(lines[0][1]):
+        ahead = list(islice(lines, _MAX_FEEDBACK_LINES))
+        length = sum(number == ahead[0][0] + at for at, (number, _) in enumerate(ahead))
+        choices = [at for at, (_, line) in enumerate(ahead[: length + 1]) if _CHOICE.match(line)]
+        if choices[:1] == [1]:
+            break  # it is the next question itself
+        for _ in range(1 if choices or length == _MAX_FEEDBACK_LINES else length):
+            lines.popleft()
+    return len(lines) < before
 
 
 def _lines(text: str) -> Iterator[tuple[int, str]]:
@@ -88,5 +109,7 @@ def _question(line: int, block: Sequence[str], key: str) -> Draft:
     if not _LETTERS.fullmatch(key.upper()) or right - {*ascii_uppercase[: len(choices)]}:
         raise UnfitError("bad_key", value=key)
     draft = Draft(line, textwrap.dedent("\n".join(block[: -len(choices)])), "choice")
+    if len(block) > len(choices) + 1:
+        draft.note("joined")
     draft.offer([(text, ascii_uppercase[at] in right) for at, text in enumerate(choices)])
     return draft

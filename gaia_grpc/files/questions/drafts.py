@@ -83,6 +83,7 @@ NOTES: Final = {
     "markup": "HTML is shown as it is typed",
     "bare_sign": "a = ~ # or {{ in it may be meant as text: check its answers",
     "follows_text": "the text above it, which is left out, may belong to it",
+    "joined": "it joins several lines of the file: check that all of them belong to it",
     "date": "the workbook holds {value} as a date or time; if you typed a text, format it as one",
     "feedback": "feedback is not imported, since it may give the answer away",
     "partial_credit": "an answer with a part of the points counts as wrong",
@@ -90,6 +91,12 @@ NOTES: Final = {
     "formula": "a formula in TeX is shown as it is typed",
 }
 """The English sentences by their codes. Pages have them in their own languages."""
+FEEDBACK_LABEL: Final = re.compile(
+    r"\s*+(?:(?:general )?feedback|explanation|rationale|solution|erklärung|begründung|lösung"
+    r"|rückmeldung|explicaci[oó]n|retroalimentaci[oó]n|soluci[oó]n)\s*+:",
+    re.IGNORECASE,
+)
+"""No format has such a line, but people and chatbots write it below a question."""
 _EXPONENT: Final = re.compile(r"[+-]?[0-9]{1,20}([.,][0-9]{1,20})?[eE][+-]?[0-9]{1,2}")
 TRUTHS: Final = (("True", "False"), ("Wahr", "Falsch"), ("Verdadero", "Falso"))
 _UNITS: Final = re.compile(

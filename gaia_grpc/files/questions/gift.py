@@ -17,6 +17,7 @@ from fractions import Fraction
 from typing import Final, NamedTuple
 
 from gaia_grpc.files.questions.drafts import (
+    FEEDBACK_LABEL,
     TRUTHS,
     Draft,
     Remark,
@@ -42,6 +43,8 @@ _TRUTH: Final = {"T": True, "F": False} | {
 }
 _CODE: Final = re.compile(r"(`[^`]++`)")
 _ABOUT_HTML: Final = re.compile(r"\b(?:X?HTML5?|XML|tags?|etiquetas?|balises?)\b")
+_STRAY_START: Final = re.compile(r"[^\n]*\?\n[^\n]*\?\s*+\Z|(?s:.*)\n::")
+"""A question without answers, or any text before a title."""
 _INNER_MARK: Final = re.compile(r"[ \t][=~][^\s=]")
 
 
@@ -107,6 +110,9 @@ def _question(line: int, block: str, true_false: tuple[str, str]) -> Draft:
     if block.count("{") != 1:
         raise UnfitError("several_gaps" if "{" in block else "no_braces")
     before, body, after = re.split("[{}]", block)
+    rest, _, below = after.partition("\n")
+    if has_feedback := bool(FEEDBACK_LABEL.match(below)):
+        after, below = rest, ""
     markup = found[1] if (found := _FORMAT.match(before)) else "moodle"
     if re.match("[0-9]{0,3}:[A-Z_]{2,20}:", body):
         raise UnfitError("cloze")
@@ -117,7 +123,9 @@ def _question(line: int, block: str, true_false: tuple[str, str]) -> Draft:
         asked = f"{title}\n{asked}"
     draft = Draft(line, asked or title, "free", is_verbatim=markup != "typed")
     body, _, feedback = body.strip().partition("####")
-    if feedback.strip() or "#" in body[1:]:
+    if below.strip() or _STRAY_START.match(before) or FEEDBACK_LABEL.match(before):
+        draft.note("joined")
+    if has_feedback or feedback.strip() or "#" in body[1:]:
         draft.note("feedback")
     truth = _TRUTH.get(body.partition("#")[0].strip().upper())
     if truth is not None:

@@ -154,6 +154,7 @@ class QuestionTable:
     def _read_rows(self, records: Sequence[Record]) -> list[_Row]:
         read = [each for each in self._columns if each.role not in ("", "ignore", "counter")]
         places = _places_of(having(read, "choice"))
+        is_export = is_own(self._columns) and having(read, "set")
         rows, usual = [], grids.usual_width(records)
         for at, (line, cells) in enumerate(records):
             row = _Row(line, defaultdict(list))
@@ -166,6 +167,8 @@ class QuestionTable:
                 ]
             if len(cells) > max(usual, len(self._columns)):
                 row.notes.append("uneven")
+            if not is_export and _has_several_rows(cells, self._grid.separator):
+                row.notes.append("joined")
             if any(row[role] for role in ("question", "right", *OFFERED)):
                 rows.append(row)
         _split_lists(rows, "choices", "choice")
@@ -319,6 +322,14 @@ class QuestionTable:
             roles = OFFERED if right in ("x", "X") else ("choice", "choices")
             if not said and having(self._columns, *roles):
                 draft.note("no_choices")
+
+
+def _has_several_rows(cells: Sequence[str], separator: str) -> bool:
+    """Whether each line of a record could be a row, as between two stray quotes."""
+    lines = [each for each in separator.join(cells).split("\n") if each.strip()]
+    least = min(sum(map(bool, cells)) - 1, 2)
+    spans = any(separator and separator in each and "\n" in each for each in cells)
+    return spans and all(at.count(separator) >= least for at in lines)
 
 
 def _is_sparse(rows: Sequence[Record], place: int) -> bool:
