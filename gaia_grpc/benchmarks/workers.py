@@ -24,7 +24,8 @@ AHEAD = 4
 """Pending tasks for each worker."""
 WAIT_S = 1.0
 SECONDS = 4.0
-BACKLOG = 4_000
+BACKLOG = 1_500
+TURNS = 7
 SLOTS = 64
 ANSWERS_PER_S = 10
 ANSWERS = 300
@@ -130,7 +131,8 @@ async def _work(bed: Bed, run: _Run, session_id: str, task_type: str) -> None:
 
 async def real_worker(bed: Bed) -> list[Figure]:
     """Measures the SDK's `Worker`, with its session and heartbeats, on a full queue."""
-    return [await _drain(bed, is_typed=False), await _drain(bed, is_typed=True)]
+    runs = [await _drain(bed, is_typed=bool(turn % 2)) for turn in range(2 * TURNS)]
+    return [sorted(runs[kind::2], key=lambda run: run.value)[TURNS // 2] for kind in (0, 1)]
 
 
 async def _drain(bed: Bed, *, is_typed: bool) -> Figure:
@@ -169,7 +171,8 @@ async def _drain(bed: Bed, *, is_typed: bool) -> Figure:
         f"{'typed ' * is_typed}tasks a second through a `Worker`",
         worker.counters.completed / took_s,
         "/s",
-        f"3 peers, fsync; {SLOTS} slots, a handler that returns at once, tasks added before",
+        f"3 peers, fsync; {SLOTS} slots, a handler that returns at once, tasks added before; "
+        f"median of {TURNS} alternating runs",
         guide=1_000.0,
         higher_is_better=True,
         samples=worker.counters.completed,

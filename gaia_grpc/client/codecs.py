@@ -9,6 +9,9 @@ from gaia_grpc.client.calls._text import counted
 from gaia_grpc.errors import InvalidArgumentError, UndecodableError
 
 Value = TypeVar("Value")
+_ENCODER = json.JSONEncoder(
+    ensure_ascii=False, allow_nan=False, sort_keys=True, separators=(",", ":")
+)
 
 
 class Codec(Protocol[Value]):
@@ -43,10 +46,7 @@ class _Json:
 
     def encode(self, value: Any, /) -> bytes:
         try:
-            text = json.dumps(
-                value, ensure_ascii=False, allow_nan=False, sort_keys=True, separators=(",", ":")
-            )
-            return text.encode()
+            return _ENCODER.encode(value).encode()
         except (TypeError, ValueError, RecursionError) as error:
             raise InvalidArgumentError(f"the value can't be encoded as JSON: {error}") from error
 

@@ -146,8 +146,8 @@ def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_pat
     only = ["--only", "worker", "--only", "devices"]
     assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
-    # 80 plain and 80 typed tasks; then 6 and 20 devices with two batches each, and 4 alerts
-    assert [figure["samples"] for figure in figures[:5]] == [80, 80, 12, 40, 4]
+    # 30 plain and 30 typed tasks; then 6 and 20 devices with two batches each, and 4 alerts
+    assert [figure["samples"] for figure in figures[:5]] == [30, 30, 12, 40, 4]
     assert figures[3]["value"] > 0
     assert figures[4]["value"] < devices.WAIT_S * 1000, "an alert did not come"
 
