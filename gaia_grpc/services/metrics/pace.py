@@ -11,7 +11,8 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable
-from pathlib import Path
+
+from gaia_grpc.common.cpu_time import wanted_cpu_s
 
 MAX_LINGER_S = 0.25
 LINGERING_LOAD = (0.12, 0.3)
@@ -22,16 +23,6 @@ MIN_CALLS_A_SECOND = 100
 SAMPLE_S = 0.1
 RISE_S, FALL_S = 0.3, 3.0
 """The load follows an increase quickly. A decrease may be the effect of the waits themselves."""
-SCHEDULER_TIMES = Path("/proc/thread-self/schedstat")
-
-
-def wanted_cpu_s() -> float:
-    """Returns the time in which this thread has run, or on Linux also waited for a core."""
-    try:
-        waited_ns = int(SCHEDULER_TIMES.read_bytes().split()[1])
-    except OSError:
-        waited_ns = 0
-    return time.thread_time() + waited_ns / 1e9
 
 
 def _share(load: float, bounds: tuple[float, float]) -> float:
