@@ -18,3 +18,5 @@ MAX_OPEN_SETS: Final = 10
 MAX_HOMEWORK_DAYS: Final = 60
 MAX_IMPORTED_RESULTS: Final = 100
 """In one ImportResults."""
+OWN_APP: Final = "gaia"
+"""The app of all questions in sets."""

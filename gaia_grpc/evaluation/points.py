@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 from gaia_grpc.evaluation.logs import App, Log, Step
 from gaia_grpc.state.alerts.app_rates import AppRates
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.detector.answers import WINDOW_MS
@@ -54,7 +55,8 @@ class Classroom:
         self._name = app_name
         self._model = AppModel(Settings(), model)
         # As long as the peers keep a usual error rate (state/lessons/usual.py).
-        self._forget_after_ms = Settings().milliseconds("lesson.retention")
+        defaults = Settings().raised(FIRST_LEVEL, FEATURE_LEVEL, is_new=True)
+        self._forget_after_ms = defaults.milliseconds("lesson.retention")
         self.rates = AppRates(Context())
 
     def walk(self, student: str, log: Log) -> Iterator[Look]:

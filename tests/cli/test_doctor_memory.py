@@ -40,23 +40,26 @@ def test_a_peer_that_is_too_old_to_tell_its_memory_is_left_out():
 
 
 @pytest.mark.parametrize(
-    ("value", "default", "used_bytes", "advises"),
+    ("name", "value", "default", "used_bytes", "advises"),
     [
-        ("7d", "35d", 1, True),
-        ("7d", "35d", 0, False),
-        ("3d", "35d", 1, False),
-        ("7d", "7d", 1, False),
+        ("answer.retention", "7d", "35d", 1, True),
+        ("answer.retention", "7d", "35d", 0, False),
+        ("lesson.retention", "120d", "365d", 1, True),
+        ("lesson.retention", "120d", "120d", 1, False),
+        ("lesson.retention", "7d", "365d", 1, False),
+        ("answer.retention", "3d", "35d", 1, False),
+        ("answer.retention", "7d", "7d", 1, False),
     ],
 )
 def test_it_advises_on_the_new_retention_only_where_the_old_default_deletes_answers(
-    value, default, used_bytes, advises
+    name, value, default, used_bytes, advises
 ):
-    setting = {"name": "answer.retention", "value": value, "default_value": default}
+    setting = {"name": name, "value": value, "default_value": default}
     found = cluster_pb2.GetSettingsResponse(
         settings={"settings": [setting]},
         memory=[{"setting": "answer.max_mib", "used_bytes": used_bytes}],
     )
-    advice = [(at.well, "answer.retention=35d" in at.text) for at in judge_retention(found)]
+    advice = [(at.well, f"{name}={default}" in at.text) for at in judge_retention(found)]
     assert advice == [(True, True)] * advises
 
 

@@ -52,7 +52,7 @@ async def test_a_teacher_ends_a_lesson_and_reads_it_in_each_form(run, monkeypatc
         await send(client, "+4917", ("help", 0))
         assert (await run("lessons end 5b")).out == "5b: the lesson has ended\n"
         assert not (await client.lessons.end("5b")).ended
-        assert (await client.lessons.latest("5b")).retention_ms == 120 * DAY_MS
+        assert (await client.lessons.latest("5b")).retention_ms == 365 * DAY_MS
 
         rows = [line.split()[2:] for line in (await run("lessons list 5b")).out.splitlines()[1:]]
         assert [" ".join(row) for row in rows] == [

@@ -174,7 +174,7 @@ def _print(
     else:
         print_rows(columns, rows, "no lessons", as_csv=csv_output)
     if not found.retention_ms:
-        print_note("this cluster keeps no lessons: `gaia settings set lesson.retention=120d`")
+        print_note("this cluster keeps no lessons: `gaia settings set lesson.retention=365d`")
     if found.dropped_through_ms:
         through = moment_text(found.dropped_through_ms)
         print_note(f"lessons up to {through} UTC were dropped early: raise lesson.max_records")

@@ -15,7 +15,12 @@ from gaia_grpc.errors import GaiaError
 
 Tables = Sequence[cluster_pb2.TableMemory]
 
-OLD_RETENTION = "7d"
+OLD_RETENTIONS = {
+    ("answer.retention", "7d"): "written answers are deleted after 7d, so a weekly class loses "
+    "last week's texts",
+    ("lesson.retention", "120d"): "scores and lessons are deleted after 120d, which is less than "
+    "a semester",
+}
 AT_THE_BOUND = {
     "answer.max_mib": "old answers to sets are deleted early, then new answers are refused",
     "metrics.max_history_mib": "the oldest past windows are dropped",
@@ -63,16 +68,13 @@ def judge_evictions(evictions: Sequence[task_pb2.TaskEvictions]) -> Iterator[Fin
 
 
 def judge_retention(found: cluster_pb2.GetSettingsResponse) -> Iterator[Finding]:
-    """An upgrade keeps the old default of `answer.retention`, which is short for a class."""
+    """An upgrade keeps the old defaults of retention, which are short for a class."""
     has_answers = any(each.used_bytes for each in found.memory if each.setting == "answer.max_mib")
     for each in found.settings.settings:
-        is_old = (
-            each.name == "answer.retention" and each.value == OLD_RETENTION != each.default_value
-        )
-        if is_old and has_answers:
+        loss = OLD_RETENTIONS.get((each.name, each.value))
+        if loss and has_answers and each.value != each.default_value:
             text = (
-                f"written answers are deleted after {each.value}, so a weekly class loses last "
-                f"week's texts. A new cluster keeps them for {each.default_value}. If your privacy "
+                f"{loss}. A new cluster keeps them for {each.default_value}. If your privacy "
                 f"notice allows that, run `gaia settings set {each.name}={each.default_value}`"
             )
             yield Finding("retention", True, text, warning=True)

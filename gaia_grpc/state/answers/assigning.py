@@ -11,7 +11,7 @@ from gaia.command.v1.answer_record_pb2 import AssignSet, ReopenedRecord
 from gaia_grpc.common.question_limits import MAX_HOMEWORK_DAYS, MAX_OPEN_SETS
 from gaia_grpc.state.answers.leading import add_set_timer
 from gaia_grpc.state.answers.store import AnswerStore
-from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base import refusal, topics
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import refused
 from gaia_grpc.state.base.snapshot import Section
@@ -105,6 +105,8 @@ class Assigning:
             del sets[record.set_id]
         if not sets:
             del self._reopened[record.classroom_id]
+        # Classmates can read the right answers only while the set is open for nobody.
+        self._context.touch(topics.classroom_sets(record.classroom_id))
         for student_id in changed:
             self._store.touch_result(record.classroom_id, record.set_id, student_id)
 

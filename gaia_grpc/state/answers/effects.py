@@ -36,6 +36,8 @@ RUN_ANSWERS: Final = 200
 FOLLOW_US: Final = 60
 METRIC_TYPES: Final = {CORRECT: "correct", WRONG: "error"}
 HAND_IN: Final = "hand_in"
+HAND_IN_AT_HOME: Final = "hand_in_at_home"
+"""Only in the backlog; its metric is `HAND_IN` too."""
 TAKEN_BACK: Final = "-"
 """Precedes the type of a metric that is to be removed."""
 
@@ -58,10 +60,10 @@ class Effects:
         self._lessons = lessons
         self.backlog = Backlog("changed_marks", context.work, context.timers, self._carry_out)
 
-    def follow_hand_in(self, answer: Answer) -> None:
+    def follow_hand_in(self, answer: Answer, at_home: bool) -> None:
         """Counts a new answer as work."""
         if self._context.feature_level >= RECORDS_LEVEL:
-            self.backlog.add([_item(answer, HAND_IN)])
+            self.backlog.add([_item(answer, HAND_IN_AT_HOME if at_home else HAND_IN)])
 
     def follow_marks(self, classroom_id: str, answers: Sequence[Answer]) -> None:
         """Lets metrics and alerts follow the marks of these answers."""
@@ -129,8 +131,11 @@ class Effects:
             if kind == TAKEN_BACK + METRIC_TYPES[WRONG]:
                 is_groundless = partial(self._is_groundless, app_name, time_ms)
                 self._lessons.drop_ended_alerts(classroom_id, student_id, time_ms, is_groundless)
+        elif kind in (HAND_IN, HAND_IN_AT_HOME):
+            self._lessons.note_hand_in(classroom_id, student_id, time_ms, kind == HAND_IN_AT_HOME)
+            self._metrics.record(classroom_id, [(key, HAND_IN, time_ms)], moves=True)
         elif kind:
-            self._metrics.record(classroom_id, [(key, kind, time_ms)], moves=kind == HAND_IN)
+            self._metrics.record(classroom_id, [(key, kind, time_ms)])
         else:
             self._follow_run(classroom_id, key, time_ms)
 

@@ -9,13 +9,14 @@ from gaia.answer.v1 import answer_pb2
 from gaia.command.v1.answer_record_pb2 import PutQuestion, QuestionForm
 
 from gaia_grpc.common import written_numbers
+from gaia_grpc.common.question_limits import OWN_APP
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.state.answers.record import CHOICE, CORRECT, FREE, NUMBER, WRONG, Proposal, Verdict
 from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.commands import SCIENCE_LEVEL
 from gaia_grpc.state.base.refusal import Refused
 
-APP: Final = "gaia"
+APP: Final = OWN_APP
 """The only app that hands in answers to a set."""
 MIN_CHOICES: Final = 2
 _FORMS: Final = {

@@ -153,6 +153,8 @@ KEPT_OUTPUT_LEVEL: Final = 27
 """A checkpoint can keep the output before it, and a claim has the limit of its output."""
 FLOWS_LEVEL: Final = 27
 """Tasks have children, headers and a traceback. A renewal can append and report usage."""
+HOME_LEVEL: Final = 27
+"""Work at home begins no lesson, and its devices stay signed in when a room is signed out."""
 SHARED_WAITS_LEVEL: Final = 27
 """The attempts of a request share its wait, and say how long they need to accept a grant."""
 

@@ -252,12 +252,13 @@ NEW_DEFAULTS: dict[int, dict[str, str]] = {
     12: {"detector.model_math": "any-1", "detector.model_default": "any-1"},
     19: {"clock.erase_after": "3d"},
     26: {"answer.retention": "35d"},
+    27: {"lesson.retention": "365d"},
 }
 """Defaults that a feature level changed. The command that raises the level sets the new value,
 unless somebody chose another one. The rows keep the first default: older logs depend on it."""
 
-KEPT_AT_UPGRADE = ("answer.retention",)
-"""Only a new cluster gets their new default: an upgrade must keep no text longer than promised."""
+KEPT_AT_UPGRADE = ("answer.retention", "lesson.retention")
+"""Only a new cluster gets their new default: an upgrade must keep nothing longer than promised."""
 
 NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
     19: {
@@ -280,6 +281,10 @@ NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
         "session.max_sessions": "Most sessions; the oldest failed one makes room for a new one.",
         "task.max_finished": "Most finished tasks that are kept; the oldest go first, and dead"
         " letters last.",
+    },
+    27: {
+        "lesson.retention": "How long records of lessons, results in sets and the students' usual"
+        " error rates are kept; 0ms keeps no lessons. An upgrade never lengthens it.",
     },
 }
 """Descriptions that a feature level changed. They are part of results, so the rows keep theirs."""

@@ -8,22 +8,26 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 from typing import Final
 
-from gaia.answer.v1.answer_pb2 import Place
+from gaia.answer.v1.answer_pb2 import Place, QuestionSet
 from gaia.command.v1 import command_pb2, join_record_pb2, query_pb2
+from gaia.command.v1.answer_record_pb2 import SubmitAnswer
 from gaia.command.v1.join_record_pb2 import HoldRecord
 from gaia.join.v1 import join_pb2
 
 from gaia_grpc.common.roster_limits import LESSON_STAY_MS, MAX_JOINED, OVERTIME_MS, WEEK_STAY_MS
+from gaia_grpc.state.answers.record import Question
 from gaia_grpc.state.answers.store import AnswerStore
 from gaia_grpc.state.base import refusal, topics
-from gaia_grpc.state.base.commands import LEADING_LEVEL, OVERTIME_LEVEL
+from gaia_grpc.state.base.commands import HOME_LEVEL, LEADING_LEVEL, OVERTIME_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
 from gaia_grpc.state.base.timers import Timer
 from gaia_grpc.state.joining.devices import Devices, edges_of, shows
+from gaia_grpc.state.joining.home import is_at_home
 from gaia_grpc.state.joining.links import Links
 from gaia_grpc.state.joining.names import Names
+from gaia_grpc.state.lessons.lesson import Lesson
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 
 CODE_MS: Final = 15 * 60_000
@@ -64,8 +68,8 @@ class HoldTable:
         self.links = Links(context, classrooms, names)
         self.links.on_end = lambda *ids: self.on_end(*ids)
         self.place_of: Callable[[str, str], Place | None] = lambda *_: None
-        self.has_lesson: Callable[[str, int], bool] = lambda *_: False
-        """Gets a classroom and a time; returns whether a lesson is running."""
+        self.running: Callable[[str, int], Lesson | None] = lambda *_: None
+        """Gets a classroom and a time; returns its running lesson or lone work."""
         answers.on_removal = self._follow_removal
         self._rooms: dict[str, Room] = {}
         self._by_code: dict[str, str] = {}
@@ -153,8 +157,31 @@ class HoldTable:
         return self._is_alive(_latest_end_ms(held.hold), now_ms) and (
             (place.online and bool(place.writing_question_ids))
             or self._code_of(classroom_id, now_ms) is not None
-            or self.has_lesson(classroom_id, now_ms)
+            or self.running(classroom_id, now_ms) is not None
+            # A week ends at the hour of the same lesson, perhaps before anybody has handed in.
+            or (held.hold.stay == join_pb2.STAY_WEEK and self._context.feature_level >= HOME_LEVEL)
         )
+
+    def has_lesson(self, classroom_id: str, now_ms: int) -> bool:
+        found = self.running(classroom_id, now_ms)
+        return found is not None and not found.lone
+
+    def works_at_home(
+        self, classroom_id: str, held: HoldRecord | None, sets: Sequence[QuestionSet], now_ms: int
+    ) -> bool:
+        has_code = self._code_of(classroom_id, now_ms) is not None
+        return self._context.feature_level >= HOME_LEVEL and is_at_home(
+            held, sets, has_code, now_ms
+        )
+
+    def check_device(self, body: SubmitAnswer, question: Question) -> bool:
+        """Returns whether a hand-in comes from home. Raises `Refused` if its hold has ended."""
+        classroom_id, now_ms, held = body.classroom_id, self._context.now_ms, None
+        if body.hold_key_sha256 and self._context.feature_level >= LEADING_LEVEL:
+            # A slow hand-in would count as one of the name's next holder, who could then read it.
+            held = self.held_by(classroom_id, body.student_id, body.hold_key_sha256, now_ms)
+        its_set = self._answers.set_of(question)
+        return its_set is not None and self.works_at_home(classroom_id, held, [its_set], now_ms)
 
     def hold_with(
         self, classroom_id: str, student_id: str, digest: bytes, now_ms: int
@@ -199,6 +226,15 @@ class HoldTable:
         for member in found.members if self._context.feature_level >= LEADING_LEVEL else ():
             held = self.hold_on(body.classroom_id, member.student_id, now_ms)
             member.waits = held is not None and self.devices.waits(body.classroom_id, held)
+        if self._context.feature_level >= HOME_LEVEL:
+            found.answer_retention_ms = settings.milliseconds("answer.retention")
+            found.outside_lesson = not (
+                self.has_lesson(body.classroom_id, now_ms)
+                or found.HasField("code")
+                or any(each.hold.stay == join_pb2.STAY_LESSON for each in found.members)
+            )
+            if not is_limited:
+                self.links.describe(found, body.classroom_id, now_ms)
         found.version = f"{crc32(found.SerializeToString(deterministic=True)):08x}"
         return query_pb2.QueryResult(get_join=found)
 
@@ -263,7 +299,8 @@ class HoldTable:
         self._change(body.classroom_id, room.code, freed)
         lost = self.devices.of(body.classroom_id) if body.everybody else body.student_ids
         self.devices.forget(body.classroom_id, lost)
-        self.links.sign_out(body.classroom_id, None if body.everybody else body.student_ids)
+        if not body.everybody or self._context.feature_level < HOME_LEVEL:
+            self.links.sign_out(body.classroom_id, None if body.everybody else body.student_ids)
         audited = self._context.audited(freed)
         return command_pb2.CommandResult(changed_count=len(freed), audited_student_ids=audited)
 
@@ -374,6 +411,8 @@ class HoldTable:
         room = self._rooms.setdefault(classroom_id, Room())
         if room.code is not None:
             del self._by_code[room.code.code]
+        if (room.code is None) != (code is None) and context.feature_level >= HOME_LEVEL:
+            context.touch(topics.classroom_sets(classroom_id))  # see `works_at_home`
         room.code = code
         for student_id in sorted(ended):
             if room.holds.pop(student_id, None):

@@ -18,6 +18,7 @@ from gaia.join.v1 import join_pb2
 
 from gaia_grpc.common.roster_limits import LINK_CHARACTERS, MAX_JOINED
 from gaia_grpc.state.base import refusal, topics
+from gaia_grpc.state.base.commands import HOME_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import refused
 from gaia_grpc.state.base.snapshot import Section
@@ -46,6 +47,7 @@ class Record(NamedTuple):
 
     links: Mapping[str, Link]
     used_ms: int
+    address: str = ""
 
 
 NO_LINKS: Final = Record({}, 0)
@@ -61,6 +63,8 @@ class Links:
         self._records: dict[str, Record] = {}
         self._by_use: list[tuple[int, str]] = []
         self._by_id: dict[str, tuple[str, str]] = {}
+        self._ended: set[str] = set()
+        """Classrooms whose printed links all stopped working, and that have no new ones."""
         self.on_end: Callable[[str, str], None] = lambda *_: None
         """Gets classroom and student whenever the devices of a link are signed out."""
         self.part = Section("links", self._freeze, self._load)
@@ -80,7 +84,7 @@ class Links:
         self, classroom_id: str, student_id: str, digest: bytes, now_ms: int
     ) -> HoldRecord | None:
         """Returns the rights of a device that has the key of a link, as a confirmed hold."""
-        links, used_ms = self._valid(classroom_id, now_ms)
+        links, used_ms, _ = self._valid(classroom_id, now_ms)
         if student_id not in links:
             return None
         if sha256(links[student_id].hold_key.encode()).digest() != digest:
@@ -88,9 +92,16 @@ class Links:
         hold = join_pb2.Hold(start_ms=used_ms, end_ms=used_ms + LIFETIME_MS)
         return HoldRecord(student_id=student_id, key_sha256=digest, hold=hold)
 
+    def describe(self, into: join_pb2.GetJoinResponse, classroom_id: str, now_ms: int) -> None:
+        links, used_ms, into.links_address = self._valid(classroom_id, now_ms)
+        if links:
+            into.links_end_ms = used_ms + LIFETIME_MS
+        else:
+            into.links_ended = classroom_id in self._ended or classroom_id in self._records
+
     def list_all(self, body: join_pb2.ListLinksRequest, now_ms: int) -> query_pb2.QueryResult:
         self._classrooms.visible(body.classroom_id)
-        links, used_ms = self._valid(body.classroom_id, now_ms)
+        links, used_ms, _ = self._valid(body.classroom_id, now_ms)
         found = join_pb2.ListLinksResponse(end_ms=used_ms + LIFETIME_MS if links else 0)
         for student_id in sorted(links):
             found.links.add(student_id=student_id, link_id=links[student_id].link_id)
@@ -122,16 +133,17 @@ class Links:
         if len(student_ids) > MAX_JOINED:
             text = f"only a classroom of up to {MAX_JOINED:,} students can have links"
             raise refused(refusal.RESOURCE_EXHAUSTED, "TOO_MANY_STUDENTS", text)
-        links, replaced = (
-            self._valid(classroom_id, context.now_ms).links,
-            {*body.replace_student_ids},
-        )
+        links, _, address = self._valid(classroom_id, context.now_ms)
+        if body.address and context.feature_level >= HOME_LEVEL:
+            address = body.address
+        replaced = {*body.replace_student_ids}
         new = {
             each: Link(self._new_id(classroom_id, each))
             for each in student_ids
             if each in replaced or each not in links
         }
-        self._replace(classroom_id, Record({**links, **new}, context.now_ms))
+        self._replace(classroom_id, Record({**links, **new}, context.now_ms, address))
+        self._ended.discard(classroom_id)
         self._names.put(classroom_id, {})
         audited = context.audited(new)
         return command_pb2.CommandResult(changed_count=len(new), audited_student_ids=audited)
@@ -145,8 +157,9 @@ class Links:
 
     def renew(self, classroom_id: str) -> None:
         """Lets valid links last for their whole lifetime from now on."""
-        if links := self._valid(classroom_id, self._context.now_ms).links:
-            self._replace(classroom_id, Record(links, self._context.now_ms))
+        known = self._valid(classroom_id, self._context.now_ms)
+        if known.links:
+            self._replace(classroom_id, known._replace(used_ms=self._context.now_ms))
             self._names.put(classroom_id, {})
 
     def sign_out(self, classroom_id: str, student_ids: Collection[str] | None) -> None:
@@ -155,11 +168,11 @@ class Links:
             links = dict(known.links)
             for each in sorted(links if student_ids is None else links.keys() & student_ids):
                 links[each] = Link(links[each].link_id, links[each].sign_outs + 1)
-            self._replace(classroom_id, Record(links, known.used_ms))
+            self._replace(classroom_id, known._replace(links=links))
 
     def drop_all(self) -> None:
         for classroom_id in sorted(self._records):
-            self._replace(classroom_id, NO_LINKS)
+            self._end(classroom_id)
 
     def erase_expired(self) -> None:
         """Drops some expired links. Until then they work again if a wrong skip is taken back."""
@@ -167,13 +180,19 @@ class Links:
         for used_ms, classroom_id in self._by_use[:ERASED_AT_ONCE]:
             if used_ms + context.calendar.spared_ms(used_ms) + LIFETIME_MS > context.now_ms:
                 break
-            self._replace(classroom_id, NO_LINKS)
+            self._end(classroom_id)
+
+    def _end(self, classroom_id: str) -> None:
+        self._replace(classroom_id, NO_LINKS)
+        if self._context.feature_level >= HOME_LEVEL:
+            self._ended.add(classroom_id)
 
     def _follow_roster(self, classroom_id: str, left: Collection[str], is_deleted: bool) -> None:
-        del is_deleted  # then all have left
+        if is_deleted:
+            self._ended.discard(classroom_id)
         if left and (known := self._records.get(classroom_id)):
             links = {at: link for at, link in known.links.items() if at not in left}
-            self._replace(classroom_id, Record(links, known.used_ms))
+            self._replace(classroom_id, known._replace(links=links))
 
     def _replace(self, classroom_id: str, record: Record) -> None:
         known = self._records.pop(classroom_id, NO_LINKS)
@@ -184,6 +203,7 @@ class Links:
             if record.links.get(student_id) != link:
                 self._context.touch(topics.student_marks(student_id))
                 self.on_end(classroom_id, student_id)
+        self._context.touch(topics.joining(classroom_id))
         self._context.work.spent_us += len(record.links) * LINK_US
         self._insert(classroom_id, record)
 
@@ -199,16 +219,21 @@ class Links:
     def _freeze(self) -> Iterator[bytes]:
         # Copied now and not in the generator's first step: the table may have changed by then.
         records = [(each, self._records[each]) for _, each in self._by_use]
+        records += [(each, NO_LINKS) for each in sorted(self._ended)]
         return (_encode(*each) for each in records)
 
     def _load(self, data: bytes) -> None:
         stored = join_record_pb2.LinksRecord.FromString(data)
         links = {each.student_id: Link(each.link_id, each.sign_outs) for each in stored.links}
-        self._insert(stored.classroom_id, Record(links, stored.used_ms))
+        self._insert(stored.classroom_id, Record(links, stored.used_ms, stored.address))
+        if not links:
+            self._ended.add(stored.classroom_id)
 
 
 def _encode(classroom_id: str, record: Record) -> bytes:
-    stored = join_record_pb2.LinksRecord(classroom_id=classroom_id, used_ms=record.used_ms)
+    stored = join_record_pb2.LinksRecord(
+        classroom_id=classroom_id, used_ms=record.used_ms, address=record.address
+    )
     for student_id, link in sorted(record.links.items()):
         stored.links.add(student_id=student_id, **link._asdict())
     return stored.SerializeToString(deterministic=True)

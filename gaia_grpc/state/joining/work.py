@@ -16,6 +16,7 @@ from gaia_grpc.state.answers.record import Answer, Question
 from gaia_grpc.state.answers.scores import Scores
 from gaia_grpc.state.answers.table import AnswerTable
 from gaia_grpc.state.base.commands import (
+    HOME_LEVEL,
     LEADING_LEVEL,
     MARKED_AGAIN_LEVEL,
     RESULTS_LEVEL,
@@ -58,7 +59,7 @@ class StudentWork:
     def get(self, body: answer_pb2.GetWorkRequest, now_ms: int) -> query_pb2.QueryResult:
         """Returns the picture of now; the service does the waiting."""
         classroom_id, student_id, edges = body.classroom_id, body.student_id, ALL_ANSWERS
-        waits = False
+        waits, held = False, None
         if body.hold_key:
             held = self._holds.held(classroom_id, student_id, body.hold_key, now_ms)
             edges, waits = edges_of(held), self._holds.devices.waits(classroom_id, held)
@@ -66,6 +67,7 @@ class StudentWork:
         chosen = [each for each in sets.values() if each.state == SET_STATE_OPEN]
         reopened = self._answers.assigning.reopened_for(classroom_id, student_id)
         chosen += [sets[each] for each in reopened]
+        at_home = bool(student_id) and self._holds.works_at_home(classroom_id, held, chosen, now_ms)
         reads_closed = self._context.feature_level >= LEADING_LEVEL
         closed = []
         if reads_closed and (body.with_closed or body.set_id):
@@ -81,7 +83,10 @@ class StudentWork:
             sets=[self._set(each, student_id, edges) for each in _newest_first(chosen)],
             closed_sets=[self._summary(each, student_id, edges) for each in listed],
             waits=waits and reads_closed,
+            outside_lesson=at_home and not self._holds.has_lesson(classroom_id, now_ms),
         )
+        if listed and self._context.feature_level >= HOME_LEVEL:
+            work.more_closed_sets = len(closed) - len(listed)
         for each in work.sets if self._context.feature_level >= RESULTS_LEVEL else ():
             if each.closed:
                 self._add_expiry(each, sets[each.set_id], student_id, edges)
@@ -106,8 +111,8 @@ class StudentWork:
         A change of a question replaces the record of its set.
         """
         cache = self._store.in_sets(record.classroom_id, student_id).summaries
-        known = cache.get(record.set_id)
-        if known is not None and known[0] is record and known[1] == edges:
+        known, view = cache.get(record.set_id), (self._hides_right_answers(record), *edges)
+        if known is not None and known[0] is record and known[1] == view:
             return known[2]
         whole = self._set(record, student_id, edges)
         times_ms = [
@@ -123,7 +128,7 @@ class StudentWork:
             marked_ms=max(times_ms, default=0),
             score=whole.score if whole.HasField("score") else None,
         )
-        cache[record.set_id] = record, edges, summary
+        cache[record.set_id] = record, view, summary
         return summary
 
     def _set(self, record: QuestionSet, student_id: str, edges: Edges) -> answer_pb2.WorkSet:
@@ -152,7 +157,14 @@ class StudentWork:
                 found.score.CopyFrom(result.score)
         return found
 
+    def _hides_right_answers(self, record: QuestionSet) -> bool:
+        """A classmate could pass them on to a student for whom the set is open."""
+        is_reopened = bool(self._answers.assigning.students(record))
+        return is_reopened and self._context.feature_level >= HOME_LEVEL
+
     def _add_right_answers(self, closed: answer_pb2.WorkSet, record: QuestionSet) -> None:
+        if self._hides_right_answers(record):
+            return
         for shown, question in zip(closed.questions, self._store.of_set(record), strict=True):
             if record.shows_right_answers or shown.revealed:
                 shown.right_answers.extend(question.content.references)

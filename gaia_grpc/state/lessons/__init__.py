@@ -1,4 +1,4 @@
-"""Records of lessons: what each student did, kept for a term.
+"""Records of lessons: what each student did, kept for a school year.
 
     table.py      EndLesson; the entry for metrics, alerts and visits
     queries.py    pages of lessons, as far as the caller may see them

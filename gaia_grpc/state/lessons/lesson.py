@@ -37,6 +37,8 @@ class Lesson:
     """Takes the place of `packed` while rows change."""
     lone: bool = False
     """It is lone work, and no lesson so far; see lone_work.py."""
+    at_home: tuple[str, ...] = ()
+    """In lone work, the students whose latest work was at home; sorted."""
 
     @property
     def records(self) -> int:
@@ -63,8 +65,13 @@ class Lesson:
         self.last_ms = max(self.last_ms, time_ms)
         return row
 
+    def set_at_home(self, student_id: str, at_home: bool) -> None:
+        if at_home != (student_id in self.at_home):
+            self.at_home = tuple(sorted({*self.at_home} ^ {sys.intern(student_id)}))
+
     def remove(self, place: int) -> None:
         """Removes a row, and its traces in the lesson's times."""
+        self.set_at_home(self.students[place], False)
         del self._unpack()[self.students[place]]
         self.students = self.students[:place] + self.students[place + 1 :]
         if rows := self.rows(range(len(self.students))):
@@ -93,7 +100,7 @@ class Lesson:
         """Returns a copy that later changes do not reach."""
         copied = Lesson(
             self.start_ms, self.last_ms, self.ended_ms, self.incomplete, self.students, self.packed,
-            self.unpacked, self.lone,
+            self.unpacked, self.lone, self.at_home,
         )  # fmt: skip
         copied.pack()
         return copied

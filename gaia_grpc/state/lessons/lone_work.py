@@ -1,7 +1,7 @@
 """Tells a lesson from lone work, such as homework or an answer after the bell (level 21).
 
 Both are kept alike. Work begins as lone work, and becomes a lesson for good once enough students
-work together.
+work together. Those at home do not count (level 27; see joining/home.py).
 """
 
 from __future__ import annotations

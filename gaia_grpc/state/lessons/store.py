@@ -218,6 +218,7 @@ class LessonStore:
                 each.start_ms, each.last_ms, each.ended_ms, each.incomplete, students, each.rows
             )
             lesson.lone = each.lone
+            lesson.at_home = tuple([names[place] for place in each.at_home])
             book = self._insert(classroom_id, lesson)
             book.deleted_ms, book.break_ms = stored.deleted_ms, stored.break_ms
             book.deleted_school_id = stored.deleted_school_id
@@ -253,6 +254,7 @@ def _encode(book: Book) -> Iterator[bytes]:
                 students=[places.setdefault(each, len(places)) for each in lesson.students],
                 rows=lesson.packed,
                 lone=lesson.lone,
+                at_home=[places[each] for each in lesson.at_home],
             )
         stored.student_ids.extend(places)
         yield stored.SerializeToString(deterministic=True)

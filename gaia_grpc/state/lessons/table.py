@@ -11,11 +11,12 @@ from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2
 from gaia.lesson.v1 import lesson_pb2
 
+from gaia_grpc.common.question_limits import OWN_APP
 from gaia_grpc.state.alerts.episode_alerts import is_void
 from gaia_grpc.state.alerts.interventions import KINDS
 from gaia_grpc.state.alerts.table import AlertsTable
-from gaia_grpc.state.base import refusal
-from gaia_grpc.state.base.commands import RECORDS_LEVEL
+from gaia_grpc.state.base import refusal, topics
+from gaia_grpc.state.base.commands import HOME_LEVEL, RECORDS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.detector.answers import HINT_TYPES
@@ -88,23 +89,47 @@ class LessonTable:
         lesson = book.lesson_of(time_ms, self._silence_ms) if book else None
         return lesson is not None and bool(lesson.ended_ms)
 
-    def is_running(self, classroom_id: str, now_ms: int) -> bool:
-        """Returns whether a classroom is at work, and no teacher has ended its lesson."""
+    def running(self, classroom_id: str, now_ms: int) -> Lesson | None:
+        """Returns the lesson or lone work of a classroom that has not ended."""
         book = self.store.books.get(classroom_id)
-        return book is not None and book.running(now_ms, self._silence_ms) is not None
+        return book.running(now_ms, self._silence_ms) if book else None
+
+    def _wake_pages(self, classroom_id: str) -> None:
+        """GetJoin and GetWork say whether a lesson runs."""
+        if self._context.feature_level >= HOME_LEVEL:
+            self._context.touch(topics.joining(classroom_id))
+            self._context.touch(topics.classroom_sets(classroom_id))
+
+    def _oldest_ms(self) -> int:
+        """Returns the time up to which work leaves no record."""
+        context = self._context
+        return max(context.now_ms - retention_ms(context), self.store.dropped_through_ms)
 
     # --- metrics
+
+    def note_hand_in(self, classroom_id: str, student_id: str, time_ms: int, at_home: bool) -> None:
+        """Notes where a student works. Call it before the metrics of her answer are counted."""
+        book = self.store.books.get(classroom_id)
+        lesson = book.lesson_of(time_ms, self._silence_ms) if book else None
+        if lesson is not None and not lesson.lone:
+            return
+        was_at_home = lesson is not None and student_id in lesson.at_home
+        if at_home != was_at_home and time_ms > self._oldest_ms():
+            book, lesson = self._lesson_of(classroom_id, time_ms, self._silence_ms, at_home=at_home)
+            if self.store.row(book, lesson, student_id, time_ms) is not None:
+                lesson.set_at_home(student_id, at_home)
 
     def note_batch(
         self,
         classroom_id: str,
-        student_id: str,
+        key: tuple[str, str],
         columns: Sequence[DecodedColumn],
         touched: Touched | None,
     ) -> None:
         """Counts a live batch. `touched` has the times of each column, or is None if some are late.
 
         Nearly all batches continue a row of the running lesson. They take no step for each metric.
+        `key` is the student and the app.
         """
         context = self._context
         if not classroom_id or not retention_ms(context):
@@ -112,9 +137,9 @@ class LessonTable:
         now_ms = context.now_ms
         book = self.store.books.get(classroom_id)
         lesson = book.running(now_ms, self._silence_ms) if book else None
-        row = self.store.row(book, lesson, student_id) if book and lesson else None
+        row = self.store.row(book, lesson, key[0]) if book and lesson else None
         if lesson is None or row is None or touched is None or lesson.lone:
-            self._note_each(classroom_id, student_id, columns)
+            self._note_each(classroom_id, key, columns)
             return
         from_ms, to_ms = now_ms, -1
         for at, (name, oldest_ms, newest_ms) in enumerate(touched):
@@ -124,7 +149,7 @@ class LessonTable:
             if oldest_ms < from_ms or newest_ms > to_ms:
                 is_long = newest_ms - oldest_ms > MINUTE_MS
                 if is_long or oldest_ms < lesson.start_ms or newest_ms > now_ms:
-                    self._note_each(classroom_id, student_id, (columns[at],))
+                    self._note_each(classroom_id, key, (columns[at],))
                     continue
                 from_ms, to_ms = oldest_ms, newest_ms
                 row.work(from_ms, to_ms)
@@ -134,12 +159,11 @@ class LessonTable:
                 _count(row, name, columns[at].values)
 
     def _note_each(
-        self, classroom_id: str, student_id: str, columns: Sequence[DecodedColumn]
+        self, classroom_id: str, key: tuple[str, str], columns: Sequence[DecodedColumn]
     ) -> None:
         """Puts each metric into the lesson of its time, which may be over, or new."""
         context, silence_ms = self._context, self._silence_ms
-        now_ms = context.now_ms
-        oldest_ms = max(now_ms - retention_ms(context), self.store.dropped_through_ms)
+        now_ms, oldest_ms = context.now_ms, self._oldest_ms()
         metrics = [
             (now_ms + offset_ms if offset_ms < 0 else now_ms, name, value)
             for column in columns
@@ -157,7 +181,7 @@ class LessonTable:
             book, found = self._lesson_of(classroom_id, time_ms, silence_ms)
             if found is not lesson:
                 lesson, left = found, left - self._weigh(found, book)
-                row = self.store.row(book, found, student_id, time_ms)
+                row = self.store.row(book, found, key[0], time_ms)
                 if left < 0:
                     found.incomplete = True
                     return
@@ -168,8 +192,17 @@ class LessonTable:
             if row is not None:
                 _add_run(row, metrics[at:end])
                 found.last_ms = max(found.last_ms, metrics[end - 1][0])
-                found.lone = found.lone and self._is_lone(classroom_id, found)
+                if found.lone:
+                    self._follow_lone_work(classroom_id, key, found)
             at = end
+
+    def _follow_lone_work(self, classroom_id: str, key: tuple[str, str], lesson: Lesson) -> None:
+        student_id, app_name = key
+        if app_name != OWN_APP:  # other apps do not say where they run
+            lesson.set_at_home(student_id, False)
+        if not self._is_lone(classroom_id, lesson):
+            lesson.lone, lesson.at_home = False, ()
+            self._wake_pages(classroom_id)
 
     def _needed(self, classroom_id: str) -> int:
         if self._context.feature_level < RECORDS_LEVEL:
@@ -178,10 +211,12 @@ class LessonTable:
 
     def _is_lone(self, classroom_id: str, lesson: Lesson) -> bool:
         needed, count = self._needed(classroom_id), len(lesson.students)
-        if count < needed:
+        if count - len(lesson.at_home) < needed:
             return True
         self._context.work.spent_us += count * ROW_US
-        return most_together(lesson.rows(range(count)), self._silence_ms) < needed
+        at_home = {*lesson.at_home}
+        places = [at for at, each in enumerate(lesson.students) if each not in at_home]
+        return most_together(lesson.rows(places), self._silence_ms) < needed
 
     def take_back(self, classroom_id: str, student_id: str, name: str, time_ms: int) -> None:
         """Takes one right or wrong answer out of its lesson. The minute at work stays."""
@@ -226,11 +261,16 @@ class LessonTable:
         work.spent_us += len(lesson.students)
         return 1 + len(lesson.students) // LARGE_LESSON
 
-    def _lesson_of(self, classroom_id: str, time_ms: int, silence_ms: int) -> tuple[Book, Lesson]:
+    def _lesson_of(
+        self, classroom_id: str, time_ms: int, silence_ms: int, *, at_home: bool = False
+    ) -> tuple[Book, Lesson]:
         book = self.store.books.get(classroom_id)
         lesson = book.lesson_of(time_ms, silence_ms) if book else None
         if book is None or lesson is None:
-            return self.store.begin(classroom_id, time_ms, lone=self._needed(classroom_id) > 1)
+            lone = at_home or self._needed(classroom_id) > 1
+            if not lone:
+                self._wake_pages(classroom_id)
+            return self.store.begin(classroom_id, time_ms, lone=lone)
         if time_ms < lesson.start_ms:
             self.store.begin_earlier(book, lesson, time_ms)
         return book, lesson
@@ -309,6 +349,7 @@ class LessonTable:
             if students:
                 self.store.copies.changing(book)
                 lesson.ended_ms = context.now_ms
+                self._wake_pages(classroom_id)
                 self._alerts.end_alerts(classroom_id, students)
                 result.lesson_end.ended = True
                 result.audited_student_ids.extend(context.audited(students))

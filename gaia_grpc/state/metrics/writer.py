@@ -170,7 +170,7 @@ class WindowWriter:
                 is_late = is_late and self._lessons.was_ended(classroom_id, time_ms)
                 self._store(live, target, content, plan, observed=not is_late)
             else:
-                self._lessons.note_batch(classroom_id, key[0], columns, None)
+                self._lessons.note_batch(classroom_id, key, columns, None)
         self._lessons.store.tidy()
 
     def take_back(self, classroom_id: str, key: Key, metric_type: str, time_ms: int) -> None:
@@ -323,7 +323,7 @@ class WindowWriter:
         self._note_change(timeline, window, moved_from)
         if timeline.live:
             self._lessons.note_batch(
-                window.classroom_id, target.key[0], columns, None if late else touched
+                window.classroom_id, target.key, columns, None if late else touched
             )
         if touched and observed:
             self._alerts.observe(timeline, target.key, window, touched)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gaia_grpc.state.base.commands import OVERTIME_LEVEL
+from gaia_grpc.state.base.commands import HOME_LEVEL, OVERTIME_LEVEL
 from tests.state.access.school import digest
 from tests.state.answers.sets import CLOSED, DRAFT, NUMBER, OPEN, OwnClass
 
@@ -107,8 +107,15 @@ def test_a_replaced_link_ends_and_a_sign_out_keeps_the_link(room):
     assert [name for name, key in keys.items() if room.holds(name, key)] == ["Cem"]
     assert key_of(room, old["Ana"]) == "NO_SUCH_LINK"
     assert all(room.holds(name, key_of(room, each)) for name, each in new.items())
+
+
+@pytest.mark.parametrize("level", [HOME_LEVEL - 1, HOME_LEVEL])
+def test_signing_the_room_out_leaves_devices_at_home_alone(level):
+    room = OwnClass(level=level)
+    key = key_of(room, links_of(room)["Ana"])
+    room.join("tablet")
     room.do(free_names={**room.room, "everybody": True})
-    assert not room.holds("Cem", keys["Cem"])
+    assert (room.holds(key="tablet"), room.holds(key=key)) == (False, level == HOME_LEVEL)
 
 
 def test_links_end_half_a_year_after_the_last_homework(room):
@@ -142,6 +149,68 @@ def test_a_link_ends_like_a_hold(room, kind):
         ENDINGS[kind](room)
     assert (key_of(room, link), link.encode() in room.snapshot()) == ("NO_SUCH_LINK", False)
     assert (room.ids["Ana"].encode() in room.snapshot()) == (kind != "deletion")
+
+
+@pytest.mark.parametrize("kind", ["restore", "setting", "expiry"])
+def test_the_teacher_learns_that_the_links_have_ended(room, kind):
+    def told():
+        found = room.ask(get_join=room.room).get_join
+        return found.links_ended, found.links_end_ms, found.links_address
+
+    assert told() == (False, 0, "")
+    room.do(issue_links={**room.room, "address": "https://school.example"})
+    links_of(room, "Ana")
+    room.assign(due_ms=room.now_ms + DAY_MS)
+    room.snapshot()
+    assert told() == (False, room.now_ms + 180 * DAY_MS, "https://school.example")
+    with room.caller("pat"):
+        ENDINGS.get(kind, lambda at: at.wait(180 * DAY_MS))(room)
+    room.snapshot()
+    assert told() == (True, 0, "")
+    if kind == "restore":
+        links_of(room)
+        assert told() == (False, room.now_ms + 180 * DAY_MS, "")
+    room.do(delete_own_class=room.room)
+    assert room.room["classroom_id"].encode() not in room.snapshot()
+
+
+def test_classmates_see_no_right_answers_while_a_set_is_open_for_one_student(room):
+    def seen():
+        work = room.work(set_id=room.set.set_id, with_closed=True)
+        return list(work.sets[0].questions[0].right_answers), work.closed_sets[0].version
+
+    room.hand_in("1")
+    room.do(put_set=room.revised(state=CLOSED))
+    room.assign(shows_right_answers=True, reopen_student_id=room.ids["Ben"])
+    hidden = seen()
+    room.do(put_own_class={**room.room, "remove_student_ids": [room.ids["Ben"]]})
+    assert (hidden[0], seen()[0]) == ([], ["0.75"])
+    assert hidden[1] != seen()[1]
+
+
+def test_a_student_learns_how_many_closed_sets_are_not_listed(room):
+    for _ in range(23):
+        room.set = room.do(put_set=room.new_set([NUMBER])).question_set
+        room.set_ids["set_id"] = room.set.set_id
+        room.hand_in("1")
+        room.do(put_set=room.revised(state=CLOSED))
+    work = room.work(with_closed=True)
+    assert (len(work.closed_sets), work.more_closed_sets) == (20, 3)
+
+
+@pytest.mark.parametrize("level", [HOME_LEVEL - 1, HOME_LEVEL])
+def test_a_tablet_that_sleeps_as_its_week_ends_stays_signed_in(level):
+    room = OwnClass(level=level)
+    room.do(open_join={**room.room, "code": "WEEK", "stay": "STAY_WEEK"})
+    room.take(code="WEEK")
+    room.wait(7 * DAY_MS - 2 * MINUTE_MS)
+    room.report(room.place(key="key"))
+    room.report(room.place(key="key", online=False))
+    room.wait(12 * MINUTE_MS)
+    assert room.holds() == (level == HOME_LEVEL)
+    room.do(end_lesson=room.room)
+    room.wait(5 * MINUTE_MS)
+    assert not room.holds()
 
 
 def test_only_the_teachers_of_a_class_get_its_links(room):

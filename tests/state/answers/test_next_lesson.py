@@ -114,7 +114,7 @@ def test_a_device_that_was_signed_out_is_nobodys_own(end):
 
 
 def test_a_device_is_in_the_export_until_its_last_result_expires(room):
-    for wait_ms, is_kept in ((120 * DAY_MS - 1, True), (1, False)):
+    for wait_ms, is_kept in ((365 * DAY_MS - 1, True), (1, False)):
         room.advance(wait_ms)
         room.do(advance_time={})
         assert room.membership().remembers_device == (digest("key") in room.snapshot()) == is_kept

@@ -15,7 +15,7 @@ from tests.state.snapshot_checks import check_frozen, check_restored
 from tests.state.snapshots import restored
 
 HOUR_MS, DAY_MS = 3_600_000, 86_400_000
-TEXTS_MS, RESULTS_MS = 35 * DAY_MS, 120 * DAY_MS
+TEXTS_MS, RESULTS_MS = 35 * DAY_MS, 365 * DAY_MS
 
 
 @pytest.fixture
@@ -106,7 +106,7 @@ def test_results_last_as_long_as_the_texts_where_no_lessons_are_kept():
 
 
 def test_a_skip_on_probation_erases_no_result(room):
-    room.wait(TEXTS_MS)
+    room.wait(RESULTS_MS - 85 * DAY_MS)
     room.do(catch_up={"to_ms": room.now_ms + 100 * DAY_MS, "clocks": 3, "agreed": True})
     room.wait(100 * DAY_MS)
     assert len(room.results()) == 1
@@ -264,7 +264,7 @@ def test_a_device_sees_the_results_of_only_its_own_deleted_answers():
     room.join("again", earlier="own")
     shown = closed_set(room, "again")
     assert (shown.questions[0].deleted.outcome, score(shown)) == (RIGHT, (1, 3, 0))
-    assert (shown.answers_expire_ms, shown.result_expires_ms) == (0, room.now_ms + 85 * DAY_MS)
+    assert (shown.answers_expire_ms, shown.result_expires_ms) == (0, room.now_ms + 330 * DAY_MS)
 
 
 def test_a_mark_that_is_taken_back_is_news(room):

@@ -186,7 +186,7 @@ def test_each_figure_is_right_however_late_the_batches_come(seed):
 
 def test_late_metrics_make_lessons_within_the_retention_and_a_limit():
     log = Lesson()
-    work(log, "correct", ago_ms=121 * DAY)
+    work(log, "correct", ago_ms=366 * DAY)
     assert not lessons(log)
     log.publish([("correct", 1, log.now_ms - days * DAY) for days in range(1, 30)])
     assert [each.incomplete for each in lessons(log)] == [True] + [False] * 16
@@ -235,7 +235,7 @@ def test_the_limit_drops_the_oldest_lessons_and_says_so():
 def test_records_end_with_their_retention():
     log = Lesson(("alert.retention", "1d"))
     work(log, "correct", student="pupil-7", source_id="t")
-    log.advance(120 * DAY - 1)
+    log.advance(365 * DAY - 1)
     log.do(advance_time={})
     assert lessons(log)
     assert b"pupil-7" in whole(log.machine)

@@ -27,7 +27,7 @@ def level_of(log):
     return log.metrics_table()._timelines.live.windows[STUDENT, "reading"].level
 
 
-@pytest.mark.parametrize(("days", "is_kept"), [(1, True), (119, True), (121, False)])
+@pytest.mark.parametrize(("days", "is_kept"), [(1, True), (364, True), (366, False)])
 def test_peers_and_evaluation_have_the_same_rate_in_the_next_lesson(days, is_kept):
     log = Lesson()
     sent = hold_lesson(log, ["error", "error", "correct"] * 5)

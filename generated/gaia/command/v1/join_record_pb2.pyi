@@ -632,7 +632,7 @@ Global___PlaceRecord: _TypeAlias = PlaceRecord  # noqa: Y015
 
 @_typing.final
 class LinksRecord(_message.Message):
-    """LinksRecord is the personal links of one classroom."""
+    """LinksRecord is the personal links of one classroom. Without links it says that they have ended."""
 
     DESCRIPTOR: _descriptor.Descriptor
 

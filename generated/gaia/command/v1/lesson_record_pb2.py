@@ -24,7 +24,7 @@ _sym_db = _symbol_database.Default()
 
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#gaia/command/v1/lesson_record.proto\x12\x0fgaia.command.v1\"\xab\x01\n\rLessonsRecord\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\ndeleted_ms\x18\x02 \x01(\x03\x12\x13\n\x0bstudent_ids\x18\x03 \x03(\t\x12.\n\x07lessons\x18\x04 \x03(\x0b\x32\x1d.gaia.command.v1.LessonRecord\x12\x10\n\x08\x62reak_ms\x18\x05 \x01(\x03\x12\x19\n\x11\x64\x65leted_school_id\x18\x06 \x01(\t\"\x85\x01\n\x0cLessonRecord\x12\x10\n\x08start_ms\x18\x01 \x01(\x03\x12\x0f\n\x07last_ms\x18\x02 \x01(\x03\x12\x10\n\x08\x65nded_ms\x18\x03 \x01(\x03\x12\x12\n\nincomplete\x18\x04 \x01(\x08\x12\x10\n\x08students\x18\x05 \x03(\r\x12\x0c\n\x04rows\x18\x06 \x01(\x0c\x12\x0c\n\x04lone\x18\x07 \x01(\x08\"$\n\x0e\x44roppedLessons\x12\x12\n\nthrough_ms\x18\x01 \x01(\x03\"\x80\x01\n\x0bUsualRecord\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x10\n\x08\x61pp_name\x18\x02 \x01(\t\x12\x14\n\x0c\x63lassroom_id\x18\x03 \x01(\t\x12\x12\n\ntouched_ms\x18\x04 \x01(\x03\x12\r\n\x05\x63ount\x18\x05 \x01(\x03\x12\x12\n\nsums_micro\x18\x06 \x03(\x12\x42\x1bZ\x19gaia/command/v1;commandv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#gaia/command/v1/lesson_record.proto\x12\x0fgaia.command.v1\"\xab\x01\n\rLessonsRecord\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\ndeleted_ms\x18\x02 \x01(\x03\x12\x13\n\x0bstudent_ids\x18\x03 \x03(\t\x12.\n\x07lessons\x18\x04 \x03(\x0b\x32\x1d.gaia.command.v1.LessonRecord\x12\x10\n\x08\x62reak_ms\x18\x05 \x01(\x03\x12\x19\n\x11\x64\x65leted_school_id\x18\x06 \x01(\t\"\x96\x01\n\x0cLessonRecord\x12\x10\n\x08start_ms\x18\x01 \x01(\x03\x12\x0f\n\x07last_ms\x18\x02 \x01(\x03\x12\x10\n\x08\x65nded_ms\x18\x03 \x01(\x03\x12\x12\n\nincomplete\x18\x04 \x01(\x08\x12\x10\n\x08students\x18\x05 \x03(\r\x12\x0c\n\x04rows\x18\x06 \x01(\x0c\x12\x0c\n\x04lone\x18\x07 \x01(\x08\x12\x0f\n\x07\x61t_home\x18\x08 \x03(\r\"$\n\x0e\x44roppedLessons\x12\x12\n\nthrough_ms\x18\x01 \x01(\x03\"\x80\x01\n\x0bUsualRecord\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x10\n\x08\x61pp_name\x18\x02 \x01(\t\x12\x14\n\x0c\x63lassroom_id\x18\x03 \x01(\t\x12\x12\n\ntouched_ms\x18\x04 \x01(\x03\x12\r\n\x05\x63ount\x18\x05 \x01(\x03\x12\x12\n\nsums_micro\x18\x06 \x03(\x12\x42\x1bZ\x19gaia/command/v1;commandv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -35,9 +35,9 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_LESSONSRECORD']._serialized_start=57
   _globals['_LESSONSRECORD']._serialized_end=228
   _globals['_LESSONRECORD']._serialized_start=231
-  _globals['_LESSONRECORD']._serialized_end=364
-  _globals['_DROPPEDLESSONS']._serialized_start=366
-  _globals['_DROPPEDLESSONS']._serialized_end=402
-  _globals['_USUALRECORD']._serialized_start=405
-  _globals['_USUALRECORD']._serialized_end=533
+  _globals['_LESSONRECORD']._serialized_end=381
+  _globals['_DROPPEDLESSONS']._serialized_start=383
+  _globals['_DROPPEDLESSONS']._serialized_end=419
+  _globals['_USUALRECORD']._serialized_start=422
+  _globals['_USUALRECORD']._serialized_end=550
 # @@protoc_insertion_point(module_scope)

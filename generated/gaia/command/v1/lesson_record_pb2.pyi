@@ -77,6 +77,7 @@ class LessonRecord(_message.Message):
     STUDENTS_FIELD_NUMBER: _builtins.int
     ROWS_FIELD_NUMBER: _builtins.int
     LONE_FIELD_NUMBER: _builtins.int
+    AT_HOME_FIELD_NUMBER: _builtins.int
     start_ms: _builtins.int
     """Time of the first metric."""
     last_ms: _builtins.int
@@ -93,6 +94,10 @@ class LessonRecord(_message.Message):
     def students(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """Positions of its students in student_ids, in the order of the ids."""
 
+    @_builtins.property
+    def at_home(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """In lone work, the positions in student_ids of those who work at home."""
+
     def __init__(
         self,
         *,
@@ -103,10 +108,11 @@ class LessonRecord(_message.Message):
         students: _abc.Iterable[_builtins.int] | None = ...,
         rows: _builtins.bytes = ...,
         lone: _builtins.bool = ...,
+        at_home: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["ended_ms", b"ended_ms", "incomplete", b"incomplete", "last_ms", b"last_ms", "lone", b"lone", "rows", b"rows", "start_ms", b"start_ms", "students", b"students"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at_home", b"at_home", "ended_ms", b"ended_ms", "incomplete", b"incomplete", "last_ms", b"last_ms", "lone", b"lone", "rows", b"rows", "start_ms", b"start_ms", "students", b"students"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -78,8 +78,8 @@ class Lesson(_message.Message):
     student, or late metrics of more than 16 lessons in one batch.
     """
     lone_work: _builtins.bool
-    """It is no lesson, since too few students worked together; see with_lone_work. It becomes one
-    when more join.
+    """It is no lesson, since too few students worked together in class; see with_lone_work. It
+    becomes one when more join.
     """
     @_builtins.property
     def totals(self) -> Global___LessonTotals:

@@ -1,0 +1,26 @@
+"""The one rule for whether a student works at home. Such work begins no lesson."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from gaia.answer.v1.answer_pb2 import SET_STATE_OPEN, QuestionSet
+from gaia.command.v1.join_record_pb2 import HoldRecord
+from gaia.join.v1.join_pb2 import STAY_LESSON, STAY_UNSPECIFIED
+
+JUST_OPENED_MS: Final = 15 * 60_000
+"""A class whose devices all have personal links needs no code to begin a lesson."""
+
+
+def is_at_home(
+    held: HoldRecord | None, sets: Sequence[QuestionSet], has_code: bool, now_ms: int
+) -> bool:
+    """Judges work on these sets, which are open for the student. Without `held` she signed in."""
+    stay = None if held is None else held.hold.stay
+    if has_code or stay == STAY_LESSON or any(each.lead_end_ms for each in sets):
+        return False
+    classwork = [each for each in sets if each.state == SET_STATE_OPEN and not each.due_ms]
+    if stay == STAY_UNSPECIFIED:  # a personal link
+        return all(each.open_ms + JUST_OPENED_MS <= now_ms for each in classwork)
+    return bool(sets) and not classwork
